@@ -23,7 +23,6 @@ import io.epmesh.node.http.HttpInterface;
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.kernel.ReachableAddress;
-import io.epmesh.node.kernel.StartPages;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameLearner;
 import io.epmesh.node.log.DaemonLog;
@@ -260,7 +259,6 @@ public final class Daemon {
                 relay.map(PeerRelay::address).map(AddressText::text).orElse("off"),
                 replication.identity().peer());
         later(this::explainSolitude, SOLITUDE_MILLIS);
-        StartPages.releaseOn(scheduler);
         up.accept(new Ports(epmd.get().port(), http.map(HttpInterface::address)));
         int code = end.join();
         close(http.isPresent() ? List.of(http.get(), epmd.get()) : List.of(epmd.get()));
