@@ -102,3 +102,22 @@ otp_fetch_ejabberd() {
         grep -E -- '-(p1-.*|base64url|goldrush|idna|jiffy|jose|lager|unicode-util-compat)$') || return
     otp_unpack_own "ejabberd $libraries" ejabberd
 }
+
+# Makes the environment $otp/$2 of the conda-forge packages $3..., with its programs in bin. It
+# cannot be moved. The file `fetched` in it says that it is complete; without that file, as on a
+# machine without micromamba, its tests are skipped.
+otp_fetch_conda() {
+    local prefix
+    prefix=$(mkdir -p "$1" && cd "$1" && pwd -P)/$2 || return
+    shift 2
+    [[ $(cat "$prefix/fetched" 2>/dev/null) != "$*" ]] || return 0
+    type -P micromamba >/dev/null || return 0
+    rm -rf "$prefix"
+    micromamba create --yes --quiet --prefix "$prefix" --override-channels --channel conda-forge \
+        "$@" && echo "$*" >"$prefix/fetched"
+}
+
+# The newest Erlang and Elixir that the client supports, in $otp/newest/bin.
+otp_fetch_newest() {
+    otp_fetch_conda "$1" newest erlang=29 elixir=1.19
+}
