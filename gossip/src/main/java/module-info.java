@@ -1,11 +1,11 @@
 /// Replicates opaque, typed values between peers. Independent of Erlang.
 module io.epmesh.gossip {
     requires static transitive org.jspecify;
-    requires io.netty.buffer;
+    requires transitive io.netty.buffer;
     requires io.netty.codec;
-    requires io.netty.common;
+    requires transitive io.netty.common;
     requires transitive io.netty.handler; // a peer's other connections use MeshKey too
-    requires io.netty.transport;
+    requires transitive io.netty.transport;
     requires io.netty.transport.classes.epoll;
     requires java.logging;
     requires org.jgroups;
@@ -14,4 +14,6 @@ module io.epmesh.gossip {
     exports io.epmesh.gossip;
     exports io.epmesh.gossip.jgroups;
     exports io.epmesh.gossip.journal;
+    exports io.epmesh.gossip.runtime;
+    exports io.epmesh.gossip.transport;
 }

@@ -6,9 +6,9 @@ package io.epmesh.gossip;
 /// @param number rises within an incarnation, from 1
 public record Beat(long incarnation, long number) implements Comparable<Beat> {
     /// No beat heard yet.
-    static final Beat NONE = new Beat(0, 0);
+    public static final Beat NONE = new Beat(0, 0);
 
-    boolean isAfter(Beat other) {
+    public boolean isAfter(Beat other) {
         return compareTo(other) > 0;
     }
 

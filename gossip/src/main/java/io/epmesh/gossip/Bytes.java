@@ -32,12 +32,12 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /// Wraps `content` without a copy. The caller must not keep a reference.
-    static Bytes wrap(byte[] content) {
+    public static Bytes wrap(byte[] content) {
         return content.length == 0 ? EMPTY : new Bytes(content);
     }
 
     /// The array itself, for reading only.
-    byte[] unsafeArray() {
+    public byte[] unsafeArray() {
         return content;
     }
 

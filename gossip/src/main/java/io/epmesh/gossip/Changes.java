@@ -10,7 +10,7 @@ import java.util.Set;
 ///   entries, and those that are no longer known
 /// @param mappings keys whose candidates changed
 public record Changes(Map<PeerId, Set<Key>> entries, Set<PeerId> owners, Set<Key> mappings) {
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return entries.isEmpty() && owners.isEmpty() && mappings.isEmpty();
     }
 }

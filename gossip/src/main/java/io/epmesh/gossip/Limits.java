@@ -30,23 +30,26 @@ public final class Limits {
     /// the peer). Older peers accept writes up to twice as much.
     public static final long MAPPINGS_BYTES = 16 << 20;
 
+    /// Changes of mappings in one write.
+    public static final int CHANGES = 10_000;
+
     /// Writers in the version vector: one for each run of a peer that wrote at least once.
     public static final int WRITERS = 65_536;
 
     /// Dots that one write supersedes: concurrent writes of one key that its writer saw.
-    static final int SUPERSEDED = 4_096;
+    public static final int SUPERSEDED = 4_096;
 
     /// Bytes of one message before it is split into parts.
-    static final int MESSAGE_BYTES = 64 << 20;
+    public static final int MESSAGE_BYTES = 64 << 20;
 
     /// Bytes of a part's slice, and of the longest message that is not split.
-    static final int PART_BYTES = 32 << 10;
+    public static final int PART_BYTES = 32 << 10;
 
     /// Bytes of all messages that are being reassembled.
-    static final int REASSEMBLY_BYTES = 128 << 20;
+    public static final int REASSEMBLY_BYTES = 128 << 20;
 
     /// Deltas of its own entries that an owner keeps for peers that lag behind.
-    static final int DELTAS = 256;
+    public static final int DELTAS = 256;
 
     private Limits() {}
 }

@@ -37,14 +37,14 @@ public record Mapping(Key key, List<Candidate> candidates) {
         return candidates.getFirst();
     }
 
-    Mapping with(Candidate candidate) {
+    public Mapping with(Candidate candidate) {
         List<Candidate> more = new ArrayList<>(candidates);
         more.add(candidate);
         return new Mapping(key, more);
     }
 
     /// All candidates except that of `dot`; may be empty.
-    List<Candidate> without(Dot dot) {
+    public List<Candidate> without(Dot dot) {
         return candidates.stream().filter(candidate -> !candidate.dot().equals(dot)).toList();
     }
 }

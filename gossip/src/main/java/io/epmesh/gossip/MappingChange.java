@@ -40,7 +40,7 @@ public record MappingChange(Key key, Optional<Bytes> value, Optional<Set<Dot>> o
     }
 
     /// Size of the key's name and the value.
-    int bytes() {
+    public int bytes() {
         return key.name().length() + value.map(Bytes::length).orElse(0);
     }
 }

@@ -20,7 +20,7 @@ public record OwnerEntries(PMap<Key, Bytes> byKey, long bytes) {
         return new OwnerEntries(HashTreePMap.from(entries), bytes(entries));
     }
 
-    static long bytes(Map<Key, Bytes> entries) {
+    public static long bytes(Map<Key, Bytes> entries) {
         long bytes = 0;
         for (Map.Entry<Key, Bytes> entry : entries.entrySet()) {
             bytes += size(entry.getKey(), entry.getValue());
@@ -45,7 +45,7 @@ public record OwnerEntries(PMap<Key, Bytes> byKey, long bytes) {
         return value == null ? this : new OwnerEntries(byKey.minus(key), bytes - size(key, value));
     }
 
-    OwnerEntries with(Map<Key, Bytes> puts, Collection<Key> removed) {
+    public OwnerEntries with(Map<Key, Bytes> puts, Collection<Key> removed) {
         OwnerEntries after = this;
         for (Map.Entry<Key, Bytes> put : puts.entrySet()) {
             after = after.plus(put.getKey(), put.getValue());

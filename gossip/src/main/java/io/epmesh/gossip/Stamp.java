@@ -11,17 +11,17 @@ public record Stamp(long incarnation, long version) implements Comparable<Stamp>
     public static final long LEFT = Long.MAX_VALUE;
 
     /// Nothing published, or nothing known.
-    static final Stamp NONE = new Stamp(0, 0);
+    public static final Stamp NONE = new Stamp(0, 0);
 
-    boolean isAfter(Stamp other) {
+    public boolean isAfter(Stamp other) {
         return compareTo(other) > 0;
     }
 
-    boolean isLeft() {
+    public boolean isLeft() {
         return version == LEFT;
     }
 
-    Stamp left() {
+    public Stamp left() {
         return new Stamp(incarnation, LEFT);
     }
 

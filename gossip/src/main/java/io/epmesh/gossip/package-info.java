@@ -1,4 +1,4 @@
-/// Replication of opaque, typed values between peers.
+/// The ids and values that all packages of the module share.
 @NullMarked
 package io.epmesh.gossip;
 

@@ -1,13 +1,17 @@
 package io.epmesh.gossip;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LayeringTest {
     private static final JavaClasses CLASSES =
@@ -15,31 +19,41 @@ class LayeringTest {
                     .withImportOption(new ImportOption.DoNotIncludeTests())
                     .importPackages("io.epmesh");
 
-    @Test
-    void journal_ofGossip_knowsNothing() {
-        assertThat(CLASSES).isNotEmpty();
+    @ParameterizedTest
+    @CsvSource({
+        "runtime, replica mappings wire journal entries membership",
+        "replica, entries mappings membership wire",
+        "entries, membership wire",
+        "mappings, wire",
+        "membership, wire",
+        "jgroups, transport",
+        "transport, ''",
+        "wire, ''",
+        "journal, ''"
+    })
+    void package_usesOnlyThoseBelowIt(String name, String below) {
+        String[] allowed =
+                Arrays.stream((name + " " + below).split(" "))
+                        .map(each -> "io.epmesh.gossip." + each)
+                        .toArray(String[]::new);
         noClasses()
                 .that()
-                .resideInAPackage("io.epmesh.gossip.journal")
+                .resideInAPackage("io.epmesh.gossip." + name)
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.epmesh.gossip",
-                        "io.epmesh.gossip.jgroups..",
-                        "org.jgroups..",
-                        "org.pcollections..",
-                        "io.netty..")
+                .dependOnClassesThat(
+                        resideInAPackage("io.epmesh.gossip.*")
+                                .and(resideOutsideOfPackages(allowed)))
                 .check(CLASSES);
     }
 
     @Test
-    void core_ofItsAdapter_knowsNothing() {
+    void core_ofJGroupsAndNetty_knowsNothing() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.epmesh.gossip.jgroups..")
+                .resideOutsideOfPackages("io.epmesh.gossip.jgroups", "io.epmesh.gossip.transport")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.epmesh.gossip.jgroups..", "org.jgroups..", "io.netty..")
+                .resideInAnyPackage("org.jgroups..", "io.netty..")
                 .check(CLASSES);
     }
 

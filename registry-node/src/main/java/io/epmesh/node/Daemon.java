@@ -2,11 +2,11 @@ package io.epmesh.node;
 
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.epmd.Registration;
-import io.epmesh.gossip.Identity;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.gossip.jgroups.JGroupsSettings;
-import io.epmesh.gossip.jgroups.MeshKey;
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.adoption.RestartRecovery;
 import io.epmesh.node.cables.ConnectionSources;
 import io.epmesh.node.cables.MeshCuts;

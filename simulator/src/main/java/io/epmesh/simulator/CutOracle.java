@@ -2,11 +2,11 @@ package io.epmesh.simulator;
 
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Key;
-import io.epmesh.gossip.MappingWrite;
-import io.epmesh.gossip.MappingWrite.Put;
-import io.epmesh.gossip.Mappings;
 import io.epmesh.gossip.WriterId;
-import io.epmesh.gossip.Writes;
+import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.mappings.Writes;
+import io.epmesh.gossip.wire.MappingWrite;
+import io.epmesh.gossip.wire.MappingWrite.Put;
 import io.epmesh.node.cuts.CableOrder;
 import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.cuts.EffectiveCuts;

@@ -3,12 +3,12 @@ package io.epmesh.simulator;
 import static io.epmesh.simulator.VirtualTime.MILLI;
 import static io.epmesh.simulator.VirtualTime.SECOND;
 
-import io.epmesh.gossip.Mappings;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Replica;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriterId;
+import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.replica.Replica;
 import io.epmesh.node.naming.NodeEntry;
 import java.util.HashSet;
 import java.util.List;

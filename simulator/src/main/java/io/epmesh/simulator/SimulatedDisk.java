@@ -1,10 +1,10 @@
 package io.epmesh.simulator;
 
 import io.epmesh.gossip.Bytes;
-import io.epmesh.gossip.Identity;
-import io.epmesh.gossip.JournalCodec;
-import io.epmesh.gossip.MalformedMessageException;
-import io.epmesh.gossip.Mappings;
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.mappings.JournalCodec;
+import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.wire.MalformedMessageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

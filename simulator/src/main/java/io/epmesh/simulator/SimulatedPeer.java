@@ -3,11 +3,11 @@ package io.epmesh.simulator;
 import static java.util.Objects.requireNonNull;
 
 import io.epmesh.gossip.Bytes;
-import io.epmesh.gossip.Identity;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Replica;
 import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

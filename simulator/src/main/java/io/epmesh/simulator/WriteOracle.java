@@ -1,9 +1,9 @@
 package io.epmesh.simulator;
 
 import io.epmesh.gossip.Dot;
-import io.epmesh.gossip.MappingWrite;
-import io.epmesh.gossip.Mappings;
-import io.epmesh.gossip.Writes;
+import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.mappings.Writes;
+import io.epmesh.gossip.wire.MappingWrite;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Key;
-import io.epmesh.gossip.Replica;
+import io.epmesh.gossip.replica.Replica;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

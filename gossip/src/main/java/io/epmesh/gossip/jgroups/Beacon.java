@@ -1,6 +1,7 @@
 package io.epmesh.gossip.jgroups;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.MeshKey;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;

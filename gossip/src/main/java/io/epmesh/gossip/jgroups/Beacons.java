@@ -1,5 +1,6 @@
 package io.epmesh.gossip.jgroups;
 
+import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.DatagramPacket;

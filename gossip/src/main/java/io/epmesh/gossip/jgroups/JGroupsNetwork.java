@@ -2,6 +2,10 @@ package io.epmesh.gossip.jgroups;
 
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.GossipPort;
+import io.epmesh.gossip.transport.Hello;
+import io.epmesh.gossip.transport.KeyFile;
+import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;

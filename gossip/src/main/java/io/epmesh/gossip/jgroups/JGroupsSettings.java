@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /// @param place where this peer is; asked before each attempt to join, and every few seconds
 ///   afterwards. If it changes, the peer leaves and joins again from there
 /// @param seeds where to find others
-/// @param keyFile the mesh's shared identity ([MeshKey]), read again while it is used; without it
+/// @param keyFile the mesh's shared identity (`MeshKey`), read again while it is used; without it
 ///   nothing is encrypted, and anyone who can reach the port can be a peer
 public record JGroupsSettings(
         String meshName,

@@ -1,6 +1,8 @@
 package io.epmesh.gossip.jgroups;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.GossipPort;
+import io.epmesh.gossip.transport.Hello;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;

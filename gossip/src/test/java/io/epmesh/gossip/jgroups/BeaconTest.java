@@ -3,6 +3,7 @@ package io.epmesh.gossip.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.MeshKey;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

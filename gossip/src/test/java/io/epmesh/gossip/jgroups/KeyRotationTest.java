@@ -2,6 +2,7 @@ package io.epmesh.gossip.jgroups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.gossip.transport.MeshKey;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

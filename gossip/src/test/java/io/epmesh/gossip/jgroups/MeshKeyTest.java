@@ -3,6 +3,10 @@ package io.epmesh.gossip.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.gossip.transport.KeyFile;
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.gossip.transport.PeerWarnings;
+import io.epmesh.gossip.transport.Warnings;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslContext;

@@ -4,6 +4,7 @@ import static io.epmesh.gossip.jgroups.TestPeer.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.Hello;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

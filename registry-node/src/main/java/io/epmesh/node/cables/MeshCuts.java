@@ -2,11 +2,11 @@ package io.epmesh.node.cables;
 
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
+import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.gossip.Writes;
 import io.epmesh.node.cables.CutCommands.Decision;
 import io.epmesh.node.cuts.CableEntry;
 import io.epmesh.node.cuts.CableList;
@@ -248,7 +248,7 @@ public final class MeshCuts implements AutoCloseable {
                     when none.isEmpty() ->
                     CompletableFuture.completedFuture(new CutResult.Done(remarks));
             case Decision.Write(List<MappingChange> changes, List<Remark> remarks) ->
-                    write.apply(changes.stream().limit(Writes.CHANGES).toList())
+                    write.apply(changes.stream().limit(Limits.CHANGES).toList())
                             .thenApplyAsync(outcome -> result(outcome, remarks), this::runAnyway);
         };
     }
@@ -325,7 +325,7 @@ public final class MeshCuts implements AutoCloseable {
         Snapshot snapshot = names.get().snapshot();
         if (!stale.isEmpty() && Verifier.of(SWEPT, snapshot).equals(Optional.of(snapshot.self()))) {
             var _ =
-                    write.apply(stale.stream().limit(Writes.CHANGES).toList())
+                    write.apply(stale.stream().limit(Limits.CHANGES).toList())
                             .thenAccept(
                                     outcome -> LOG.log(Level.DEBUG, "cables: swept: {0}", outcome));
         }

@@ -1,6 +1,6 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.gossip.jgroups.MeshKey;
+import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.relay.TunnelSettings.Tls;
 import java.io.IOException;
 import java.lang.System.Logger;

@@ -1,7 +1,7 @@
 package io.epmesh.node.doctor;
 
-import io.epmesh.gossip.Identity;
-import io.epmesh.gossip.jgroups.MeshKey;
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.epmesh.node.doctor;
 
 import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
-import io.epmesh.gossip.jgroups.MeshKey;
+import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.kernel.OwnAddresses;

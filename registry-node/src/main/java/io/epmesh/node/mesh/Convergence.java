@@ -1,10 +1,10 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.Difference;
-import io.epmesh.gossip.Gossip;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Reach;
 import io.epmesh.gossip.Standing;
+import io.epmesh.gossip.runtime.Gossip;
 import io.epmesh.node.mesh.Status.Lag;
 import io.epmesh.node.mesh.Status.PeerRef;
 import io.epmesh.node.mesh.Status.Told;

@@ -1,6 +1,6 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.gossip.Identity;
+import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
 import java.io.IOException;
 import java.lang.System.Logger;

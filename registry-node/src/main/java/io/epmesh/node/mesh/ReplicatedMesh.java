@@ -1,11 +1,11 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.gossip.Gossip;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.gossip.runtime.Gossip;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.config.StaticPort;
 import io.epmesh.node.cuts.CableList;

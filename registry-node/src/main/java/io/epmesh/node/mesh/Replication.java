@@ -2,12 +2,12 @@ package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Changes;
-import io.epmesh.gossip.Gossip;
-import io.epmesh.gossip.Identity;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Vitals;
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.runtime.Gossip;
 import io.epmesh.node.kernel.ProcessFacts;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.naming.NameEvents;

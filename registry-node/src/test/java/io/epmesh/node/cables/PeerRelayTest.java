@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.gossip.jgroups.MeshKey;
+import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.Await;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;

@@ -2,7 +2,7 @@ package io.epmesh.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.jgroups.MeshKey;
+import io.epmesh.gossip.transport.MeshKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.epmd.NodeName;
-import io.epmesh.gossip.Identity;
-import io.epmesh.gossip.jgroups.MeshKey;
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;

@@ -6,7 +6,7 @@ import io.epmesh.epmd.AliveConnection;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
-import io.epmesh.gossip.jgroups.MeshKey;
+import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;

@@ -3,7 +3,7 @@ package io.epmesh.node.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.epmesh.gossip.Identity;
+import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.epmesh.node.mesh;
 import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Identity;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.gossip.journal.Identity;
 import io.epmesh.node.Await;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.naming.FullName;

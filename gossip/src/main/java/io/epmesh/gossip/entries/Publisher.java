@@ -1,0 +1,63 @@
+package io.epmesh.gossip.entries;
+
+import io.epmesh.gossip.Changes;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.Mapping;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Publication;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.pcollections.PMap;
+
+/// Collects what has changed since the last snapshot. Owned by the gossip thread.
+public final class Publisher {
+    private final PeerId self;
+    private final Map<PeerId, Set<Key>> entries = new HashMap<>();
+    private final Set<PeerId> owners = new HashSet<>();
+    private final Set<Key> mappings = new HashSet<>();
+    private PMap<PeerId, OwnerView> views;
+
+    /// @param views owners that are known already
+    public Publisher(PeerId self, PMap<PeerId, OwnerView> views) {
+        this.self = self;
+        this.views = views;
+    }
+
+    public void entriesChanged(OwnerView view, Set<Key> keys) {
+        views = views.plus(view.id(), view);
+        entries.computeIfAbsent(view.id(), _ -> new HashSet<>()).addAll(keys);
+    }
+
+    public void ownerChanged(OwnerView view) {
+        views = views.plus(view.id(), view);
+        owners.add(view.id());
+    }
+
+    /// An owner without entries is no longer known.
+    void ownerDropped(PeerId id) {
+        views = views.minus(id);
+        owners.add(id);
+    }
+
+    /// Changed keys are added to this set.
+    public Set<Key> mappingsChanged() {
+        return mappings;
+    }
+
+    public Optional<Publication> publish(PMap<Key, Mapping> byKey) {
+        Changes changes =
+                new Changes(Map.copyOf(entries), Set.copyOf(owners), Set.copyOf(mappings));
+        if (changes.isEmpty()) {
+            return Optional.empty();
+        }
+        entries.clear();
+        owners.clear();
+        mappings.clear();
+        return Optional.of(new Publication(new Snapshot(self, views, byKey), changes));
+    }
+}

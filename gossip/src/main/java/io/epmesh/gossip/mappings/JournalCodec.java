@@ -1,0 +1,66 @@
+package io.epmesh.gossip.mappings;
+
+import io.epmesh.gossip.wire.MalformedMessageException;
+import io.epmesh.gossip.wire.MappingCodec;
+import io.epmesh.gossip.wire.MappingWrite;
+import io.epmesh.gossip.wire.Message.WriterState;
+import io.epmesh.gossip.wire.WireReader;
+import io.epmesh.gossip.wire.WireWriter;
+import java.util.HashSet;
+import java.util.List;
+
+/// The format of the journal's records: a type byte, then writes or states as in gossip messages.
+/// The types have their own append-only list.
+public final class JournalCodec {
+    private static final int WRITES = 1;
+    private static final int STATES = 2;
+
+    private JournalCodec() {}
+
+    public static byte[] writes(List<MappingWrite> writes) {
+        WireWriter out = new WireWriter().u8(WRITES);
+        MappingCodec.writes(out, writes);
+        return out.toArray();
+    }
+
+    public static byte[] states(List<WriterState> states) {
+        WireWriter out = new WireWriter().u8(STATES);
+        MappingCodec.states(out, states);
+        return out.toArray();
+    }
+
+    /// Applies a record. Writes after a gap are left out: the missing ones were lost with an
+    /// unsynced tail, and a peer will send both again.
+    ///
+    /// @param before the mappings so far
+    /// @param record a complete record
+    /// @return the mappings with the record
+    /// @throws MalformedMessageException if this version cannot read the record
+    public static Mappings replay(Mappings before, byte[] record) throws MalformedMessageException {
+        try {
+            return replay(before, new WireReader(record));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedMessageException("journal record: " + e.getMessage());
+        }
+    }
+
+    private static Mappings replay(Mappings before, WireReader in)
+            throws MalformedMessageException {
+        int type = in.u8();
+        Mappings after = before;
+        switch (type) {
+            case WRITES -> {
+                for (MappingWrite write : MappingCodec.writes(in)) {
+                    if (after.arrival(write) == Mappings.Arrival.APPLIED) {
+                        after = after.apply(write, new HashSet<>());
+                    }
+                }
+            }
+            case STATES -> after = after.merge(MappingCodec.states(in), new HashSet<>());
+            default ->
+                    throw new MalformedMessageException(
+                            "journal record type: %d (expected: 1, 2)".formatted(type));
+        }
+        return after;
+    }
+}

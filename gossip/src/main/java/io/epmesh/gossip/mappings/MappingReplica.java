@@ -1,0 +1,73 @@
+package io.epmesh.gossip.mappings;
+
+import io.epmesh.gossip.Bytes;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.wire.MappingWrite;
+import io.epmesh.gossip.wire.Message.WriterState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// This peer's current mappings, and received changes that are not in the journal yet. Owned by the
+/// gossip thread.
+public final class MappingReplica {
+    private final Set<Key> changed;
+    private final List<Bytes> taken = new ArrayList<>();
+    private Mappings mappings;
+
+    /// @param changed receives the keys that change
+    public MappingReplica(Mappings restored, Set<Key> changed) {
+        this.mappings = restored;
+        this.changed = changed;
+    }
+
+    public Mappings now() {
+        return mappings;
+    }
+
+    /// Applies this peer's own writes, which are in the journal.
+    public void apply(List<MappingWrite> durable) {
+        for (MappingWrite write : durable) {
+            mappings = mappings.apply(write, changed);
+        }
+    }
+
+    /// Applies writes of other peers. Returns whether earlier writes are missing.
+    public boolean take(List<MappingWrite> received) {
+        List<MappingWrite> applied = new ArrayList<>();
+        boolean gap = false;
+        for (MappingWrite write : received) {
+            switch (mappings.arrival(write)) {
+                case APPLIED -> {
+                    mappings = mappings.apply(write, changed);
+                    applied.add(write);
+                }
+                case KNOWN -> {}
+                case GAP -> gap = true;
+            }
+        }
+        if (!applied.isEmpty()) {
+            taken.add(Bytes.wrap(JournalCodec.writes(applied)));
+        }
+        return gap;
+    }
+
+    /// Merges what another peer held. Returns whether any of it was news.
+    public boolean merge(List<WriterState> states) {
+        long before = mappings.fingerprint();
+        mappings = mappings.merge(states, changed);
+        boolean isNews = mappings.fingerprint() != before;
+        if (isNews) {
+            taken.add(Bytes.wrap(JournalCodec.states(states)));
+        }
+        return isNews;
+    }
+
+    /// Records for the journal, in the order of their arrival: a write may depend on a state before
+    /// it.
+    public List<Bytes> drainTaken() {
+        List<Bytes> drained = List.copyOf(taken);
+        taken.clear();
+        return drained;
+    }
+}

@@ -1,0 +1,239 @@
+package io.epmesh.gossip.mappings;
+
+import io.epmesh.gossip.Bytes;
+import io.epmesh.gossip.Dot;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.Limits;
+import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.gossip.WriterId;
+import io.epmesh.gossip.wire.MappingWrite;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Local writes of mappings on their way to the disk. They are applied, sent and acknowledged only
+/// when they are durable, one batch at a time. Owned by the gossip thread.
+///
+/// Invariant: `counter` numbers this writer's writes without a gap. If it is unclear whether a
+/// batch reached the disk, the next write draws a new writer id, so no number is used for two
+/// writes.
+public final class Writes {
+    private static final int BATCH = 1_000;
+    private static final int WAITING = 16_384;
+
+    private final RandomGenerator random;
+    private final Deque<Request> waiting = new ArrayDeque<>();
+    private final List<Answer> answers = new ArrayList<>();
+    private @Nullable WriterId writer;
+    private long counter;
+    private Optional<Batch> inFlight = Optional.empty();
+    private long nextBatch = 1;
+
+    public Writes(RandomGenerator random) {
+        this.random = random;
+    }
+
+    /// A write whose caller waits: all of its changes happen, in one batch, or none.
+    ///
+    /// @param ticket identifies it in its answer
+    /// @param wallMillis ms since 1970 on this peer's clock
+    /// @param changes 1..[Limits#CHANGES]
+    public record Request(long ticket, long wallMillis, List<MappingChange> changes) {
+        /// Copies the list and checks its length.
+        public Request {
+            changes = List.copyOf(changes);
+            if (changes.isEmpty() || changes.size() > Limits.CHANGES) {
+                throw new IllegalArgumentException(
+                        "changes: %d (expected: 1..%d)".formatted(changes.size(), Limits.CHANGES));
+            }
+        }
+    }
+
+    /// The answer to a write.
+    ///
+    /// @param ticket of its request
+    /// @param outcome of the write
+    public record Answer(long ticket, WriteOutcome outcome) {}
+
+    /// Writes that go to the disk together.
+    ///
+    /// @param id identifies it in reports
+    /// @param writes in the order of their counters
+    /// @param tickets for each write, that of its request
+    public record Batch(long id, List<MappingWrite> writes, List<Long> tickets) {
+        /// {@return the batch as a record of the journal}
+        public Bytes record() {
+            return Bytes.wrap(JournalCodec.writes(writes));
+        }
+    }
+
+    public void submit(Request request) {
+        if (waiting.size() >= WAITING) {
+            refuse(
+                    request,
+                    "busy: %d writes are waiting for the disk. Try again later".formatted(WAITING));
+        } else {
+            waiting.add(request);
+        }
+    }
+
+    /// The next batch to be made durable, unless one is on its way.
+    public Optional<Batch> stage(Mappings mappings) {
+        if (inFlight.isPresent() || waiting.isEmpty()) {
+            return Optional.empty();
+        }
+        List<MappingWrite> writes = new ArrayList<>();
+        List<Long> tickets = new ArrayList<>();
+        Mappings ahead = mappings;
+        Set<Key> ignored = new HashSet<>();
+        while (!waiting.isEmpty() && fits(waiting.element(), writes.size())) {
+            Request request = waiting.remove();
+            Optional<String> obstacle = obstacle(request, ahead);
+            if (obstacle.isPresent()) {
+                refuse(request, obstacle.get());
+                continue;
+            }
+            int before = writes.size();
+            for (MappingChange change : request.changes()) {
+                List<Dot> superseded = superseded(change, ahead);
+                if (change.value().isPresent() || !superseded.isEmpty()) {
+                    MappingWrite write = write(request.wallMillis(), change, superseded);
+                    writes.add(write);
+                    tickets.add(request.ticket());
+                    ahead = ahead.apply(write, ignored);
+                }
+            }
+            if (writes.size() == before) { // nothing is there that it could remove
+                answers.add(new Answer(request.ticket(), new WriteOutcome.Done()));
+            }
+        }
+        if (writes.isEmpty()) {
+            return Optional.empty();
+        }
+        inFlight = Optional.of(new Batch(nextBatch++, List.copyOf(writes), List.copyOf(tickets)));
+        return inFlight;
+    }
+
+    public boolean hasBatchInFlight() {
+        return inFlight.isPresent();
+    }
+
+    /// The batch is on the disk. Returns its writes, to be applied and sent now.
+    public List<MappingWrite> durable(long batch) {
+        Batch done = land(batch);
+        done.tickets().stream()
+                .distinct()
+                .forEach(ticket -> answers.add(new Answer(ticket, new WriteOutcome.Done())));
+        return done.writes();
+    }
+
+    /// The batch may not have reached the disk.
+    public void failed(long batch, String reason) {
+        Batch lost = land(batch);
+        writer = null;
+        lost.tickets().stream()
+                .distinct()
+                .forEach(ticket ->
+                        answers.add(new Answer(ticket, new WriteOutcome.Unknown(reason))));
+    }
+
+    /// The batch did not reach the disk and never will, so its numbers are free again.
+    public void refused(long batch, String reason) {
+        Batch lost = land(batch);
+        counter -= lost.writes().size();
+        lost.tickets().stream()
+                .distinct()
+                .forEach(ticket ->
+                        answers.add(new Answer(ticket, new WriteOutcome.Refused(reason))));
+    }
+
+    /// Refuses the writes that are in no batch.
+    public void refuseWaiting(String reason) {
+        waiting.forEach(request -> refuse(request, reason));
+        waiting.clear();
+    }
+
+    public List<Answer> drainAnswers() {
+        List<Answer> drained = List.copyOf(answers);
+        answers.clear();
+        return drained;
+    }
+
+    private Batch land(long batch) {
+        Batch landed =
+                inFlight.filter(flying -> flying.id() == batch)
+                        .orElseThrow(() -> new IllegalStateException("batch " + batch));
+        inFlight = Optional.empty();
+        return landed;
+    }
+
+    private static boolean fits(Request request, int staged) {
+        return staged == 0 || staged + request.changes().size() <= BATCH;
+    }
+
+    private static List<Dot> superseded(MappingChange change, Mappings ahead) {
+        List<Dot> there = ahead.dots(change.key());
+        return change.only().isEmpty()
+                ? there
+                : there.stream().filter(change.only().get()::contains).toList();
+    }
+
+    private MappingWrite write(long wallMillis, MappingChange change, List<Dot> superseded) {
+        if (writer == null) {
+            writer = new WriterId(random.nextLong(), random.nextLong());
+            counter = 0;
+        }
+        Dot dot = new Dot(writer, ++counter);
+        return change.value().isPresent()
+                ? new MappingWrite.Put(
+                        dot, wallMillis, change.key(), change.value().get(), superseded)
+                : new MappingWrite.Remove(dot, change.key(), superseded);
+    }
+
+    /// Why a request's puts must be refused. Sizes are added as if no put replaced a value.
+    private Optional<String> obstacle(Request request, Mappings ahead) {
+        List<MappingChange> puts =
+                request.changes().stream().filter(change -> change.value().isPresent()).toList();
+        if (puts.isEmpty()) {
+            return Optional.empty();
+        }
+        long added =
+                puts.stream()
+                        .map(MappingChange::key)
+                        .filter(key -> !ahead.byKey().containsKey(key))
+                        .distinct()
+                        .count();
+        if (added > 0 && ahead.size() + added > Limits.MAPPINGS) {
+            return Optional.of(
+                    "mappings: %d new, %d already in the mesh (expected: at most %d in total)"
+                            .formatted(added, ahead.size(), Limits.MAPPINGS));
+        }
+        if (writer == null && ahead.writerCount() >= Limits.WRITERS) {
+            return Optional.of(
+                    "too many writers in the mesh (limit: %d)".formatted(Limits.WRITERS));
+        }
+        long bytes = puts.stream().mapToLong(MappingChange::bytes).sum();
+        if (ahead.bytes() + bytes > Limits.MAPPINGS_BYTES) {
+            return Optional.of(
+                    "mappings: %d new bytes, %d already in the mesh (expected: at most %d in total)"
+                            .formatted(bytes, ahead.bytes(), Limits.MAPPINGS_BYTES));
+        }
+        return puts.stream()
+                .map(change -> change.value().get().length())
+                .filter(length -> length > Limits.VALUE_BYTES)
+                .findFirst()
+                .map(length ->
+                        "value: %d bytes (expected: <= %d)".formatted(length, Limits.VALUE_BYTES));
+    }
+
+    private void refuse(Request request, String reason) {
+        answers.add(new Answer(request.ticket(), new WriteOutcome.Refused(reason)));
+    }
+}

@@ -1,0 +1,400 @@
+package io.epmesh.gossip.replica;
+
+import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.OwnerEntries;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.entries.Liveness;
+import io.epmesh.gossip.entries.Neighbours;
+import io.epmesh.gossip.entries.OwnEntries;
+import io.epmesh.gossip.entries.Owner;
+import io.epmesh.gossip.entries.Owners;
+import io.epmesh.gossip.mappings.MappingReplica;
+import io.epmesh.gossip.wire.Message.Header;
+import io.epmesh.gossip.wire.Message.MappingsPull;
+import io.epmesh.gossip.wire.Message.MappingsState;
+import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.OwnerDelta;
+import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.OwnersPull;
+import io.epmesh.gossip.wire.Message.Summary;
+import io.epmesh.gossip.wire.Message.Witness;
+import io.epmesh.gossip.wire.Message.WriterLine;
+import io.epmesh.gossip.wire.Message.WriterState;
+import io.epmesh.gossip.wire.Outbox;
+import io.epmesh.gossip.wire.StateBatches;
+import io.epmesh.gossip.wire.Verdict;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/// Finds differences between peers, and repairs them. Owned by the gossip thread.
+///
+/// ```
+/// to each neighbour that Liveness asks, and to a few when a pull has brought news:
+///   A → B  Summary              digests of both sections, an answer is wanted
+///   B → A  Summary              the same
+///   A → B  OwnersPull           where they differ: what A holds, in lines
+///   B → A  OwnerState, …Delta   what is newer at B; and if something is older there,
+///   B → A  OwnersPull           for that alone, which A answers
+/// ```
+///
+/// Mappings are compared the same way, by writer. This is push-pull anti-entropy, after Demers et
+/// al., "Epidemic algorithms for replicated database maintenance" (1987).
+final class AntiEntropy {
+    /// The longest pause between two searches for unknown peers.
+    private static final long SEEK_NANOS = 1_000_000_000L;
+
+    /// The first such pause. It grows with this peer's age while the peer is alone.
+    private static final long FIRST_SEEK_NANOS = 50_000_000L;
+
+    private static final int SEEK_SHARE = 16;
+
+    /// How many neighbours are asked at once when there is news.
+    private static final int GREETED = 3;
+
+    /// A question for all that differs has a line for each known peer. If there are more than this,
+    /// it is sent only for a difference that lasts, since in a large mesh some news is always under
+    /// way.
+    private static final int FEW_LINES = 1_000;
+
+    /// How long news may be under way in a large mesh. The end of a peer takes longest.
+    private static final long SPREAD_NANOS = 500_000_000L;
+
+    private final PeerId self;
+    private final OwnEntries own;
+    private final Owners owners;
+    private final MappingReplica mappings;
+    private final Liveness liveness;
+    private final Neighbours neighbours;
+    private final Outbox outbox;
+    private final RandomGenerator random;
+    private final LargeAnswers large = new LargeAnswers();
+    private final long startedAt;
+    private long soughtAt;
+
+    /// Neighbours may lack news that this peer has.
+    private boolean stirred;
+
+    /// When all that differs was last asked for, or first left to what is under way.
+    private long pulledAt;
+
+    /// Peers that differed, and by how much. They may be equal as soon as what is under way has
+    /// arrived.
+    private final Map<PeerId, Long> unequal = new LinkedHashMap<>();
+
+    /// Those that have had time for that.
+    private final Map<PeerId, Long> stillUnequal = new HashMap<>();
+
+    /// What another peer holds of an owner.
+    private record Held(Stamp stamp, Verdict verdict) {
+        static final Held NOTHING = new Held(Stamp.NONE, Verdict.NONE);
+
+        static Held in(OwnerLine line) {
+            return new Held(line.stamp(), line.verdict());
+        }
+    }
+
+    AntiEntropy(
+            PeerId self,
+            OwnEntries own,
+            Owners owners,
+            MappingReplica mappings,
+            Liveness liveness,
+            Neighbours neighbours,
+            Outbox outbox,
+            RandomGenerator random,
+            long now) {
+        this.self = self;
+        this.own = own;
+        this.owners = owners;
+        this.mappings = mappings;
+        this.liveness = liveness;
+        this.neighbours = neighbours;
+        this.outbox = outbox;
+        this.random = random;
+        this.startedAt = now;
+        this.soughtAt = now - SEEK_NANOS;
+        this.pulledAt = now - Owner.PULL_NANOS;
+    }
+
+    Digest digest() {
+        return new Digest(owners.fingerprint(), mappings.now().fingerprint());
+    }
+
+    private Summary question() {
+        return new Summary(true, digest(), Optional.empty(), Optional.empty());
+    }
+
+    /// All owners as this peer knows them.
+    List<OwnerLine> ownerLines(long now) {
+        return owners.lines(liveness.beat(), now);
+    }
+
+    void tick(long now) {
+        // Version 1 peers send changes only to JGroups members, so this peer asks for them.
+        Set<PeerId> asked = new LinkedHashSet<>();
+        liveness.awaitingBeat(now).forEach(owner -> asked.add(owner.id()));
+        liveness.due(now).ifPresent(asked::add);
+        asked.forEach(this::greet);
+        if (now - soughtAt >= seekNanos(now)) {
+            soughtAt = now;
+            outbox.seek(question());
+        }
+        if (stirred) {
+            stirred = false;
+            greet(neighbours.own());
+        }
+        if (!unequal.isEmpty() && now - pulledAt >= pause()) {
+            greet(unequal.keySet());
+            stillUnequal.clear();
+            stillUnequal.putAll(unequal);
+            unequal.clear();
+        }
+        pullWanted(now);
+    }
+
+    /// Asks again for entries that were announced. If many are missing, one neighbour is asked for
+    /// all of them, since it would take a new connection to ask each owner.
+    private void pullWanted(long now) {
+        List<Owner> wanted = new ArrayList<>();
+        for (Owner owner : owners.behind()) {
+            if (isWanted(owner, now) && owner.mayPull(now)) {
+                wanted.add(owner);
+            }
+        }
+        if (wanted.size() > GREETED) {
+            List<OwnerLine> lines = wanted.stream().map(owner -> owner.line(now)).toList();
+            outbox.send(someNeighbour(wanted.getFirst()), new OwnersPull(false, false, lines));
+        } else {
+            for (Owner owner : wanted) {
+                PeerId holder = random.nextBoolean() ? owner.id() : someNeighbour(owner);
+                outbox.send(holder, new OwnersPull(false, false, List.of(owner.line(now))));
+            }
+        }
+    }
+
+    /// How long until the next [#tick] is due.
+    long nextTickIn(long now) {
+        if (stirred || owners.behind().stream().anyMatch(owner -> isWanted(owner, now))) {
+            return Liveness.TICK_NANOS;
+        }
+        if (!unequal.isEmpty()) {
+            return Math.max(1, pulledAt + pause() - now);
+        }
+        // Among others, the search waits for their next question, to wake this peer only once.
+        return owners.isAlone() ? Math.max(1, soughtAt + seekNanos(now) - now) : Liveness.ASK_NANOS;
+    }
+
+    private boolean isLarge() {
+        return owners.all().size() > FEW_LINES;
+    }
+
+    /// How long after [#pulledAt] to compare again with those that differed.
+    private long pause() {
+        return isLarge() ? SPREAD_NANOS : Owner.PULL_NANOS;
+    }
+
+    private long seekNanos(long now) {
+        return owners.isAlone()
+                ? Math.clamp((now - startedAt) / SEEK_SHARE, FIRST_SEEK_NANOS, SEEK_NANOS)
+                : SEEK_NANOS;
+    }
+
+    /// Whether to go on asking for its newest entries. If it ended right after it was met, no other
+    /// peer knows it, so nobody would ever say that it is gone.
+    private static boolean isWanted(Owner owner, long now) {
+        return owner.isBehind()
+                && !owner.isEnded()
+                && (owner.phase() != Owner.Phase.MET
+                        || owner.silentNanos(now) < Liveness.SILENT_NANOS);
+    }
+
+    /// The owner may be unreachable while others have its news.
+    private PeerId someNeighbour(Owner owner) {
+        List<PeerId> others = new ArrayList<>(neighbours.own());
+        others.remove(owner.id());
+        return others.isEmpty() ? owner.id() : others.get(random.nextInt(others.size()));
+    }
+
+    /// Compares state with some of these peers.
+    private void greet(Set<PeerId> peers) {
+        List<PeerId> some = new ArrayList<>(peers);
+        while (some.size() > GREETED) {
+            some.remove(random.nextInt(some.size()));
+        }
+        some.forEach(this::greet);
+    }
+
+    /// Compares state with one peer.
+    void greet(PeerId peer) {
+        outbox.send(peer, question());
+    }
+
+    /// Notes that neighbours may lack news that no flood brings them.
+    void stir() {
+        stirred = true;
+    }
+
+    /// Pulls what differs. A peer that wants an answer does so itself; in a [Survey] both do.
+    void compare(PeerId sender, Summary theirs, long now) {
+        if (theirs.answerWanted() && theirs.question().isEmpty()) {
+            return;
+        }
+        Digest ours = digest();
+        long difference = ours.owners() - theirs.digest().owners();
+        if (difference != 0) {
+            pullAll(sender, difference, theirs.question().isPresent(), now);
+        }
+        if (ours.mappings() != theirs.digest().mappings()) {
+            outbox.send(sender, new MappingsPull(true, mappings.now().lines()));
+        }
+    }
+
+    /// Asks for all that differs, now or when what is under way has arrived.
+    private void pullAll(PeerId peer, long difference, boolean isSurvey, long now) {
+        boolean hasWaited = now - pulledAt >= pause();
+        Long before = stillUnequal.remove(peer);
+        boolean lasts = before != null && before == difference;
+        if (isSurvey || (hasWaited && (lasts || !isLarge()))) {
+            pulledAt = now;
+            outbox.send(peer, new OwnersPull(true, true, owners.lines(liveness.beat(), now)));
+        } else {
+            pulledAt = hasWaited ? now : pulledAt;
+            unequal.put(peer, difference);
+        }
+    }
+
+    /// Asks an owner for its newest entries. This is repeated until they are here.
+    void pull(Owner owner, long now) {
+        pull(owner, owner.id(), now);
+    }
+
+    /// Asks a peer that holds newer entries of an owner for them.
+    void pull(Owner owner, PeerId holder, long now) {
+        if (owner.mayPull(now)) {
+            outbox.send(holder, new OwnersPull(false, false, List.of(owner.line(now))));
+        }
+    }
+
+    void pullMappings(PeerId from, long now) {
+        owners.find(from)
+                .filter(sender -> sender.mayPullMappings(now))
+                .ifPresent(_ -> outbox.send(from, new MappingsPull(false, mappings.now().lines())));
+    }
+
+    void answer(Header sender, MappingsPull pull, long now) {
+        long asker = sender.beat().incarnation();
+        List<WriterState> news = mappings.now().newsFor(pull.lines());
+        long held = pull.lines().stream().mapToLong(WriterLine::hash).sum();
+        if (large.maySend(sender, Optional.empty(), held, StateBatches.size(news), now)) {
+            StateBatches.of(news)
+                    .forEach(
+                            batch -> outbox.send(sender.sender(), new MappingsState(asker, batch)));
+        }
+        if (pull.mayAskBack() && mappings.now().mayLearnFrom(pull.lines())) {
+            outbox.send(sender.sender(), new MappingsPull(false, mappings.now().lines()));
+        }
+    }
+
+    void answer(Header asker, OwnersPull pull, long now) {
+        PeerId sender = asker.sender();
+        Set<PeerId> listed = new HashSet<>();
+        List<OwnerLine> older = new ArrayList<>();
+        List<OwnerLine> fresher = new ArrayList<>();
+        for (OwnerLine theirs : pull.lines()) {
+            listed.add(theirs.owner());
+            if (theirs.owner().equals(self)) {
+                sendOwn(asker, theirs, now);
+                continue;
+            }
+            Optional<Owner> known = owners.find(theirs.owner());
+            if (known.isPresent()) {
+                Owner owner = known.get();
+                OwnerLine ours = owner.line(now);
+                if (isNewer(ours, theirs)) {
+                    send(asker, owner, Held.in(theirs), now);
+                } else if (isFresher(ours, theirs)) {
+                    fresher.add(ours);
+                }
+                if (isNewer(theirs, ours) && pull.mayAskBack() && owner.mayPull(now)) {
+                    older.add(ours);
+                }
+            }
+        }
+        if (pull.all()) {
+            sendUnlisted(asker, listed, now);
+        }
+        if (!fresher.isEmpty()) {
+            outbox.send(sender, new Witness(fresher));
+        }
+        if (!older.isEmpty()) {
+            outbox.send(sender, new OwnersPull(false, false, older));
+        }
+    }
+
+    private void sendUnlisted(Header asker, Set<PeerId> listed, long now) {
+        for (Owner owner : owners.all()) {
+            if (!listed.contains(owner.id()) && owner.stamp().isAfter(Stamp.NONE)) {
+                send(asker, owner, Held.NOTHING, now);
+            }
+        }
+        if (!listed.contains(self)) {
+            sendOwnState(asker, Held.NOTHING, now);
+        }
+    }
+
+    private void send(Header asker, Owner owner, Held held, long now) {
+        if (large.maySend(asker, Optional.of(owner.id()), held, owner.bytes(), now)) {
+            outbox.send(asker.sender(), Owners.state(owner, now));
+        }
+    }
+
+    private void sendOwn(Header asker, OwnerLine theirs, long now) {
+        if (theirs.stamp().equals(own.stamp())) {
+            return;
+        }
+        Optional<OwnerDelta> delta =
+                theirs.is(Mark.QUARANTINED) ? Optional.empty() : own.since(theirs.stamp());
+        if (delta.isEmpty()) {
+            sendOwnState(asker, Held.in(theirs), now);
+        } else if (large.maySend(
+                asker, Optional.of(self), Held.in(theirs), bytes(delta.get()), now)) {
+            outbox.send(asker.sender(), delta.get());
+        }
+    }
+
+    private static long bytes(OwnerDelta delta) {
+        return OwnerEntries.bytes(delta.puts())
+                + delta.removed().stream().mapToLong(key -> key.name().length()).sum();
+    }
+
+    private void sendOwnState(Header asker, Held held, long now) {
+        if (large.maySend(asker, Optional.of(self), held, own.bytes(), now)) {
+            outbox.send(asker.sender(), owners.ownState(liveness.beat()));
+        }
+    }
+
+    /// Whether `one` could change what `other` says of an owner: that it runs, is in doubt, or
+    /// gone. Two that both know it to be running need not agree on its last beat.
+    private static boolean isFresher(OwnerLine one, OwnerLine other) {
+        if (one.is(Mark.GONE) != other.is(Mark.GONE)) {
+            return one.is(Mark.GONE) || one.beat().isAfter(other.beat());
+        }
+        return other.is(Mark.DOUBTED)
+                && (one.beat().isAfter(other.beat()) || !one.is(Mark.DOUBTED));
+    }
+
+    /// Whether `one` has newer entries than `other`, or a newer verdict on the same ones.
+    private static boolean isNewer(OwnerLine one, OwnerLine other) {
+        int byStamp = one.stamp().compareTo(other.stamp());
+        return byStamp > 0 || (byStamp == 0 && one.verdict().isAfter(other.verdict()));
+    }
+}

@@ -1,0 +1,476 @@
+package io.epmesh.gossip.runtime;
+
+import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Bytes;
+import io.epmesh.gossip.Changes;
+import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.GossipStatistics;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.Limits;
+import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.Network;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Publication;
+import io.epmesh.gossip.Reach;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.Standing;
+import io.epmesh.gossip.UnavailableException;
+import io.epmesh.gossip.Vitals;
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.gossip.entries.Liveness;
+import io.epmesh.gossip.entries.Owners;
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.journal.Journal;
+import io.epmesh.gossip.mappings.JournalCodec;
+import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.mappings.Writes;
+import io.epmesh.gossip.replica.Ready;
+import io.epmesh.gossip.replica.Replica;
+import io.epmesh.gossip.wire.MalformedMessageException;
+import io.epmesh.gossip.wire.Packet;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+import org.pcollections.PMap;
+
+/// Runs the replication of one peer. The thread `gossip` owns the core, takes events from one
+/// bounded queue, and does what the core wants done. Any thread may call any method; only [#close]
+/// and [#awaitJournal] wait for network or disk.
+public final class Gossip implements AutoCloseable {
+    private static final long HEARD_NANOS = 500_000_000L;
+    private static final long CLOSE_MILLIS = 2_000;
+
+    /// Receives events, usually on the gossip thread. Must return quickly and never block.
+    public interface Listener {
+        /// The state has changed.
+        ///
+        /// @param snapshot the newest state
+        /// @param changes differences from the previous one
+        void published(Snapshot snapshot, Changes changes);
+
+        /// Another peer uses this peer's id, after a data directory was cloned or restored, or this
+        /// peer was forgotten while it was cut off. It must continue under a new id.
+        void identityTaken();
+
+        /// A bug has stopped the core or the journal.
+        ///
+        /// @param bug what it threw
+        void failed(Throwable bug);
+    }
+
+    /// What this peer publishes about itself. Thread-safe.
+    public interface Self {
+        /// {@return its entries, read again after each [#ownChanged]; immutable}
+        PMap<Key, Bytes> entries();
+
+        /// {@return its current state, without blocking}
+        Vitals vitals();
+    }
+
+    private final Replica replica;
+    private final Network network;
+    private final Self own;
+    private final Listener listener;
+    private final Optional<JournalWriter> journal;
+    private final Inbox inbox = new Inbox();
+    private final Traffic sent = new Traffic();
+    private final Traffic received = new Traffic();
+    private final Pulse pulse = new Pulse();
+    private final Watchdog watchdog = new Watchdog();
+    private final Map<Long, CompletableFuture<WriteOutcome>> writes = new HashMap<>();
+    private final PendingSurveys surveys = new PendingSurveys();
+    private final AtomicBoolean ownDirty = new AtomicBoolean();
+    private final AtomicLong tickets = new AtomicLong();
+    private final Thread thread;
+
+    /// Replaced by the gossip thread now and then, never modified.
+    private volatile Map<PeerId, Long> heardAt = Map.of();
+
+    private volatile Snapshot snapshot;
+    private volatile boolean stopped;
+
+    /// Prepares replication. Publishes the journal's state before it returns.
+    ///
+    /// @param identity of this run
+    /// @param journal open; empty if the data directory cannot be written, and then no mapping can
+    ///   be written
+    /// @param network not started yet
+    /// @param own what this peer publishes about itself
+    /// @param random must be secure, since it draws the writer's id
+    /// @param listener notified of every change
+    /// @return replication, not started yet
+    /// @throws IOException if this version cannot read the journal
+    public static Gossip of(
+            Identity identity,
+            Optional<Journal.Opened> journal,
+            Network network,
+            Self own,
+            RandomGenerator random,
+            Listener listener)
+            throws IOException {
+        Mappings restored = Mappings.EMPTY;
+        for (byte[] record : journal.map(Journal.Opened::records).orElse(List.of())) {
+            try {
+                restored = JournalCodec.replay(restored, record);
+            } catch (MalformedMessageException e) {
+                throw new IOException(
+                        "the journal contains a record that this version cannot read: "
+                                + e.getMessage(),
+                        e);
+            }
+        }
+        return new Gossip(
+                identity,
+                restored,
+                journal.map(Journal.Opened::journal),
+                network,
+                own,
+                random,
+                listener);
+    }
+
+    private Gossip(
+            Identity identity,
+            Mappings restored,
+            Optional<Journal> journal,
+            Network network,
+            Self own,
+            RandomGenerator random,
+            Listener listener) {
+        this.replica =
+                new Replica(
+                        new Owners(identity.peer(), identity.incarnation()),
+                        restored,
+                        random,
+                        System.nanoTime(),
+                        own::vitals);
+        this.network = network;
+        this.own = own;
+        this.listener = listener;
+        this.journal = journal.map(open -> new JournalWriter(open, System::nanoTime, new Disk()));
+        this.thread = new Thread(this::run, "gossip");
+        watchdog.watch(thread, pulse);
+        this.journal.ifPresent(disk -> watchdog.watch(disk.thread(), disk.pulse()));
+        this.snapshot = begin();
+    }
+
+    private Snapshot begin() {
+        replica.own(own.entries());
+        Publication first =
+                replica.ready()
+                        .publication()
+                        .orElseThrow(() -> new IllegalStateException("nothing to publish"));
+        listener.published(first.snapshot(), first.changes());
+        return first.snapshot();
+    }
+
+    /// Starts the threads and the network, and returns at once.
+    public void start() {
+        thread.start();
+        journal.ifPresent(JournalWriter::start);
+        watchdog.start();
+        network.start(new Wire());
+    }
+
+    /// {@return the newest state; it has only this peer until others are met}
+    public Snapshot snapshot() {
+        return snapshot;
+    }
+
+    /// How long ago another peer was last known to be running, to within about two seconds.
+    ///
+    /// @param peer any other peer
+    /// @return empty until it is heard of
+    public Optional<Duration> silence(PeerId peer) {
+        Long at = heardAt.get(peer);
+        return at == null
+                ? Optional.empty()
+                : Optional.of(Duration.ofNanos(Math.max(0, System.nanoTime() - at)));
+    }
+
+    /// This peer's own entries have changed. Never lost: the gossip thread reads them.
+    public void ownChanged() {
+        if (!ownDirty.getAndSet(true)) {
+            inbox.wake();
+        }
+    }
+
+    /// Puts a mapping.
+    ///
+    /// @param key the mapping's key
+    /// @param value at most `Limits.VALUE_BYTES`
+    /// @return the outcome, complete when it is durable
+    public CompletionStage<WriteOutcome> put(Key key, Bytes value) {
+        return write(List.of(MappingChange.put(key, value)));
+    }
+
+    /// Removes what this peer now knows under a key. Succeeds if there is nothing.
+    ///
+    /// @param key the mapping's key
+    /// @return the outcome, complete when it is durable
+    public CompletionStage<WriteOutcome> remove(Key key) {
+        return write(List.of(MappingChange.remove(key)));
+    }
+
+    /// Makes several changes of mappings, all or none.
+    ///
+    /// @param changes 1..[Limits#CHANGES]
+    /// @return the outcome, complete when they are durable
+    /// @throws IllegalArgumentException if there are none, or too many
+    public CompletionStage<WriteOutcome> write(List<MappingChange> changes) {
+        CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
+        if (journal.isEmpty()) {
+            answer.complete(
+                    new WriteOutcome.Refused(
+                            "this peer cannot store mappings in its data-dir; see its log"));
+            return answer;
+        }
+        Writes.Request request =
+                new Writes.Request(tickets.incrementAndGet(), System.currentTimeMillis(), changes);
+        offer(
+                answer,
+                (core, _) -> {
+                    writes.put(request.ticket(), answer);
+                    core.write(request);
+                });
+        return answer;
+    }
+
+    /// Removes the entries of a peer that is not living from the mesh, for good.
+    ///
+    /// @param peer the owner
+    /// @return the outcome
+    public CompletionStage<WriteOutcome> forget(PeerId peer) {
+        CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
+        offer(answer, (core, now) -> answer.complete(core.forget(peer, now)));
+        return answer;
+    }
+
+    /// Removes this peer's entries from the mesh, for good. Call this last before [#close].
+    ///
+    /// @return the outcome
+    public CompletionStage<WriteOutcome> leave() {
+        CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
+        offer(
+                answer,
+                (core, _) -> {
+                    core.leave();
+                    answer.complete(new WriteOutcome.Done());
+                });
+        return answer;
+    }
+
+    /// Publishes findings about an orphaned owner's entries.
+    ///
+    /// @param owner whose entries were checked
+    /// @param seen its last beat in the snapshot that was used
+    /// @param findings for each entry that was checked
+    public void judge(PeerId owner, Beat seen, PMap<Key, Finding> findings) {
+        inbox.tell((core, _) -> core.judge(owner, seen, findings)); // if lost, it is checked again
+    }
+
+    /// Asks other living peers for their state, after a survey that is already running.
+    ///
+    /// @param reach whom to ask at least
+    /// @return the standing of this peer and of those asked, empty for those that did not answer in
+    ///   600 ms; fails with [UnavailableException] if this peer cannot ask
+    public CompletionStage<Map<PeerId, Optional<Standing>>> standings(Reach reach) {
+        CompletableFuture<Map<PeerId, Optional<Standing>>> answer = new CompletableFuture<>();
+        inbox.ask(
+                (core, now) -> surveys.ask(reach, answer, core, now),
+                reason -> answer.completeExceptionally(new UnavailableException(reason)));
+        return answer;
+    }
+
+    /// Stops the threads, the journal and the network, within a few seconds.
+    @Override
+    public void close() {
+        stopped = true;
+        inbox.wake();
+        watchdog.stop();
+        try {
+            thread.join(CLOSE_MILLIS);
+            network.close();
+            if (journal.isPresent()) {
+                journal.get().stop(CLOSE_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Waits until the journal is closed. If the disk hangs, that may be long after [#close].
+    /// Nothing else may write to it before then.
+    ///
+    /// @throws InterruptedException if the calling thread is interrupted
+    public void awaitJournal() throws InterruptedException {
+        if (journal.isPresent()) {
+            journal.get().awaitEnd();
+        }
+    }
+
+    private void offer(CompletableFuture<WriteOutcome> answer, Inbox.Event event) {
+        if (stopped) {
+            answer.complete(new WriteOutcome.Refused(Inbox.STOPPED));
+        } else {
+            inbox.ask(event, reason -> answer.complete(new WriteOutcome.Refused(reason)));
+        }
+    }
+
+    private void run() {
+        try {
+            long tickAt = System.nanoTime();
+            long heardTakenAt = tickAt;
+            while (!stopped) {
+                long wait = surveys.dueIn(System.nanoTime(), tickAt - System.nanoTime());
+                inbox.take(replica, Math.min(wait, tickAt - System.nanoTime()), pulse);
+                long now = System.nanoTime();
+                if (ownDirty.getAndSet(false)) {
+                    replica.own(own.entries());
+                }
+                boolean due = now - tickAt >= 0;
+                if (due) {
+                    replica.tick(tickAt, now);
+                    if (now - heardTakenAt >= HEARD_NANOS) {
+                        heardTakenAt = now;
+                        heardAt = replica.heardAt(now);
+                    }
+                }
+                long next = now + replica.nextTickIn(now);
+                // A tick that is near stays, or each message would put it off.
+                boolean near = !due && tickAt - now <= Liveness.TICK_NANOS;
+                tickAt = near && next - tickAt > 0 ? tickAt : next;
+                carryOut(replica.ready(), now);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error bug) {
+            listener.failed(bug);
+        }
+        stopped = true;
+        inbox.close();
+        replica.refuseWaiting(Inbox.STOPPED).forEach(this::answer);
+        writes.values()
+                .forEach(waiting -> waiting.complete(new WriteOutcome.Unknown(Inbox.STOPPED)));
+        surveys.abandon();
+        pulse.waiting();
+    }
+
+    private void carryOut(Ready ready, long now) {
+        journal.ifPresent(disk -> {
+            ready.taken().forEach(record -> disk.remote(record.unsafeArray()));
+            // Before the batch, since batches may follow each other without a pause.
+            if (disk.wantsWhole() && (ready.batch().isPresent() || replica.isSettled())) {
+                disk.whole(replica.mappings());
+            }
+            ready.batch().ifPresent(batch -> toDisk(disk, batch));
+        });
+        // Sent before this peer shows it, since others get it a hop later.
+        for (Packet packet : ready.packets()) {
+            sent.count(packet.bytes().unsafeArray());
+            switch (packet) {
+                case Packet.To to -> network.send(to.peer(), to.bytes().unsafeArray());
+                case Packet.ToStranger to -> network.sendToStranger(to.bytes().unsafeArray());
+            }
+        }
+        ready.publication()
+                .ifPresent(publication -> {
+                    snapshot = publication.snapshot();
+                    listener.published(publication.snapshot(), publication.changes());
+                });
+        ready.answers().forEach(this::answer);
+        if (surveys.answer(replica, now)) {
+            inbox.wake(); // its question is in the next step's output
+        }
+        if (ready.foreignSelf()) {
+            listener.identityTaken();
+            stopped = true;
+        }
+    }
+
+    private void answer(Writes.Answer answer) {
+        CompletableFuture<WriteOutcome> waiting = writes.remove(answer.ticket());
+        if (waiting != null) {
+            waiting.complete(answer.outcome());
+        }
+    }
+
+    private void toDisk(JournalWriter disk, Writes.Batch batch) {
+        if (!disk.local(batch, replica.mappings())) {
+            replica.refused(batch.id(), "busy: the disk cannot keep up. Try again later");
+            inbox.wake(); // the answers are in the next step's output
+        }
+    }
+
+    /// Messages and hints are lost if there are too many. Anti-entropy repairs that.
+    private final class Wire implements Network.Listener {
+        @Override
+        public void listens() {
+            inbox.tell((core, _) -> core.listens());
+        }
+
+        @Override
+        public void received(byte[] message) {
+            Gossip.this.received.count(message);
+            inbox.arrived(message);
+        }
+
+        @Override
+        public void asked(PeerId peer) {
+            inbox.tell((core, _) -> core.asked(peer));
+        }
+
+        @Override
+        public void missed(PeerId peer) {
+            inbox.tell((core, now) -> core.missed(peer, now));
+        }
+
+        @Override
+        public void suspected(PeerId peer) {
+            inbox.tell((core, now) -> core.suspected(peer, now));
+        }
+    }
+
+    /// The journal's thread waits until its reports are queued. The gossip thread never waits.
+    private final class Disk implements JournalWriter.Listener {
+        @Override
+        public void durable(long batch) {
+            inbox.report((core, _) -> core.durable(batch));
+        }
+
+        @Override
+        public void refused(long batch, String reason) {
+            inbox.report((core, _) -> core.refused(batch, reason));
+        }
+
+        @Override
+        public void failed(long batch, String reason) {
+            inbox.report((core, _) -> core.failed(batch, reason));
+        }
+
+        @Override
+        public void broken(Throwable bug) {
+            stopped = true;
+            listener.failed(bug);
+        }
+    }
+
+    /// {@return counts since the start}
+    public GossipStatistics statistics() {
+        return new GossipStatistics(
+                sent.counts(),
+                received.counts(),
+                inbox.size(),
+                inbox.droppedCount(),
+                watchdog.stallCount(),
+                journal.map(JournalWriter::syncs).orElseGet(Stopwatch::new).timings());
+    }
+}

@@ -1,0 +1,153 @@
+package io.epmesh.gossip.runtime;
+
+import io.epmesh.gossip.replica.Replica;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/// The queue of events for the gossip thread. Any thread may add events; only the gossip thread
+/// takes them, and closes the queue.
+///
+/// ```
+/// full    messages are dropped and counted, and anti-entropy repairs the loss;
+///         requests are refused; reports of the disk wait
+/// closed  no queued event happens any more, and requests are refused
+/// ```
+final class Inbox {
+    private static final Logger LOG = System.getLogger(Inbox.class.getName());
+    private static final int SIZE = 16_384;
+
+    /// Limit for messages, since a full queue of large ones would fill a peer's memory.
+    static final long BYTES = 64 << 20;
+
+    /// Events that are taken at once, before their effects are carried out.
+    private static final int HANDFUL = 1_000;
+
+    static final String STOPPED = "this peer has stopped";
+
+    private final BlockingQueue<Event> queue = new ArrayBlockingQueue<>(SIZE);
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong dropped = new AtomicLong();
+    private volatile boolean closed;
+
+    /// An event for the core.
+    interface Event {
+        void happen(Replica replica, long now);
+
+        /// The event will not happen.
+        default void abandon() {}
+    }
+
+    /// An event whose caller waits.
+    private record Asked(Event event, Consumer<String> refuse) implements Event {
+        @Override
+        public void happen(Replica replica, long now) {
+            event.happen(replica, now);
+        }
+
+        @Override
+        public void abandon() {
+            refuse.accept(STOPPED);
+        }
+    }
+
+    /// A message that has arrived.
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Arrived(byte[] message, AtomicLong bytes) implements Event {
+        @Override
+        public void happen(Replica replica, long now) {
+            bytes.addAndGet(-message.length);
+            replica.received(message, now);
+        }
+    }
+
+    /// Wakes the gossip thread. If the queue is full, it is awake already.
+    void wake() {
+        queue.offer((_, _) -> {});
+    }
+
+    /// Adds another peer's message. If it is lost, anti-entropy repairs that.
+    void arrived(byte[] message) {
+        boolean hasRoom = bytes.addAndGet(message.length) <= BYTES;
+        if (!hasRoom || !queue.offer(new Arrived(message, bytes))) {
+            bytes.addAndGet(-message.length);
+            drop();
+        }
+    }
+
+    /// Adds an event that will be repeated if it is lost.
+    void tell(Event event) {
+        if (!queue.offer(event)) {
+            drop();
+        }
+    }
+
+    private void drop() {
+        long lost = dropped.incrementAndGet();
+        if (Long.bitCount(lost) == 1) {
+            LOG.log(Level.WARNING, "gossip: the queue is full; events dropped so far: {0}", lost);
+        }
+    }
+
+    /// Adds an event whose caller waits: it happens, or is refused with a reason.
+    void ask(Event event, Consumer<String> refuse) {
+        if (closed) {
+            refuse.accept(STOPPED);
+        } else if (!queue.offer(new Asked(event, refuse))) {
+            refuse.accept("busy: %d events are queued. Try again later".formatted(SIZE));
+        } else if (closed) {
+            abandonQueued();
+        }
+    }
+
+    /// Adds an event that must not be lost: waits for room, unless the queue is closed.
+    void report(Event event) {
+        try {
+            while (!closed && !queue.offer(event, 100, TimeUnit.MILLISECONDS)) {
+                Thread.onSpinWait();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    int size() {
+        return queue.size();
+    }
+
+    long droppedCount() {
+        return dropped.get();
+    }
+
+    /// Runs the next events. Waits up to `nanos` for the first one.
+    ///
+    /// @param pulse notified while this waits
+    void take(Replica replica, long nanos, Pulse pulse) throws InterruptedException {
+        Event event = queue.poll();
+        if (event == null) {
+            pulse.waiting();
+            event = queue.poll(nanos, TimeUnit.NANOSECONDS);
+        }
+        pulse.working();
+        for (int taken = 1; event != null; taken++) {
+            event.happen(replica, System.nanoTime());
+            event = taken < HANDFUL ? queue.poll() : null;
+        }
+    }
+
+    /// No event happens from now on.
+    void close() {
+        closed = true;
+        abandonQueued();
+    }
+
+    private void abandonQueued() {
+        for (Event event = queue.poll(); event != null; event = queue.poll()) {
+            event.abandon();
+        }
+    }
+}

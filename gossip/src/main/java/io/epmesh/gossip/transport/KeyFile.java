@@ -1,0 +1,68 @@
+package io.epmesh.gossip.transport;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import org.jspecify.annotations.Nullable;
+
+/// A key file that is read again while the peer runs, so a key can be replaced without a restart.
+/// Confined to the thread `gossip-join`.
+public final class KeyFile {
+    private static final System.Logger LOG = System.getLogger(KeyFile.class.getName());
+
+    /// Matches no file, so the first check reads the file again, in case it has changed meanwhile.
+    private static final Stamp UNSEEN = new Stamp(FileTime.fromMillis(0), -1, null);
+
+    private final Path file;
+    private MeshKey key;
+    private Stamp stamp;
+
+    /// Detects changes of a file without reading it.
+    ///
+    /// @param inode changes with a rename
+    private record Stamp(FileTime modified, long size, @Nullable Object inode) {
+        static Stamp of(Path file) throws IOException {
+            BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
+            return new Stamp(now.lastModifiedTime(), now.size(), now.fileKey());
+        }
+    }
+
+    private KeyFile(Path file, MeshKey key, Stamp stamp) {
+        this.file = file;
+        this.key = key;
+        this.stamp = stamp;
+    }
+
+    public static KeyFile open(Path file) throws IOException {
+        return new KeyFile(file, MeshKey.read(file), UNSEEN);
+    }
+
+    public MeshKey key() {
+        return key;
+    }
+
+    /// Whether the file has another key now, which [#key] returns from then on. If the file cannot
+    /// be used, the last good key stays.
+    public boolean isChanged() {
+        try {
+            Stamp seen = Stamp.of(file);
+            if (seen.equals(stamp)) {
+                return false;
+            }
+            MeshKey now = MeshKey.read(file);
+            stamp = seen;
+            boolean changed = !now.equals(key);
+            key = now;
+            return changed;
+        } catch (IOException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "key-file: cannot use the file, keeping the last good key: {0}",
+                    e.getMessage());
+            return false;
+        }
+    }
+}

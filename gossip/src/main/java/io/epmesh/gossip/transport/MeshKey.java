@@ -1,0 +1,386 @@
+package io.epmesh.gossip.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.epmesh.gossip.TextFile;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslCertificateException;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.MessageDigest;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/// The identity that a mesh's peers share. Every holder of the private key is a peer. Immutable.
+///
+/// A key file is PEM: private keys (PKCS #8, EC) and certificates. The first key and the first
+/// certificate belong together, and are shown to others. Every certificate in the file is trusted
+/// as long as it is there, whatever its name, dates and issuer. To rotate identities, put two into
+/// the file: first the old one in front, on all hosts, then the new one in front, then the new one
+/// alone.
+public final class MeshKey {
+    private static final Pattern BLOCK =
+            Pattern.compile("-----BEGIN ([A-Z ]+)-----([A-Za-z0-9+/=\\s]+)-----END \\1-----");
+
+    private static final int MAX_FILE_BYTES = 64 * 1_024;
+
+    /// A shared identity ends when it is replaced, not on a date that everyone has forgotten.
+    private static final int DAYS = 36_500;
+
+    private static final String ALIAS = "mesh";
+
+    /// For a file that exists for a moment, in its own directory.
+    private static final String PASSWORD = "for-a-moment";
+
+    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+    /// Size of a [#tag].
+    public static final int TAG_LENGTH = 32;
+
+    private static final String MAC = "HmacSHA256";
+
+    /// Starts all tagged data, so that a tag means one thing only.
+    private static final byte[] TAG_PURPOSE = "epmesh beacon\n".getBytes(UTF_8);
+
+    /// The native library makes its own choice. Java's own TLS, where that is missing, runs on the
+    /// C1 compiler, which does not use AES instructions: ChaCha20 is several times as fast there.
+    private static final List<String> SUITES =
+            List.of(
+                    "TLS_CHACHA20_POLY1305_SHA256",
+                    "TLS_AES_128_GCM_SHA256",
+                    "TLS_AES_256_GCM_SHA384");
+
+    private final List<PrivateKey> keys;
+    private final X509Certificate certificate;
+    private final List<X509Certificate> trusted;
+
+    private MeshKey(List<PrivateKey> keys, List<X509Certificate> certificates) {
+        this.keys = List.copyOf(keys);
+        this.certificate = certificates.getFirst();
+        this.trusted = List.copyOf(certificates);
+    }
+
+    /// Reads a key file.
+    ///
+    /// @param file PEM, not readable by everyone
+    /// @return the identity
+    /// @throws IOException says in one sentence what is wrong with the file
+    public static MeshKey read(Path file) throws IOException {
+        checkPermissions(file);
+        if (Files.size(file) > MAX_FILE_BYTES) {
+            throw new IOException(
+                    "%s: too large (expected: at most %d bytes)".formatted(file, MAX_FILE_BYTES));
+        }
+        List<PrivateKey> keys = new ArrayList<>();
+        List<X509Certificate> certificates = new ArrayList<>();
+        Matcher blocks = BLOCK.matcher(text(file));
+        try {
+            while (blocks.find()) {
+                byte[] der = Base64.getMimeDecoder().decode(blocks.group(2));
+                switch (blocks.group(1)) {
+                    case "PRIVATE KEY" ->
+                            keys.add(
+                                    KeyFactory.getInstance("EC")
+                                            .generatePrivate(new PKCS8EncodedKeySpec(der)));
+                    case "CERTIFICATE" ->
+                            certificates.add(
+                                    (X509Certificate)
+                                            CertificateFactory.getInstance("X.509")
+                                                    .generateCertificate(
+                                                            new ByteArrayInputStream(der)));
+                    default ->
+                            throw new IOException(
+                                    "%s: contains a '%s' (expected: PRIVATE KEY and CERTIFICATE)"
+                                            .formatted(file, blocks.group(1)));
+                }
+            }
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
+        }
+        if (keys.isEmpty() || certificates.isEmpty()) {
+            throw new IOException(
+                    "%s: %d keys and %d certificates (expected: at least one of each)"
+                            .formatted(file, keys.size(), certificates.size()));
+        }
+        return new MeshKey(keys, certificates);
+    }
+
+    private static String text(Path file) throws IOException {
+        try {
+            return TextFile.read(file);
+        } catch (TextFile.NotTextException e) {
+            throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
+        } catch (AccessDeniedException e) {
+            throw new IOException(
+                    ("%s: this user cannot read it. Give it a group of the peer's user with"
+                                    + " chgrp, and run chmod g+r on it")
+                            .formatted(file),
+                    e);
+        }
+    }
+
+    /// Creates a new identity.
+    ///
+    /// @param file must not exist yet; readable only by its owner from the first moment
+    /// @throws IOException says in one sentence why that failed
+    public static void create(Path file) throws IOException {
+        Path directory = Files.createTempDirectory("epmesh-key");
+        Path store = directory.resolve("store");
+        try {
+            keytool(store);
+            KeyStore made = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
+            PrivateKey key = (PrivateKey) made.getKey(ALIAS, PASSWORD.toCharArray());
+            String pem =
+                    pem("PRIVATE KEY", key.getEncoded())
+                            + pem("CERTIFICATE", made.getCertificate(ALIAS).getEncoded());
+            Files.createFile(file, OWNER_ONLY);
+            Files.writeString(file, pem);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot read the key that keytool created: " + e.getMessage(), e);
+        } finally {
+            Files.deleteIfExists(store);
+            Files.deleteIfExists(directory);
+        }
+    }
+
+    /// The JDK creates certificates only by this tool.
+    private static void keytool(Path store) throws IOException {
+        Path tool = Path.of(System.getProperty("java.home"), "bin", "keytool");
+        List<String> command =
+                List.of(
+                        tool.toString(),
+                        "-genkeypair",
+                        "-alias",
+                        ALIAS,
+                        "-keyalg",
+                        "EC",
+                        "-groupname",
+                        "secp256r1",
+                        "-sigalg",
+                        "SHA256withECDSA",
+                        "-dname",
+                        "CN=epmesh",
+                        "-validity",
+                        Integer.toString(DAYS),
+                        "-storetype",
+                        "PKCS12",
+                        "-storepass",
+                        PASSWORD,
+                        "-keystore",
+                        store.toString());
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String said = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+        try {
+            if (process.waitFor() != 0) {
+                throw new IOException("keytool: " + said);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while creating the key", e);
+        }
+    }
+
+    private static String pem(String type, byte[] der) {
+        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
+        return "-----BEGIN %s-----%n%s%n-----END %s-----%n".formatted(type, body, type);
+    }
+
+    private static void checkPermissions(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw new IOException(
+                    ("%s: no such file. Create the key once with 'epmesh keys new FILE', and copy"
+                                    + " it to all hosts")
+                            .formatted(file));
+        }
+        if (Files.getFileAttributeView(file, PosixFileAttributeView.class) != null
+                && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
+            throw new IOException(
+                    "%s: other users can read it. Run chmod o-r on it".formatted(file));
+        }
+    }
+
+    /// {@return the context to accept connections: TLS 1.3, both sides authenticate}
+    ///
+    /// @throws IOException says in one sentence why this key cannot be used
+    public SslContext forServer() throws IOException {
+        return build(
+                SslContextBuilder.forServer(keys.getFirst(), certificate)
+                        .clientAuth(ClientAuth.REQUIRE),
+                provider());
+    }
+
+    /// {@return the context to open connections}
+    ///
+    /// @throws IOException says in one sentence why this key cannot be used
+    public SslContext forClient() throws IOException {
+        return forClient(provider());
+    }
+
+    private SslContext forClient(SslProvider provider) throws IOException {
+        return build(
+                SslContextBuilder.forClient().keyManager(keys.getFirst(), certificate), provider);
+    }
+
+    /// {@return a factory for blocking connections, like [#forClient]}
+    ///
+    /// @throws IOException says in one sentence why this key cannot be used
+    public SSLSocketFactory forSockets() throws IOException {
+        return ((JdkSslContext) forClient(SslProvider.JDK)).context().getSocketFactory();
+    }
+
+    /// {@return why Java's own TLS is used, which is slower and takes more memory; empty if the
+    /// native library is used}
+    public static Optional<String> withoutNative() {
+        return OpenSsl.isAvailable()
+                ? Optional.empty()
+                : Optional.of(String.valueOf(OpenSsl.unavailabilityCause().getMessage()));
+    }
+
+    private static SslProvider provider() {
+        return OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
+    }
+
+    /// {@return whether a certificate is one of the mesh's}
+    boolean trusts(X509Certificate shown) {
+        return trusted.contains(shown);
+    }
+
+    /// {@return a proof that a holder of this key made `data`}
+    public byte[] tag(byte[] data) {
+        return tag(keys.getFirst(), data);
+    }
+
+    /// {@return whether one of this file's keys made `tag` for `data`}
+    public boolean made(byte[] tag, byte[] data) {
+        return keys.stream().anyMatch(each -> MessageDigest.isEqual(tag, tag(each, data)));
+    }
+
+    private static byte[] tag(PrivateKey key, byte[] data) {
+        try {
+            Mac mac = Mac.getInstance(MAC);
+            mac.init(new SecretKeySpec(key.getEncoded(), MAC));
+            mac.update(TAG_PURPOSE);
+            return mac.doFinal(data);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has " + MAC, e);
+        }
+    }
+
+    private SslContext build(SslContextBuilder builder, SslProvider provider) throws IOException {
+        return builder.sslProvider(provider)
+                .protocols("TLSv1.3")
+                .ciphers(SUITES)
+                .trustManager(new Pinned())
+                .endpointIdentificationAlgorithm("")
+                // Sessions are never resumed; by default 20,480 are kept, of 3 KiB each.
+                .sessionCacheSize(1)
+                .build();
+    }
+
+    /// The other side has shown a certificate of another mesh.
+    static final class ForeignKeyException extends CertificateException {
+        private static final long serialVersionUID = 1L;
+
+        private ForeignKeyException() {
+            super("not this mesh's key");
+        }
+    }
+
+    /// Trusts exactly the certificates of the file.
+    private final class Pinned extends X509ExtendedTrustManager {
+        /// `X509_V_ERR_SUBJECT_ISSUER_MISMATCH`. For this the native library sends the same alert
+        /// as Java's own TLS: certificate_unknown.
+        private static final int ALERTED_AS_UNKNOWN = 29;
+
+        private void check(X509Certificate[] chain) throws CertificateException {
+            if (chain.length == 0 || !trusts(chain[0])) {
+                throw new OpenSslCertificateException(
+                        new ForeignKeyException(), ALERTED_AS_UNKNOWN);
+            }
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type)
+                throws CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type)
+                throws CertificateException {
+            check(chain);
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof MeshKey that && trusted.equals(that.trusted);
+    }
+
+    @Override
+    public int hashCode() {
+        return trusted.hashCode();
+    }
+}

@@ -1,0 +1,54 @@
+package io.epmesh.gossip.transport;
+
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/// TLS 1.3 with one key: both sides prove that they hold a trusted key. Immutable and thread-safe.
+///
+/// @param key of the mesh
+/// @param server for connections that others open
+/// @param client for connections that this peer opens
+/// @param computing does the expensive part of handshakes, so that those of many strangers do not
+///   delay peers' beats on the event loop
+record Tls(MeshKey key, SslContext server, SslContext client, Executor computing) {
+    /// Less than the total time that a stranger has.
+    private static final long HANDSHAKE_MILLIS = 1_900;
+
+    static Tls of(MeshKey key, Executor computing) throws IOException {
+        return new Tls(key, key.forServer(), key.forClient(), computing);
+    }
+
+    SslHandler accepting(Channel channel) {
+        return limited(server.newHandler(channel.alloc(), computing));
+    }
+
+    SslHandler opening(Channel channel) {
+        return limited(client.newHandler(channel.alloc(), computing));
+    }
+
+    /// Whether the other side of a connection has proved a key that is still trusted.
+    boolean trusts(Channel channel) {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        if (handler == null) {
+            return false;
+        }
+        try {
+            return handler.engine().getSession().getPeerCertificates()[0]
+                            instanceof X509Certificate shown
+                    && key.trusts(shown);
+        } catch (SSLPeerUnverifiedException e) {
+            return true; // nothing proved yet: the handshake under way decides
+        }
+    }
+
+    private static SslHandler limited(SslHandler handler) {
+        handler.setHandshakeTimeout(HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS);
+        return handler;
+    }
+}

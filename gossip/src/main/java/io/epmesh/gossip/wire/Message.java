@@ -1,0 +1,203 @@
+package io.epmesh.gossip.wire;
+
+import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Bytes;
+import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.Vitals;
+import io.epmesh.gossip.WriterId;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// A message between peers. [MessageCodec] has the append-only list of types;
+/// `docs/internals/gossip-protocol.md` shows the bytes.
+public sealed interface Message {
+    /// Identifies the sender. It starts every message, so every message is a beat.
+    ///
+    /// @param version of the sender's newest entries
+    /// @param speaks the sender's protocol version
+    record Header(PeerId sender, Beat beat, long version, int speaks) {
+        /// The header of a peer that speaks this version.
+        public Header(PeerId sender, Beat beat, long version) {
+            this(sender, beat, version, MessageCodec.VERSION);
+        }
+
+        public Stamp stamp() {
+            return new Stamp(beat.incarnation(), version);
+        }
+
+        /// Whether the sender speaks version 1: it needs beats, and forwards nothing.
+        public boolean isOld() {
+            return speaks < 2;
+        }
+    }
+
+    /// Only the header.
+    record Alive() implements Message {}
+
+    /// Asks `target`, or a peer that may reach it, for a later beat of `target` than `known`.
+    record Ping(PeerId target, Beat known) implements Message {}
+
+    /// What the sender knows about other peers.
+    record Witness(List<OwnerLine> lines) implements Message {}
+
+    /// The digests of the sender's state.
+    ///
+    /// @param answerWanted whether the receiver must answer with its own
+    /// @param digest by section; the receiver ignores sections that it does not know
+    /// @param question returned with the answer; only the asker knows its meaning
+    /// @param vitals the sender's vitals; only in answers
+    record Summary(
+            boolean answerWanted, Digest digest, Optional<Long> question, Optional<Vitals> vitals)
+            implements Message {
+        /// A summary that neither asks nor answers.
+        public Summary(Digest digest) {
+            this(false, digest, Optional.empty(), Optional.empty());
+        }
+    }
+
+    /// Asks for what is newer than `lines`.
+    ///
+    /// @param all `lines` has all that the sender knows, so owners missing in it are news too
+    /// @param mayAskBack the receiver may in turn ask for what is newer in `lines`
+    record OwnersPull(boolean all, boolean mayAskBack, List<OwnerLine> lines) implements Message {}
+
+    /// Changes of the sender's own entries, from the version `base` to `version`.
+    record OwnerDelta(
+            long incarnation, long base, long version, Map<Key, Bytes> puts, List<Key> removed)
+            implements Message {}
+
+    /// All that the sender knows of one owner.
+    record OwnerState(OwnerLine line, Map<Key, Bytes> entries, Verdict verdict)
+            implements Message {}
+
+    /// A verdict on the entries that an orphaned owner had at `stamp`.
+    record Judgement(PeerId owner, Stamp stamp, Verdict verdict) implements Message {}
+
+    /// Writes of mappings. Those of one writer are in the order of their counters.
+    record MappingWrites(List<MappingWrite> writes) implements Message {}
+
+    /// Asks for every writer whose state differs at the receiver.
+    ///
+    /// @param mayAskBack as in [OwnersPull]
+    record MappingsPull(boolean mayAskBack, List<WriterLine> lines) implements Message {}
+
+    /// All that the sender holds of some writers, at one moment.
+    ///
+    /// @param asker the incarnation that asked. Writers that were equal then are left out, so a
+    ///   later incarnation, which may have lost some of them, ignores the message
+    record MappingsState(long asker, List<WriterState> writers) implements Message {}
+
+    /// A slice of a message too large to be sent in one piece.
+    ///
+    /// @param stream numbers the sender's split messages
+    record Part(long stream, int index, int count, Bytes slice) implements Message {}
+
+    /// A change on its way to all peers. A peer that learns something from it forwards it.
+    ///
+    /// @param origin the peer that made the change
+    /// @param news [OwnerDelta], [OwnerState], [MappingWrites] or [Judgement]
+    record News(PeerId origin, Message news) implements Message {}
+
+    /// Several messages to one peer.
+    record Bundle(List<Message> messages) implements Message {}
+
+    /// A message of a type that only newer versions know.
+    record Unknown(int type) implements Message {}
+
+    /// One owner as the sender knows it, without its entries.
+    ///
+    /// @param stamp of the entries that the sender holds
+    /// @param marks what else the sender knows
+    /// @param beat the newest one that the sender has heard of
+    /// @param version of the entries that the owner announced with that beat
+    /// @param ageMillis since it was last known to be running, capped at 32 bits
+    /// @param verdict that the sender holds, without its findings
+    record OwnerLine(
+            PeerId owner,
+            Stamp stamp,
+            Set<Mark> marks,
+            Beat beat,
+            long version,
+            long ageMillis,
+            Verdict verdict) {
+        public boolean is(Mark mark) {
+            return marks.contains(mark);
+        }
+
+        /// A line of a version 1 peer, as this version would send it. Version 1 marks no doubts,
+        /// but it hears all peers twice a second, so a long silence is a doubt.
+        public OwnerLine saidByTheOld() {
+            if (ageMillis < 3_300) {
+                return this;
+            }
+            Set<Mark> more = EnumSet.of(Mark.DOUBTED);
+            more.addAll(marks);
+            return new OwnerLine(owner, stamp, more, beat, version, ageMillis, verdict);
+        }
+
+        /// The newest stamp that the owner announced.
+        public Stamp announced() {
+            return new Stamp(beat.incarnation(), version);
+        }
+    }
+
+    /// A flag about an owner.
+    enum Mark {
+        /// The sender holds no entries of that stamp, since there are too many.
+        QUARANTINED(1),
+        /// It was gone after that beat, or is accused of it. Only a later beat refutes that.
+        GONE(2),
+        /// The sender is not sure whether it is running.
+        DOUBTED(4),
+        /// It speaks version 1 of this protocol.
+        OLD(8),
+        /// It is gone, and its host refused connections: most likely the process has ended.
+        REFUSED(16);
+
+        final int bit;
+
+        Mark(int bit) {
+            this.bit = bit;
+        }
+    }
+
+    /// One writer as the sender knows it, without its mappings.
+    record WriterLine(WriterId writer, long counter, long hash) {}
+
+    /// One writer's live mappings.
+    ///
+    /// @param counter all writes up to it are known
+    /// @param live those that no later write has superseded
+    /// @param doomed counters above `counter` that a later write has already superseded
+    record WriterState(WriterId writer, long counter, List<LiveWrite> live, List<Long> doomed) {
+        public WriterState {
+            Set<Long> counters = new HashSet<>();
+            for (LiveWrite write : live) {
+                if (!counters.add(write.counter())) {
+                    throw new IllegalArgumentException(
+                            "live: %d twice (expected: once)".formatted(write.counter()));
+                }
+                if (write.counter() > counter) {
+                    throw new IllegalArgumentException(
+                            "live: %d (expected: <= %d)".formatted(write.counter(), counter));
+                }
+            }
+            for (long dot : doomed) {
+                if (dot <= counter) {
+                    throw new IllegalArgumentException(
+                            "doomed: %d (expected: > %d)".formatted(dot, counter));
+                }
+            }
+        }
+    }
+
+    /// A put that was not superseded.
+    record LiveWrite(long counter, long wallMillis, Key key, Bytes value) {}
+}

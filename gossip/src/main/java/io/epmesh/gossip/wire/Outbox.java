@@ -1,0 +1,103 @@
+package io.epmesh.gossip.wire;
+
+import io.epmesh.gossip.Bytes;
+import io.epmesh.gossip.Limits;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.wire.Message.Bundle;
+import io.epmesh.gossip.wire.Message.Header;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Holds messages until the end of a step. Their common header is known then, and all messages to
+/// one peer can go together. Owned by the gossip thread.
+public final class Outbox {
+    private final Parts parts;
+    private final Supplier<Header> header;
+    private final Predicate<PeerId> takesBundles;
+    private final Map<PeerId, List<Message>> letters = new LinkedHashMap<>();
+    private Optional<Message> toStranger = Optional.empty();
+
+    /// @param takesBundles whether a peer is known to speak version 2
+    public Outbox(Parts parts, Supplier<Header> header, Predicate<PeerId> takesBundles) {
+        this.parts = parts;
+        this.header = header;
+        this.takesBundles = takesBundles;
+    }
+
+    public void send(PeerId to, Message message) {
+        letters.computeIfAbsent(to, _ -> new ArrayList<>()).add(message);
+    }
+
+    /// Sends to an unknown peer, at an address that the network picks.
+    public void seek(Message message) {
+        toStranger = Optional.of(message);
+    }
+
+    public List<Packet> drain() {
+        List<Packet> packets = new ArrayList<>();
+        Header now = header.get();
+        letters.forEach((to, messages) -> {
+            Function<Bytes, Packet> address = bytes -> new Packet.To(to, bytes);
+            if (takesBundles.test(to)) {
+                bundle(messages, now, address, packets);
+            } else {
+                messages.forEach(message -> pack(message, now, address, packets));
+            }
+        });
+        toStranger.ifPresent(message -> pack(message, now, Packet.ToStranger::new, packets));
+        letters.clear();
+        toStranger = Optional.empty();
+        return packets;
+    }
+
+    /// Puts as many messages as fit into one, in their order.
+    private void bundle(
+            List<Message> messages,
+            Header now,
+            Function<Bytes, Packet> address,
+            List<Packet> packets) {
+        List<Message> bundle = new ArrayList<>();
+        int bytes = 0;
+        for (Message message : messages) {
+            int size = messages.size() == 1 ? 0 : MessageCodec.encode(now, message).length;
+            if (bytes + size > Limits.PART_BYTES) {
+                close(bundle, now, address, packets);
+                bytes = 0;
+            }
+            bundle.add(message);
+            bytes += size;
+        }
+        close(bundle, now, address, packets);
+    }
+
+    private void close(
+            List<Message> bundle,
+            Header now,
+            Function<Bytes, Packet> address,
+            List<Packet> packets) {
+        if (bundle.size() == 1) {
+            pack(bundle.getFirst(), now, address, packets);
+        } else if (!bundle.isEmpty()) {
+            pack(new Bundle(List.copyOf(bundle)), now, address, packets);
+        }
+        bundle.clear();
+    }
+
+    private void pack(
+            Message message, Header now, Function<Bytes, Packet> address, List<Packet> packets) {
+        byte[] whole = MessageCodec.encode(now, message);
+        if (whole.length <= Limits.PART_BYTES) {
+            packets.add(address.apply(Bytes.wrap(whole)));
+            return;
+        }
+        for (Message part : parts.cut(whole)) {
+            packets.add(address.apply(Bytes.wrap(MessageCodec.encode(now, part))));
+        }
+    }
+}

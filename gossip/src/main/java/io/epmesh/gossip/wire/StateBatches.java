@@ -1,0 +1,49 @@
+package io.epmesh.gossip.wire;
+
+import io.epmesh.gossip.wire.Message.LiveWrite;
+import io.epmesh.gossip.wire.Message.WriterState;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Splits the state of the mappings if it is too large for one message or record, which takes
+/// islands that were filled separately. It splits between writers, whose states are independent. A
+/// single writer always fits, since no local write is accepted beyond `Limits.MAPPINGS_BYTES`.
+public final class StateBatches {
+    /// Half of a message, and of a record.
+    static final long BATCH_BYTES = 32 << 20;
+
+    private StateBatches() {}
+
+    public static List<List<WriterState>> of(List<WriterState> states) {
+        List<List<WriterState>> batches = new ArrayList<>();
+        List<WriterState> batch = new ArrayList<>();
+        long bytes = 0;
+        for (WriterState state : states) {
+            long size = size(state);
+            if (!batch.isEmpty() && bytes + size > BATCH_BYTES) {
+                batches.add(batch);
+                batch = new ArrayList<>();
+                bytes = 0;
+            }
+            batch.add(state);
+            bytes += size;
+        }
+        if (!batch.isEmpty()) {
+            batches.add(batch);
+        }
+        return batches;
+    }
+
+    /// Approximate size in bytes.
+    public static long size(List<WriterState> states) {
+        return states.stream().mapToLong(StateBatches::size).sum();
+    }
+
+    private static long size(WriterState state) {
+        long bytes = MappingCodec.STATE_BYTES + 8L * state.doomed().size();
+        for (LiveWrite write : state.live()) {
+            bytes += MappingCodec.LIVE_BYTES + write.key().name().length() + write.value().length();
+        }
+        return bytes;
+    }
+}

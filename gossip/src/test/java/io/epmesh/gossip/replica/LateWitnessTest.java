@@ -1,0 +1,107 @@
+package io.epmesh.gossip.replica;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Bytes;
+import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.entries.Liveness;
+import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.wire.Message;
+import io.epmesh.gossip.wire.Message.Header;
+import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.Message.Witness;
+import io.epmesh.gossip.wire.MessageCodec;
+import io.epmesh.gossip.wire.Verdict;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.pcollections.HashTreePMap;
+
+/// A peer learned an orphaned owner's last beat late, from a witness that had heard one more, and
+/// did not publish it. So the verifier kept naming the previous beat, and all its verdicts were
+/// dropped: a dead node of that owner was answered for a day.
+class LateWitnessTest {
+    private static final PeerId SELF = new PeerId(1, 1);
+    private static final PeerId OWNER = new PeerId(2, 2);
+    private static final PeerId WITNESS = new PeerId(3, 3);
+    private static final Key NODE = new Key(1, Bytes.utf8("a"));
+
+    private final Replica replica =
+            new Replica(SELF, 1, Mappings.EMPTY, new SplittableRandom(1), 0);
+    private long clock;
+    private Snapshot shown = new Snapshot(SELF, HashTreePMap.empty(), HashTreePMap.empty());
+
+    @Test
+    void judge_beatOfAnOrphanLearntLate_isTaken() {
+        Stamp stamp = new Stamp(1, 2);
+        receive(
+                OWNER,
+                new Beat(1, 10),
+                new OwnerState(line(stamp, 10, 0), entries(), Verdict.NONE));
+        while (view().phase() == Phase.LIVING) {
+            clock += Liveness.STALL_NANOS / 2;
+            replica.tick(clock, clock);
+            step();
+        }
+        receive(WITNESS, new Beat(1, 1), new Witness(List.of(gone(stamp, 11))));
+        assertThat(view().phase()).isEqualTo(Phase.ORPHANED);
+
+        replica.judge(OWNER, view().beat(), HashTreePMap.singleton(NODE, Finding.GONE));
+
+        step();
+        assertThat(view().findings()).containsEntry(NODE, Finding.GONE);
+    }
+
+    private static Map<Key, Bytes> entries() {
+        return Map.of(NODE, Bytes.utf8("value"));
+    }
+
+    private static OwnerLine line(Stamp stamp, long beat, long ageMillis) {
+        return new OwnerLine(
+                OWNER,
+                stamp,
+                Set.of(),
+                new Beat(1, beat),
+                stamp.version(),
+                ageMillis,
+                Verdict.NONE);
+    }
+
+    private static OwnerLine gone(Stamp stamp, long beat) {
+        return new OwnerLine(
+                OWNER,
+                stamp,
+                EnumSet.of(Mark.GONE),
+                new Beat(1, beat),
+                stamp.version(),
+                4_000,
+                Verdict.NONE);
+    }
+
+    private void receive(PeerId sender, Beat beat, Message message) {
+        Header header = new Header(sender, beat, 2);
+        replica.received(MessageCodec.encode(header, message), clock);
+        step();
+    }
+
+    private void step() {
+        replica.ready().publication().ifPresent(publication -> shown = publication.snapshot());
+    }
+
+    private OwnerView view() {
+        return requireNonNull(shown.owners().get(OWNER));
+    }
+}

@@ -1,0 +1,125 @@
+package io.epmesh.gossip.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.wire.MalformedMessageException;
+import io.epmesh.gossip.wire.Message;
+import io.epmesh.gossip.wire.Message.Bundle;
+import io.epmesh.gossip.wire.Message.Header;
+import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.OwnersPull;
+import io.epmesh.gossip.wire.Message.Summary;
+import io.epmesh.gossip.wire.MessageCodec;
+import io.epmesh.gossip.wire.Packet;
+import io.epmesh.gossip.wire.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Many members speak to a new peer at once. If it asked each of them for everything, it would get
+/// the state of the whole mesh dozens of times.
+class NewcomerTest {
+    private static final long MILLI = 1_000_000;
+    private static final int MEMBERS = 20;
+    private static final List<OwnerLine> LINES =
+            IntStream.rangeClosed(1, MEMBERS).mapToObj(NewcomerTest::line).toList();
+
+    private final Replica newcomer =
+            new Replica(new PeerId(1, 1), 9, Mappings.EMPTY, new SplittableRandom(1), 0);
+    private long now;
+
+    private static OwnerLine line(int member) {
+        return new OwnerLine(
+                new PeerId(2, member),
+                new Stamp(1, 3),
+                Set.of(),
+                new Beat(1, 5),
+                3,
+                0,
+                Verdict.NONE);
+    }
+
+    private void hear(int member, Message message) {
+        Header header = new Header(new PeerId(2, member), new Beat(1, 5), 3);
+        newcomer.received(MessageCodec.encode(header, message), now);
+    }
+
+    private List<Message> sent() throws MalformedMessageException {
+        List<Message> sent = new ArrayList<>();
+        for (Packet packet : newcomer.ready().packets()) {
+            sent.add(MessageCodec.decode(packet.bytes().toArray()).message());
+        }
+        return sent.stream()
+                .flatMap(each ->
+                        each instanceof Bundle bundle
+                                ? bundle.messages().stream()
+                                : Stream.of(each))
+                .toList();
+    }
+
+    private List<OwnersPull> pulls() throws MalformedMessageException {
+        return sent().stream()
+                .filter(OwnersPull.class::isInstance)
+                .map(OwnersPull.class::cast)
+                .toList();
+    }
+
+    @Test
+    void newcomer_asksOneMemberForEverything_andLaterComparesAgain() throws Exception {
+        for (int member = 1; member <= MEMBERS; member++) {
+            hear(member, new Summary(new Digest(1, 1)));
+        }
+        assertThat(pulls()).filteredOn(OwnersPull::all).hasSize(1);
+        now += 250 * MILLI;
+        newcomer.tick(now, now);
+        assertThat(sent()).filteredOn(Summary.class::isInstance).isNotEmpty();
+    }
+
+    @Test
+    void newcomer_thatIsAskedByMany_asksBackForEachOwnerOnce() throws Exception {
+        for (int member = 1; member <= MEMBERS; member++) {
+            hear(member, new OwnersPull(true, true, LINES));
+        }
+        assertThat(pulls().stream().mapToInt(pull -> pull.lines().size()).sum()).isEqualTo(MEMBERS);
+    }
+
+    /// It would take a new connection to ask each of them.
+    @Test
+    void newcomer_thatGetsNoAnswer_asksOneMemberForAllOwners() throws Exception {
+        hear(1, new OwnersPull(true, true, LINES));
+        assertThat(pulls()).hasSize(1);
+        now += 250 * MILLI;
+        newcomer.tick(now, now);
+        assertThat(pulls())
+                .hasSize(1)
+                .first()
+                .satisfies(pull -> assertThat(pull.lines()).hasSize(MEMBERS));
+    }
+
+    /// In a large mesh some news is always under way, and the question has a line for every peer.
+    @Test
+    void memberOfALargeMesh_asksForEverythingOnlyIfADifferenceLasts() throws Exception {
+        List<OwnerLine> mesh =
+                IntStream.rangeClosed(1, 1_500).mapToObj(NewcomerTest::line).toList();
+        hear(1, new OwnersPull(true, true, mesh));
+        sent();
+        for (Digest another : List.of(new Digest(1, 1), new Digest(2, 1))) {
+            hear(2, new Summary(another));
+            assertThat(pulls()).isEmpty();
+            now += 500 * MILLI;
+            newcomer.tick(now, now);
+            assertThat(sent()).filteredOn(Summary.class::isInstance).isNotEmpty();
+        }
+        hear(2, new Summary(new Digest(2, 1)));
+        assertThat(pulls()).filteredOn(OwnersPull::all).hasSize(1);
+    }
+}

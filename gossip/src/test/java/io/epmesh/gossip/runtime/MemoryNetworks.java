@@ -1,0 +1,83 @@
+package io.epmesh.gossip.runtime;
+
+import io.epmesh.gossip.Network;
+import io.epmesh.gossip.PeerId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Networks of several peers in one process. Messages arrive at once and in order until a peer is
+/// cut off, and every peer is a seed of every other. Guarded by itself; listeners only enqueue, so
+/// they may be called under the lock.
+final class MemoryNetworks {
+    private final List<Wire> wires = new ArrayList<>();
+
+    /// A new network for `peer`. If two have the same id, each hears what is sent to either.
+    Network of(PeerId peer) {
+        return new Wire(peer);
+    }
+
+    /// Disconnects a peer as kill -9 would: its host refuses connections.
+    synchronized void cut(PeerId peer) {
+        wires.removeIf(wire -> wire.peer.equals(peer));
+        wires.forEach(wire -> wire.listener().ifPresent(l -> l.suspected(peer)));
+    }
+
+    private final class Wire implements Network {
+        private final PeerId peer;
+        private Network.@Nullable Listener listener;
+
+        Wire(PeerId peer) {
+            this.peer = peer;
+        }
+
+        Optional<Network.Listener> listener() {
+            return Optional.ofNullable(listener);
+        }
+
+        @Override
+        public void start(Network.Listener told) {
+            synchronized (MemoryNetworks.this) {
+                if (listener != null) {
+                    throw new IllegalStateException("started before");
+                }
+                listener = told;
+                wires.add(this);
+            }
+        }
+
+        @Override
+        public void send(PeerId to, byte[] message) {
+            deliver(receiver -> receiver.equals(to), message);
+        }
+
+        @Override
+        public void sendToStranger(byte[] message) {
+            deliver(_ -> true, message);
+        }
+
+        private void deliver(Predicate<PeerId> receivers, byte[] message) {
+            synchronized (MemoryNetworks.this) {
+                if (!wires.contains(this)) {
+                    return; // cut off
+                }
+                for (Wire wire : wires) {
+                    if (wire != this && receivers.test(wire.peer)) {
+                        wire.listener().ifPresent(l -> l.received(message.clone()));
+                    }
+                }
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (MemoryNetworks.this) {
+                if (wires.remove(this)) {
+                    wires.forEach(wire -> wire.listener().ifPresent(l -> l.suspected(peer)));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,361 @@
+package io.epmesh.gossip.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.epmesh.gossip.PeerId;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What peers and strangers do to a port, over real sockets on loopback.
+class GossipPortTest {
+    private static final long MESH = Hello.mesh("test");
+    private static final Hello CALLER = new Hello(MESH, new PeerId(2, 2), 7);
+
+    private static final int PATIENCE_MILLIS = 60_000;
+
+    private final Told told = new Told();
+    private GossipPort port;
+
+    @BeforeEach
+    void bind() throws Exception {
+        port = open(new Hello(MESH, new PeerId(1, 1), 1));
+        port.accept(told);
+    }
+
+    @AfterEach
+    void close() {
+        port.close();
+    }
+
+    @Test
+    void frame_ofAnotherPort_arrives() throws Exception {
+        try (GossipPort other = open(CALLER)) {
+            byte[] data = "xhellox".getBytes(StandardCharsets.UTF_8);
+            other.send(List.of(port.address()), data, 1, 5);
+            assertThat(told.next()).isEqualTo("received hello");
+        }
+        assertThat(port.dropped()).isZero();
+    }
+
+    /// A state of 16 MiB never arrived: parts beyond what the kernel takes at once were dropped.
+    @Test
+    void message_ofManyParts_arrivesWhole_andLetsBeatsPass() throws Exception {
+        byte[] part = new byte[Outbound.BULK_BYTES];
+        int parts = 512;
+        try (ServerSocket slow = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            var to = List.of((InetSocketAddress) slow.getLocalSocketAddress());
+            for (int i = 0; i < parts; i++) {
+                port.send(to, part, 0, part.length);
+            }
+            try (Socket accepted = slow.accept()) {
+                DataInputStream in = new DataInputStream(accepted.getInputStream());
+                in.skipNBytes(Hello.LENGTH);
+                in.skipNBytes(in.readInt()); // the first one is under way
+                port.send(to, new byte[] {'b'}, 0, 1);
+                int before = 0;
+                int arrived = 1;
+                for (int i = 0; i < parts; i++) {
+                    int length = in.readInt();
+                    in.skipNBytes(length);
+                    arrived += length == part.length ? 1 : 0;
+                    before = length == 1 ? i : before;
+                }
+                assertThat(arrived).isEqualTo(parts);
+                assertThat(before).as("parts in front of a beat").isLessThan(parts / 2);
+            }
+        }
+        assertThat(port.dropped()).isZero();
+    }
+
+    @Test
+    void goodbye_thenEnd_isNoSignOfDeath() throws Exception {
+        try (GossipPort other = open(CALLER)) {
+            other.send(List.of(port.address()), new byte[] {'a'}, 0, 1);
+            assertThat(told.next()).isEqualTo("received a");
+        }
+        Hello next = new Hello(MESH, new PeerId(3, 3), 1);
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(hello(next));
+        }
+        assertThat(told.next()).isEqualTo("closed " + next.peer()); // and nothing about the first
+    }
+
+    /// Many times: a loop that is shut down at the wrong moment leaves its channels open.
+    @Test
+    void close_endsWhatOthersHaveOpened() throws Exception {
+        for (int i = 0; i < 300; i++) {
+            Told heard = new Told();
+            GossipPort other = open(new Hello(MESH, new PeerId(4, 4), 1));
+            other.accept(heard);
+            try (Socket socket =
+                    new Socket(other.address().getAddress(), other.address().getPort())) {
+                socket.setSoTimeout(10_000);
+                socket.getOutputStream().write(hello(CALLER));
+                socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'b'});
+                assertThat(heard.next()).isEqualTo("received b");
+                other.close();
+                assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            }
+        }
+    }
+
+    @Test
+    void end_withoutGoodbye_isToldAtOnce() throws Exception {
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(hello(CALLER));
+            socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'b'});
+            assertThat(told.next()).isEqualTo("received b");
+        }
+        assertThat(told.next()).isEqualTo("closed " + CALLER.peer());
+    }
+
+    @Test
+    void connect_refused_isToldAndDropped() throws Exception {
+        GossipPort gone = open(CALLER);
+        InetSocketAddress address = gone.address();
+        gone.close();
+        port.send(List.of(address), new byte[] {'c'}, 0, 1);
+        assertThat(told.next()).isEqualTo("gone " + address);
+    }
+
+    /// Peers that drop each other close their connections and live on.
+    @Test
+    void connection_closedByOneThatListens_isNoSignOfItsEnd() throws Exception {
+        try (ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
+            port.send(List.of(address), new byte[] {'c'}, 0, 1);
+            closeOnceOld(other.accept());
+            assertThat(told.next()).isEqualTo("unreachable " + address);
+            other.accept().close(); // reopened without a frame to send
+            assertThat(told.next()).isEqualTo("unreachable " + address);
+        }
+    }
+
+    @Test
+    void connection_closedByOneThatEnds_isToldToBeGoneAtOnce() throws Exception {
+        ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
+        port.send(List.of(address), new byte[] {'c'}, 0, 1);
+        Socket accepted = other.accept();
+        other.close();
+        closeOnceOld(accepted);
+        assertThat(told.next()).isEqualTo("unreachable " + address);
+        assertThat(told.next()).isEqualTo("gone " + address);
+    }
+
+    @Test
+    void connection_closedJustBeforeThePort_isToldToBeGone() throws Exception {
+        ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
+        port.send(List.of(address), new byte[] {'c'}, 0, 1);
+        closeOnceOld(other.accept());
+        Socket reopened = other.accept();
+        other.close();
+        reopened.close();
+        assertThat(told.next()).isEqualTo("unreachable " + address);
+        assertThat(told.next()).isEqualTo("unreachable " + address);
+        assertThat(told.next()).isEqualTo("gone " + address);
+    }
+
+    /// On a busy host handshakes take too long. To begin another one at once makes it busier.
+    @Test
+    void connection_endedBeforeItsHandshake_isNotReopenedAtOnce(@TempDir Path directory)
+            throws Exception {
+        Path key = directory.resolve("mesh.key");
+        MeshKey.create(key);
+        try (GossipPort keyed = open(CALLER, Optional.of(MeshKey.read(key)));
+                ServerSocket busy = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            keyed.accept(told);
+            InetSocketAddress address = (InetSocketAddress) busy.getLocalSocketAddress();
+            keyed.send(List.of(address), new byte[] {'c'}, 0, 1);
+            closeOnceOld(busy.accept());
+            assertThat(told.next()).isEqualTo("unreachable " + address);
+            busy.setSoTimeout(200);
+            assertThatThrownBy(busy::accept).isInstanceOf(SocketTimeoutException.class);
+        }
+    }
+
+    /// Closes a connection once it is old enough to count as useful.
+    private static void closeOnceOld(Socket socket) throws IOException {
+        socket.setSoTimeout(2 * 250);
+        byte[] all = new byte[1_024];
+        try {
+            while (socket.getInputStream().read(all) >= 0) {
+                // the hello and the frame, then nothing until the timeout
+            }
+        } catch (SocketTimeoutException old) {
+            socket.close();
+        }
+    }
+
+    @Test
+    void garbage_atOnce_closesTheConnection() throws Exception {
+        try (Socket socket = connect()) {
+            socket.getOutputStream()
+                    .write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            assertEnds(socket);
+        }
+        assertThat(told.next()).isEqualTo("refused");
+    }
+
+    @Test
+    void otherMesh_hello_closesTheConnection() throws Exception {
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(hello(new Hello(Hello.mesh("other"), CALLER.peer(), 1)));
+            assertEnds(socket);
+        }
+        assertThat(told.next()).isEqualTo("refused");
+    }
+
+    @Test
+    void versions_ofAHello_decideWhoIsLetIn() throws Exception {
+        Hello later = new Hello(new Hello.Versions(1, 7), MESH, CALLER.peer(), 1);
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(hello(later));
+            socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'v'});
+            assertThat(told.next()).isEqualTo("received v");
+        }
+        assertThat(told.next()).isEqualTo("closed " + CALLER.peer());
+        Hello tooLate = new Hello(new Hello.Versions(2, 7), MESH, CALLER.peer(), 1);
+        try (Warnings warnings = Warnings.of(PeerWarnings.class);
+                Socket socket = connect()) {
+            socket.getOutputStream().write(hello(tooLate));
+            assertEnds(socket);
+            assertThat(told.next()).isEqualTo("refused");
+            assertThat(warnings.lines())
+                    .containsExactly(
+                            "gossip: 127.0.0.1 speaks versions 2..7 (expected: one of 1..1)");
+        }
+    }
+
+    @Test
+    void oversizeFrame_length_closesTheConnection() throws Exception {
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(hello(CALLER));
+            ByteBuf length = Unpooled.copyInt(GossipPort.MAX_FRAME_BYTES + 1);
+            socket.getOutputStream().write(ByteBufUtil.getBytes(length));
+            assertEnds(socket);
+        }
+        assertThat(told.next()).isEqualTo("refused");
+    }
+
+    @Test
+    void silentStrangers_anyNumber_doNotDelayAPeer() throws Exception {
+        Duration enough = Duration.ofSeconds(1);
+        assertThat(Moment.shortest(enough, this::sendBesideStrangers)).isLessThan(enough);
+    }
+
+    private Duration sendBesideStrangers() throws Exception {
+        List<Socket> silent = new ArrayList<>();
+        try (GossipPort other = open(CALLER)) {
+            for (int i = 0; i < 4 * PendingHellos.MAX_PER_SOURCE; i++) {
+                Socket socket = connect();
+                silent.add(socket);
+                socket.getOutputStream().write('E'); // as if a hello came byte by byte
+            }
+            long before = System.nanoTime();
+            other.send(List.of(port.address()), new byte[] {'d'}, 0, 1);
+            assertThat(told.next()).isEqualTo("received d");
+            Duration took = Moment.since(before);
+            assertEnds(silent.getFirst()); // gave way to a later one
+            return took;
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void send_tooLong_isDroppedAndCounted() {
+        byte[] data = new byte[GossipPort.MAX_FRAME_BYTES + 1];
+        port.send(List.of(port.address()), data, 0, data.length);
+        assertThat(port.dropped()).isEqualTo(1);
+    }
+
+    private static GossipPort open(Hello hello) throws Exception {
+        return open(hello, Optional.empty());
+    }
+
+    private static GossipPort open(Hello hello, Optional<MeshKey> key) throws Exception {
+        return GossipPort.bind(
+                hello, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), key);
+    }
+
+    private Socket connect() throws IOException {
+        Socket socket = new Socket(port.address().getAddress(), port.address().getPort());
+        socket.setSoTimeout(PATIENCE_MILLIS);
+        return socket;
+    }
+
+    private static byte[] hello(Hello hello) {
+        ByteBuf out = Unpooled.buffer();
+        hello.encode(out);
+        return ByteBufUtil.getBytes(out);
+    }
+
+    private static void assertEnds(Socket socket) {
+        try {
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        } catch (IOException e) {
+            assertThat(e).hasMessageContaining("reset");
+        }
+    }
+
+    /// What the port reported, in order.
+    private static final class Told implements GossipPort.Listener {
+        private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+        String next() throws InterruptedException {
+            String event = events.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            return event == null ? "nothing" : event;
+        }
+
+        @Override
+        public void received(byte[] frame) {
+            events.add("received " + new String(frame, StandardCharsets.UTF_8));
+        }
+
+        @Override
+        public void closed(Hello peer) {
+            events.add("closed " + peer.peer());
+        }
+
+        @Override
+        public void unreachable(InetSocketAddress address) {
+            events.add("unreachable " + address);
+        }
+
+        @Override
+        public void gone(InetSocketAddress address) {
+            events.add("gone " + address);
+        }
+
+        @Override
+        public void refused() {
+            events.add("refused");
+        }
+    }
+}

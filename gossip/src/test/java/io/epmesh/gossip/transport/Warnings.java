@@ -1,0 +1,51 @@
+package io.epmesh.gossip.transport;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+
+/// Records what a class logs while this is open. Safe for any thread.
+public final class Warnings extends Handler implements AutoCloseable {
+    private final Logger logger;
+    private final List<String> lines = new CopyOnWriteArrayList<>();
+
+    private Warnings(Logger logger) {
+        this.logger = logger;
+    }
+
+    public static Warnings of(Class<?> type) {
+        Warnings warnings = new Warnings(Logger.getLogger(type.getName()));
+        warnings.logger.addHandler(warnings);
+        return warnings;
+    }
+
+    public List<String> lines() {
+        return lines;
+    }
+
+    /// Waits until there are this many, for a minute at most.
+    public synchronized void await(int count) throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (lines.size() < count && System.nanoTime() - end < 0) {
+            TimeUnit.SECONDS.timedWait(this, 1);
+        }
+    }
+
+    @Override
+    public synchronized void publish(LogRecord line) {
+        lines.add(new SimpleFormatter().formatMessage(line));
+        notifyAll();
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {
+        logger.removeHandler(this);
+    }
+}

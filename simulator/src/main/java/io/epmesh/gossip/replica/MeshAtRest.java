@@ -1,0 +1,144 @@
+package io.epmesh.gossip.replica;
+
+import static java.util.Objects.requireNonNull;
+
+import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.Vitals;
+import io.epmesh.gossip.entries.OwnEntries;
+import io.epmesh.gossip.entries.Owner;
+import io.epmesh.gossip.entries.Owners;
+import io.epmesh.gossip.entries.Publisher;
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.membership.Rings;
+import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.OwnerState;
+import io.epmesh.gossip.wire.MessageCodec;
+import io.epmesh.gossip.wire.Verdict;
+import java.util.AbstractMap;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.PMap;
+import org.pcollections.TreePMap;
+
+/// Makes peers that know each other from the start. They share what they know until it changes.
+/// Otherwise the memory of a simulation would grow with the square of its peers, and the time until
+/// they have met with the cube.
+public final class MeshAtRest {
+    /// Looks at the mesh from outside.
+    private static final PeerId NOBODY = new PeerId(0, 0);
+
+    private final Owners all = new Owners(NOBODY, 1);
+    private final Rings running;
+    private final TreePMap<PeerId, Owner> owners;
+    private final PMap<PeerId, Snapshot.OwnerView> views;
+    private final long sum;
+    private final long now;
+
+    /// @param peers all that are in the mesh, with their runs
+    /// @param now by the clock that all of them have
+    public MeshAtRest(Collection<Identity> peers, long now) {
+        this.now = now;
+        Map<PeerId, Owner> sorted = new TreeMap<>();
+        peers.forEach(peer -> sorted.put(peer.peer(), meet(peer)));
+        this.owners = TreePMap.from(sorted);
+        this.running = all.running().minus(NOBODY);
+        this.views =
+                all.publisher().publish(Mappings.EMPTY.byKey()).orElseThrow().snapshot().owners();
+        this.sum = sorted.values().stream().mapToLong(Owner::print).sum();
+    }
+
+    private Owner meet(Identity peer) {
+        Owner owner = all.meet(peer.peer(), now, now).orElseThrow();
+        Stamp stamp = new Stamp(peer.incarnation(), 1);
+        Beat beat = new Beat(peer.incarnation(), 1);
+        owner.speaks(MessageCodec.VERSION);
+        owner.announce(stamp);
+        owner.hear(beat);
+        OwnerLine line = new OwnerLine(owner.id(), stamp, Set.of(), beat, 1, 0, Verdict.NONE);
+        all.take(owner, new OwnerState(line, Map.of(), Verdict.NONE));
+        return owner;
+    }
+
+    /// {@return one of the peers}
+    ///
+    /// @param identity of the peer
+    /// @param random as in [Replica]
+    public Replica replica(Identity identity, RandomGenerator random) {
+        PeerId self = identity.peer();
+        return new Replica(
+                new Owners(
+                        self,
+                        new OwnEntries(identity.incarnation()),
+                        new Publisher(self, views),
+                        new Others(owners.minus(self)),
+                        running,
+                        sum - requireNonNull(owners.get(self)).print()),
+                Mappings.EMPTY,
+                random,
+                now,
+                () -> new Vitals(0, 0, 0));
+    }
+
+    /// What one peer knows of the others. It gets its own copy of those that it looks up, since it
+    /// may change them; it only reads the others.
+    private final class Others extends AbstractMap<PeerId, Owner> {
+        private TreePMap<PeerId, Owner> known;
+
+        Others(TreePMap<PeerId, Owner> known) {
+            this.known = known;
+        }
+
+        @Override
+        public @Nullable Owner get(Object id) {
+            Owner owner = known.get(id);
+            if (owner != null && owner == owners.get(id)) {
+                owner = copy(owner);
+                known = known.plus(owner.id(), owner);
+            }
+            return owner;
+        }
+
+        @Override
+        public @Nullable Owner put(PeerId id, Owner owner) {
+            Owner before = known.get(id);
+            known = known.plus(id, owner);
+            return before;
+        }
+
+        @Override
+        public @Nullable Owner remove(Object id) {
+            Owner before = known.get(id);
+            known = known.minus(id);
+            return before;
+        }
+
+        @Override
+        public int size() {
+            return known.size();
+        }
+
+        @Override
+        public Set<Entry<PeerId, Owner>> entrySet() {
+            return known.entrySet();
+        }
+    }
+
+    private Owner copy(Owner owner) {
+        Owner copy = new Owner(owner.id(), now, now);
+        copy.speaks(owner.speaks());
+        copy.announce(owner.stamp());
+        copy.hear(owner.beat());
+        copy.replace(owner.stamp(), owner.entries());
+        copy.revive();
+        copy.print(owner.print());
+        return copy;
+    }
+}
