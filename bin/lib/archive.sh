@@ -1,5 +1,8 @@
+# shellcheck shell=bash
 # Makes class archives for the peer and its commands, and the lists of their classes. Sourced by
 # bin/package, bin/verify and bin/bench after jdk.sh; bash.
+
+: "${root:?}"
 
 # Registers a node at the EPMD port $1. It stays registered while descriptor 4 is open.
 archive_node() {
@@ -12,7 +15,7 @@ archive_ask() {
     local request
     for request in '\0\001n' '\0\006ztrain'; do
         exec 5<>"/dev/tcp/127.0.0.1/$1"
-        printf "$request" >&5
+        printf %b "$request" >&5
         cat <&5 >/dev/null
         exec 5>&-
     done
@@ -100,7 +103,7 @@ archive_train() (
     train_peer a a "${meshed[@]}"
     read -r port http < <(archive_ports "$work/a.log")
     export EPMESH_EPMD_PORT=$port
-    gossip= deadline=$((SECONDS + 60))
+    gossip='' deadline=$((SECONDS + 60))
     until [[ $gossip ]]; do # known once JGroups listens
         ((SECONDS < deadline)) || {
             echo "archive: the peer opened no gossip port: $(cat "$work/a.log")" >&2
@@ -129,6 +132,7 @@ archive_train() (
     for command in "names" "names --format=json" "lookup train@127.0.0.1" mappings peers \
         "remove-node train@127.0.0.1" cables status "config show" version "--help" "names --help"; do
         # Exit code 1, "no", is an answer too.
+        # shellcheck disable=SC2086 # split on purpose
         train $command >/dev/null 2>&1 || (($? == 1))
     done
     for resource in / /metrics /api/v1/names /api/v1/status; do archive_get "$http" "$resource"; done

@@ -1,8 +1,11 @@
+# shellcheck shell=sh
 # Builds the peer if it was never built or a source is newer. Sourced by the scripts in bin after
 # jdk.sh; POSIX sh. Expects $root, the top of the source tree.
 #
 # Each build is copied to its own directory, registry-node/target/run/N, and `current` points to the
 # newest, so that a running peer keeps its jars during other builds.
+
+: "${root:?}"
 
 build_run=$root/registry-node/target/run
 build_modules="gossip epmd-frontend relay registry-node"
@@ -31,16 +34,16 @@ build_all() {
     mkdir "$build_new" && : >"$build_new/stamp" || return 1
     rm -rf "$root/registry-node/target/app"
     # The option lets Maven's own libraries run under a JDK 25 without warnings.
-    MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
+    if ! MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
         mvn -B -q -ntp -f "$root/pom.xml" -pl registry-node -am package \
-        -Dstyle.color=never -Dmaven.test.skip=true </dev/null >&2 &&
-        cp "$root/registry-node/target/app/"*.jar "$build_new/" || {
+        -Dstyle.color=never -Dmaven.test.skip=true </dev/null >&2 ||
+        ! cp "$root/registry-node/target/app/"*.jar "$build_new/"; then
         rm -rf "$build_new"
         echo "epmesh: the build failed, see above." >&2
         return 1
-    }
+    fi
     ln -sfn "${build_new##*/}" "$build_run/current"
-    build_old=$(ls -1d "$build_run"/[0-9]* | sort -r | tail -n +$((build_kept + 2)))
+    build_old=$(printf '%s\n' "$build_run"/[0-9]* | sort -r | tail -n +$((build_kept + 2)))
     [ -z "$build_old" ] || echo "$build_old" | while read -r build_dir; do rm -rf "$build_dir"; done
 }
 
@@ -54,5 +57,6 @@ build_if_needed() {
             build_is_current || build_all 9>&-
         ) 9>"$build_run/lock" || return 1
     fi
+    # shellcheck disable=SC2034 # for the caller
     app=$(cd "$build_run/current" && pwd -P)
 }

@@ -1,8 +1,12 @@
+# shellcheck shell=bash
 # The workloads and faults of bin/chaos, and the long runs of bin/verify --long. Sourced by both;
 # expects $root. A run that was valid at this revision is not repeated, so that an interrupted test
 # can continue.
 
+: "${root:?}"
+
 chaos_workloads="cuts distribution lookups mappings mesh-host mixed registrations"
+# shellcheck disable=SC2034 # for bin/chaos
 chaos_faults="halves one bridge one-way ring reset loss kill-peers kill-nodes kill-hosts kill-all \
 storm desert power blackout truncate rolling-restart rolling-upgrade pause freeze disk-full clock"
 

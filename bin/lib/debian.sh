@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Installs Debian packages, if it runs as root and has apt-get. Sourced by the scripts in bin; bash.
 
 debian_may_install() {

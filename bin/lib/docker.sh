@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2034 # callers read docker_missing
 # Provides Docker's engine and the image of a host, for bin/chaos, bin/verify and others. Sourced
 # after debian.sh; bash. Expects $root.
 #
@@ -9,9 +10,11 @@
 # by Docker from the Dockerfile next to them. The JDK and epmesh are mounted, not in it, so it is
 # only made again when its recipe changes. It is kept in the user's cache.
 
+: "${root:?}"
+
 docker_recipe=$root/chaos-tests/src/test/docker
 docker_cache=${XDG_CACHE_HOME:-${HOME:-/root}/.cache}/epmesh
-docker_dir= docker_missing=
+docker_dir='' docker_missing=''
 
 # Installs the packages of missing programs, which are given as program=package.
 docker_install() {
@@ -50,12 +53,12 @@ docker_clock() {
     [[ ! -f $CHAOS_CLOCK_LIBRARY ]] || return
     mkdir -p "$docker_cache"
     rm -f "$docker_cache"/clock-*.so
-    docker_install cc=gcc &&
+    { docker_install cc=gcc &&
         { [[ -f /usr/include/stdlib.h ]] || docker_install /=libc6-dev; } &&
-        cc -shared -fPIC -O2 -o "$CHAOS_CLOCK_LIBRARY" "$docker_recipe/clock.c" || {
+        cc -shared -fPIC -O2 -o "$CHAOS_CLOCK_LIBRARY" "$docker_recipe/clock.c"; } || {
         echo "clock faults are disabled: they need a C compiler" \
             "(Debian: apt-get install gcc libc6-dev)" >&2
-        CHAOS_CLOCK_LIBRARY= docker_missing=
+        CHAOS_CLOCK_LIBRARY='' docker_missing=''
     }
 }
 
@@ -150,6 +153,7 @@ docker_release() {
 docker_debootstrap() {
     local tree mirror made
     docker_install debootstrap=debootstrap || return
+    # shellcheck disable=SC2016 # apt expands these
     mirror=$(apt-get indextargets --format '$(SITE)|$(CODENAME)' 'Created-By: Packages' 2>/dev/null |
         sed -n "s/|$(docker_release)\$//p" | head -n 1)
     tree=$(mktemp -d)

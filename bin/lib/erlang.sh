@@ -1,5 +1,8 @@
+# shellcheck shell=bash
 # Runs the tests of erlang-client: EUnit, Common Test, dialyzer and xref. Sourced by bin/verify.
 # Expects $root, a peer that is built, and $otp_suites of otp.sh.
+
+: "${root:?}"
 
 # The oldest OTP that can run the tests: the module `peer` came with it.
 erlang_least_otp=25
@@ -66,7 +69,7 @@ erlang_outcomes() {
 # compiled by these. The output of the tools goes to the file $1.
 erlang_other_releases() {
     local suite otp ebin found
-    for suite in $otp_suites; do
+    for suite in ${otp_suites:?}; do
         otp=$root/target/otp/$suite ebin=$root/erlang-client/_build/otp/$suite
         if [[ ! -d $otp ]]; then
             erlang_line skipped "otp-$suite" "the Erlang of Debian $suite was not fetched"
@@ -90,6 +93,7 @@ erlang_other_releases() {
 
 # Compiles what the tests need with the release $1 into $2; a warning is an error. Adds the module
 # peer, which OTP 23 and 24 lack, if this system has its source; its warnings are ignored.
+# shellcheck disable=SC2046 # find prints one file or none
 erlang_compile() {
     local stdlib helpers=$root/erlang-client/apps/epmesh/test
     stdlib=$(erl -noshell -eval 'io:put_chars(code:lib_dir(stdlib)), halt().')

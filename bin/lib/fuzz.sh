@@ -1,7 +1,10 @@
+# shellcheck shell=bash
 # Searches for inputs that break EPMD's codecs or the handling of a connection. Sourced by
 # bin/verify after jdk.sh; expects $root, the top of the source tree. An input that breaks one is a
 # failure, and Jazzer keeps it with the others in epmd-frontend/src/test/resources. The growing
 # corpus is in epmd-frontend/.cifuzz-corpus.
+
+: "${root:?}"
 
 fuzz_targets="connection requestCodec responseCodec"
 

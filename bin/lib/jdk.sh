@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Finds a JDK. Sourced by the scripts in bin; POSIX sh.
 
 # The oldest JDK that builds and runs epmesh.
@@ -47,7 +48,7 @@ jdk_find() {
     if [ -z "$jdk_home" ] || ! jdk_is_new_enough "$jdk_home"; then
         jdk_newest=$(jdk_installed | head -n 1)
         jdk_home=${jdk_newest#* }
-        [ -n "$jdk_newest" ] && [ "${jdk_newest%% *}" -ge "$JDK_OLDEST" ] || {
+        jdk_is_new_enough "$jdk_home" || {
             echo "epmesh needs JDK $JDK_OLDEST or newer: install one (Debian: apt-get install" \
                 "openjdk-$JDK_OLDEST-jdk-headless, or Temurin from adoptium.net)" \
                 "or set JAVA_HOME to it." >&2

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Fetches other releases of Erlang, and programs that only tests need, without installing them.
 # Sourced by bin/verify. The functions otp_fetch* take the directory for them.
 
@@ -16,10 +17,10 @@ otp_apt() {
 
 # Unpacks suite $1 into $otp/$1, with a script `erl`.
 otp_unpack() {
-    local root=$otp/$1.new debs=$otp/apt/debs/$1 deb package
+    local root=$otp/$1.new debs=$otp/apt/debs/$1 deb bin
     rm -rf "$root" "$debs"
     mkdir -p "$root"/{etc,dev,tmp} "$debs"
-    # shellcheck disable=SC2086
+    # shellcheck disable=SC2046,SC2086 # split on purpose
     (cd "$debs" && otp_apt download $(printf "%s/$1 " $otp_packages)) || return 1
     if [[ $1 != bullseye ]]; then # where other packages make these links
         mkdir -p "$root"/usr/{bin,lib,lib64}
@@ -30,7 +31,7 @@ otp_unpack() {
     done
     ln -sf dash "$root/bin/sh"
     echo "hosts: files" >"$root/etc/nsswitch.conf"
-    local bin=/usr/lib/erlang/$(basename "$root"/usr/lib/erlang/erts-*)/bin
+    bin=/usr/lib/erlang/$(basename "$root"/usr/lib/erlang/erts-*)/bin
     cat >"$root/erl" <<EOF
 # Runs erl below its root; for a mount namespace of one's own.
 root=\$(dirname "\$0")

@@ -1,4 +1,7 @@
+# shellcheck shell=bash
 # Tests the packages. Sourced by bin/verify, whose $root it uses; bash.
+
+: "${root:?}"
 
 # Makes the packages twice with the same classes, compares them, and tests the .deb and the image.
 # Prints lines like those of outcomes.awk. Other output goes to target/package.log.

@@ -1,4 +1,7 @@
+# shellcheck shell=bash
 # Applies a patch of the source to a built program. Sourced by bash; expects $root and JAVA_HOME.
+
+: "${root:?}"
 
 # Copies the program in directory $2 to $3, and replaces the classes whose sources patch $1 changes.
 # Prints the reason if it fails.

@@ -1,6 +1,9 @@
+# shellcheck shell=bash
 # Builds the simulator if it was never built or a source is newer. Sourced by the scripts in bin
 # after jdk.sh; expects $root, the top of the source tree. Sets $simulator_app, the directory of the
 # jars.
+
+: "${root:?}"
 
 simulator_app=$root/simulator/target/app
 
@@ -30,15 +33,15 @@ simulator_build_if_needed() {
 # Runs seeds for $1 seconds, starting at the first one. With a file $2, starts at the seed in it,
 # and writes the next one to it.
 simulator_seeds() {
-    local seconds=$1 next=${2:-} first=1 done
+    local seconds=$1 next=${2:-} first=1 count
     [[ -z $next || ! -f $next ]] || first=$(<"$next")
     "$root/bin/simulate" --seeds "$first..999999999" --seconds "$seconds" |
         tee "$root/target/simulate.log"
     local outcome=${PIPESTATUS[0]}
-    done=$(sed -n 's/^\([0-9,]*\) seeds, .*/\1/p' "$root/target/simulate.log" | tr -d ,)
+    count=$(sed -n 's/^\([0-9,]*\) seeds, .*/\1/p' "$root/target/simulate.log" | tr -d ,)
     if [[ -n $next && $outcome == 0 ]]; then
-        echo $((first + done)) >"$next"
-        echo "seeds passed so far: $((first + done - 1))"
+        echo $((first + count)) >"$next"
+        echo "seeds passed so far: $((first + count - 1))"
     fi
     return "$outcome"
 }

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Compiles the Erlang client for a package. Sourced by bin/package; bash.
 
 # Compiles the applications of the source tree $1 into $2/NAME/ebin, so that ERL_LIBS can name the

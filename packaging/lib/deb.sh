@@ -1,13 +1,16 @@
+# shellcheck shell=bash
 # Makes the .deb of a package. Sourced by bin/package, whose variables it uses; bash.
 
 # Debian's form of the version: 0.1.0-SNAPSHOT comes before 0.1.0.
 deb_version() {
+    : "${version:?}"
     local text=${version/-SNAPSHOT/\~snapshot}
     echo "${text//-/\~}"
 }
 
 # Makes the file $1 from $tree.
 deb_make() {
+    : "${root:?}" "${tree:?}" "${out:?}"
     local stage=$out/deb units
     units=$stage/usr/lib/systemd/system
     mkdir -p "$stage/DEBIAN" "$stage/usr/bin" "$stage/usr/lib" "$stage/usr/share/doc" \

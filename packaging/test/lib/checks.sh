@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Reports and counts the checks in the tests of the packages. Sourced; bash.
 
 # Ends a test that cannot run here, with the reason.

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Makes Debians for the tests of the packages. Sourced after checks.sh; bash.
 
 suite=bookworm
@@ -8,6 +9,7 @@ debian_base() {
     [[ ! -r $1 ]] || return 0
     type -P debootstrap >/dev/null || skip "needs debootstrap (Debian: apt-get install debootstrap)"
     echo "building $1 (only needed once) ..."
+    : "${work:?}"
     if debootstrap --variant=minbase --include="$2" "$suite" "$work/base" >"$work/log" 2>&1; then
         rm -rf "$work/base/var/cache/apt/archives"/*.deb "$work/base/var/lib/apt/lists"/*
         mkdir -p "$(dirname "$1")"

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Hosts with systemd as process 1, for tests of the packages. Sourced after checks.sh and debian.sh;
 # bash. A host is a directory with a Debian, in its own namespaces, on a network that all hosts of a
 # test share; h1 is 10.77.0.1. No container engine is needed.

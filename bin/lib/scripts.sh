@@ -1,0 +1,22 @@
+# shellcheck shell=bash
+# Checks the shell scripts. Sourced by bin/verify, at the top of the source tree.
+
+# Prints the files that end in .sh, or whose first line names a shell.
+scripts_all() {
+    find . \( -name .git -o -name target -o -name _build -o -name results \) -prune -o -type f \
+        -exec awk 'FILENAME ~ /\.sh$/ || /^#!.*[\/ ](ba|da)?sh( |$)/ { print FILENAME }
+            { nextfile }' {} +
+}
+
+# Prints a line like those of outcomes.awk. The findings go to standard error.
+scripts_check() {
+    local scripts
+    mapfile -t scripts < <(scripts_all)
+    if ! type -P shellcheck >/dev/null; then
+        printf 'skipped\tscripts.shellcheck\tneeds shellcheck (Debian: apt-get install shellcheck)\n'
+    elif shellcheck "${scripts[@]}" >&2; then
+        printf 'passed\tscripts.shellcheck\t\n'
+    else
+        printf 'failed\tscripts.shellcheck\tsee its findings above\n'
+    fi
+}
