@@ -87,13 +87,15 @@ class SlowDiskTest {
         slow.gossip.close();
         assertThat(await(put)).isInstanceOf(Unknown.class);
         CompletableFuture<Void> free =
-                CompletableFuture.runAsync(() -> {
-                    try {
-                        slow.gossip.awaitJournal();
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
+                CompletableFuture.runAsync(
+                        () -> {
+                            try {
+                                slow.gossip.awaitJournal();
+                            } catch (InterruptedException e) {
+                                Thread.currentThread().interrupt();
+                            }
+                        },
+                        Thread.ofPlatform().daemon()::start);
         assertThat(free).isNotDone();
         disk.recover();
         await(free);

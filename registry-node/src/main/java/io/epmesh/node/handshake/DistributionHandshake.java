@@ -15,6 +15,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -57,6 +59,7 @@ public final class DistributionHandshake implements AutoCloseable {
                     1, new DefaultThreadFactory("handshake", true), NioIoHandler.newFactory());
     private final Duration deadline;
     private final ChannelFactory<? extends Channel> sockets;
+    private final ChannelGroup channels = new DefaultChannelGroup(group.next(), true);
     private final String family;
     private final AtomicInteger turn = new AtomicInteger();
 
@@ -166,6 +169,7 @@ public final class DistributionHandshake implements AutoCloseable {
                             @Override
                             protected void initChannel(Channel channel) {
                                 channel.pipeline().addLast(handlers);
+                                channels.add(channel);
                             }
                         });
     }
@@ -192,6 +196,8 @@ public final class DistributionHandshake implements AutoCloseable {
     /// at once. A second call does nothing.
     @Override
     public void close() {
+        // Closed here: a loop that is shut down at the wrong moment leaves its channels open.
+        Future<?> _ = channels.close();
         Future<?> _ = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 class EventsCommandTest {
@@ -53,10 +54,13 @@ class EventsCommandTest {
                                 + "\"kind\":\"registered\",\"node\":\"a@h1\",\"port\":\"40001\"}");
     }
 
-    @Test
+    /// Many times: the end of the server races with its last write.
+    @RepeatedTest(200)
     void events_followed_goOnUntilThePeerEnds() throws Exception {
         mesh.happens(Samples.REGISTERED);
-        CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(() -> run("events", "-f"));
+        CompletableFuture<Integer> exit =
+                CompletableFuture.supplyAsync(
+                        () -> run("events", "-f"), Thread.ofPlatform().daemon()::start);
         Await.until("the first is told", () -> out.toString(UTF_8).contains("-1"));
         mesh.happens(Event.Draft.of(Event.Kind.LOST).with("node", "a@h1"));
         Await.until("the next is told", () -> out.toString(UTF_8).contains("lost node=a@h1"));

@@ -138,7 +138,8 @@ final class RealNodeTest {
                             } catch (IOException broken) {
                                 throw new UncheckedIOException(broken);
                             }
-                        })
+                        },
+                        Thread.ofPlatform().daemon()::start)
                 .get(START_SECONDS, TimeUnit.SECONDS);
     }
 

@@ -11,6 +11,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -23,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 public final class SessionServer implements AutoCloseable {
     private final MultiThreadIoEventLoopGroup group =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final ChannelGroup channels = new DefaultChannelGroup(group.next(), true);
     private final Channel listener;
 
     /// Listens on a free port of loopback.
@@ -56,12 +59,14 @@ public final class SessionServer implements AutoCloseable {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
+                                        channels.add(channel);
                                         channel.pipeline().addLast(new FirstFrame(sessions));
                                     }
                                 })
                         .bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
                         .syncUninterruptibly()
                         .channel();
+        channels.add(listener);
     }
 
     /// {@return its port}
@@ -74,13 +79,18 @@ public final class SessionServer implements AutoCloseable {
         Runnable end =
                 () -> {
                     var _ = listener.close();
-                    var _ = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+                    var _ = channels.close();
                 };
         var _ = group.schedule(end, 300, TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void close() {
+        if (group.isShuttingDown()) {
+            return;
+        }
+        // Closed here: a loop that is shut down at the wrong moment leaves its channels open.
+        channels.close().awaitUninterruptibly();
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
 
