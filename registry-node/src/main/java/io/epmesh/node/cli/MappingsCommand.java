@@ -23,7 +23,9 @@ final class MappingsCommand implements Command {
     public int run() throws IOException {
         return peer.ask(client -> {
             List<MappingEntry> mappings = client.mappings();
-            Table table = new Table("NODE", "ADDRESS", "GIVEN", "BY", "WHEN", "LOST CONFLICTS");
+            Table table =
+                    new Table(
+                            "NODE", "ADDRESS", "GIVEN", "BY", "WHEN", "LOST CONFLICTS", "OVERRIDE");
             for (MappingEntry mapping : mappings) {
                 table.row(
                         mapping.node().toString(),
@@ -33,7 +35,8 @@ final class MappingsCommand implements Command {
                         mapping.when().truncatedTo(ChronoUnit.SECONDS).toString(),
                         mapping.conflicts().stream()
                                 .map(r -> NodeTable.endpoint(r.address(), r.port()))
-                                .collect(Collectors.joining(" ")));
+                                .collect(Collectors.joining(" ")),
+                        mapping.override() ? "yes" : "");
             }
             peer.print(table, out -> MeshJson.mappings(out, mappings));
             return ExitCode.OK;

@@ -138,6 +138,7 @@ public final class MeshJson {
         optional(json, "writer", mapping.writer());
         json.writeStringField("when", mapping.when().toString());
         array(json, "conflicts", mapping.conflicts(), MeshJson::rival);
+        json.writeBooleanField("override", mapping.override());
         json.writeEndObject();
     }
 

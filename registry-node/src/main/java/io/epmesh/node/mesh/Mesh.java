@@ -72,8 +72,10 @@ public interface Mesh {
     /// @param host host name or address literal where the node listens; empty: the advertised
     ///   address of the peer on the name's host, or else that host's name resolved once
     /// @param port distribution port, 1..65535
+    /// @param override whether other hosts prefer it to the node's registration
     /// @return the outcome
-    CompletionStage<WriteResult> addMapping(String node, Optional<String> host, int port);
+    CompletionStage<WriteResult> addMapping(
+            String node, Optional<String> host, int port, boolean override);
 
     /// Removes a mapping. If there is none, that is [WriteResult.Done] too.
     ///

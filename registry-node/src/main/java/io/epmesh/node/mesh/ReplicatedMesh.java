@@ -1,6 +1,6 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.gossip.Mapping;
+import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
@@ -14,6 +14,7 @@ import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.cuts.CutSides;
 import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.MappingChanges;
 import io.epmesh.node.naming.MappingEntry;
 import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.NameLookup;
@@ -29,7 +30,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -142,13 +142,7 @@ public final class ReplicatedMesh implements Mesh {
     @Override
     public Iterator<MappingEntry> mappings() {
         return new Walk<>(
-                () -> table().mappings(),
-                name ->
-                        Optional.ofNullable(
-                                        table().snapshot().mappings().get(NodeMapping.key(name)))
-                                .flatMap(ReplicatedMesh::mapping)
-                                .stream()
-                                .toList());
+                () -> table().mappings(), name -> List.copyOf(table().mappingsOf(name).values()));
     }
 
     @Override
@@ -162,17 +156,16 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<WriteResult> addMapping(String node, Optional<String> host, int port) {
+    public CompletionStage<WriteResult> addMapping(
+            String node, Optional<String> host, int port, boolean override) {
         FullName name = FullName.parse(node);
         return CompletableFuture.supplyAsync(() -> address(name, host), resolver)
-                .thenCompose(address -> put(name, host, address, port));
+                .thenCompose(address -> put(name, host, address, port, override));
     }
 
     @Override
     public CompletionStage<WriteResult> removeMapping(String node) {
-        return gossip.get()
-                .remove(NodeMapping.key(FullName.parse(node)))
-                .thenApply(ReplicatedMesh::result);
+        return write(MappingChanges.remove(FullName.parse(node), table()));
     }
 
     @Override
@@ -283,34 +276,6 @@ public final class ReplicatedMesh implements Mesh {
                 self);
     }
 
-    private static Optional<MappingEntry> mapping(Mapping mapping) {
-        List<MappingEntry.Rival> rivals = new ArrayList<>();
-        mapping.candidates().stream()
-                .skip(1)
-                .forEach(rival ->
-                        NodeMapping.decode(mapping.key(), rival.value())
-                                .ifPresent(node -> rivals.add(rival(node, rival.wallMillis()))));
-        return NodeMapping.decode(mapping.key(), mapping.winner().value())
-                .map(node ->
-                        new MappingEntry(
-                                node.node(),
-                                node.host(),
-                                node.address(),
-                                node.port(),
-                                writer(node),
-                                Instant.ofEpochMilli(mapping.winner().wallMillis()),
-                                rivals));
-    }
-
-    private static MappingEntry.Rival rival(NodeMapping node, long wallMillis) {
-        return new MappingEntry.Rival(
-                node.address(), node.port(), writer(node), Instant.ofEpochMilli(wallMillis));
-    }
-
-    private static Optional<String> writer(NodeMapping node) {
-        return Optional.of(node.writer()).filter(writer -> !writer.isEmpty());
-    }
-
     private boolean isMeant(PeerId id, String peer) {
         return (peer.length() >= 4 && id.toString().startsWith(peer))
                 || table().description(id)
@@ -335,7 +300,11 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     private CompletionStage<WriteResult> put(
-            FullName name, Optional<String> host, Optional<String> address, int port) {
+            FullName name,
+            Optional<String> host,
+            Optional<String> address,
+            int port,
+            boolean override) {
         if (address.isEmpty()) {
             return CompletableFuture.completedFuture(
                     new WriteResult.Refused(
@@ -343,10 +312,13 @@ public final class ReplicatedMesh implements Mesh {
                                     .formatted(host.orElse(name.host()))));
         }
         NodeMapping mapping =
-                new NodeMapping(name, port, address.get(), host, table().hostsHere().getFirst());
-        return gossip.get()
-                .put(NodeMapping.key(name), mapping.encode())
-                .thenApply(ReplicatedMesh::result);
+                new NodeMapping(
+                        name, port, address.get(), host, table().hostsHere().getFirst(), override);
+        return write(MappingChanges.put(mapping, table()));
+    }
+
+    private CompletionStage<WriteResult> write(List<MappingChange> changes) {
+        return gossip.get().write(changes).thenApply(ReplicatedMesh::result);
     }
 
     private static WriteResult result(WriteOutcome outcome) {

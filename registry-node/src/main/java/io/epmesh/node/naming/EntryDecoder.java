@@ -1,7 +1,6 @@
 package io.epmesh.node.naming;
 
 import io.epmesh.gossip.Finding;
-import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
@@ -25,17 +24,27 @@ import org.pcollections.PMap;
 record EntryDecoder(PeerId self, Snapshot snapshot, PMap<PeerId, PeerDescription> descriptions) {
     /// The entry of a value; empty if it is missing, withdrawn, another host's `localhost`, or of a
     /// layout or name that this version does not know.
-    Optional<NodeEntry> at(RankedEntry.Ref ref) {
+    Optional<RankedEntry> at(RankedEntry.Ref ref) {
         if (ref.owner().isEmpty()) {
             return Optional.ofNullable(snapshot.mappings().get(ref.key()))
-                    .flatMap(mapping -> mapped(ref.key(), mapping));
+                    .flatMap(mapping -> mapped(ref, mapping));
         }
         return Optional.ofNullable(snapshot.owners().get(ref.owner().get()))
                 .filter(owner -> owner.findings().get(ref.key()) != Finding.GONE)
                 .flatMap(owner ->
                         Optional.ofNullable(owner.entries().get(ref.key()))
                                 .flatMap(value -> NodeRegistration.decode(ref.key(), value))
-                                .flatMap(node -> registered(node, owner)));
+                                .flatMap(node -> registered(node, owner)))
+                .map(entry -> new RankedEntry(ref, entry, false, false));
+    }
+
+    /// Whether an address literal belongs to a peer's host.
+    boolean isAddressOf(PeerId peer, String address) {
+        PeerDescription description = descriptions.get(peer);
+        return description != null
+                && (description.advertise().contains(address)
+                        || description.hosts().contains(address)
+                        || (peer.equals(self) && Hosts.isLoopback(address)));
     }
 
     /// This host's names, the canonical one first.
@@ -54,24 +63,27 @@ record EntryDecoder(PeerId self, Snapshot snapshot, PMap<PeerId, PeerDescription
                 owner.id(), owner.phase() == Phase.LIVING ? State.UP : State.ORPHANED, description);
     }
 
-    private Optional<NodeEntry> mapped(Key key, Mapping mapping) {
-        return NodeMapping.decode(key, mapping.winner().value())
+    private Optional<RankedEntry> mapped(RankedEntry.Ref ref, Mapping mapping) {
+        return NodeMapping.decode(ref.key(), mapping.winner().value())
                 .filter(node ->
                         !Hosts.isLoopback(node.node().host())
                                 || hostsHere().contains(node.writer()))
-                .map(node ->
-                        new NodeEntry(
-                                node.node(),
-                                HostIs.VERIFIED,
-                                node.address(),
-                                node.port(),
-                                NodeEntry.Type.NORMAL,
-                                Source.MAPPING,
-                                State.UP,
-                                Optional.empty(),
-                                OptionalLong.empty(),
-                                Instant.ofEpochMilli(mapping.winner().wallMillis()),
-                                NodeEntry.Protocol.UNREGISTERED,
-                                Standing.SOLE));
+                .map(node -> new RankedEntry(ref, entry(node, mapping), node.override(), false));
+    }
+
+    private static NodeEntry entry(NodeMapping node, Mapping mapping) {
+        return new NodeEntry(
+                node.node(),
+                HostIs.VERIFIED,
+                node.address(),
+                node.port(),
+                NodeEntry.Type.NORMAL,
+                Source.MAPPING,
+                State.UP,
+                Optional.empty(),
+                OptionalLong.empty(),
+                Instant.ofEpochMilli(mapping.winner().wallMillis()),
+                NodeEntry.Protocol.UNREGISTERED,
+                Standing.SOLE);
     }
 }

@@ -7,8 +7,8 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.node.naming.RankedEntry.Ref;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
+import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.TreePSet;
 
@@ -16,9 +16,21 @@ import org.pcollections.TreePSet;
 /// not sort. Immutable.
 ///
 /// @param mappings names of all mappings, also of those that lookups here do not return
+/// @param localKeys the keys of each mapped `localhost` name, which has one for each writer
 /// @param peers all owners
-record Listings(TreePSet<FullName> mappings, TreePSet<PeerPlace> peers) {
-    static final Listings EMPTY = new Listings(TreePSet.empty(), TreePSet.empty());
+record Listings(
+        TreePSet<FullName> mappings,
+        PMap<FullName, TreePSet<Key>> localKeys,
+        TreePSet<PeerPlace> peers) {
+    static final Listings EMPTY =
+            new Listings(TreePSet.empty(), HashTreePMap.empty(), TreePSet.empty());
+
+    /// The keys under which a name may be mapped.
+    Set<Key> keys(FullName name) {
+        return name.isOfSpeaker()
+                ? localKeys.getOrDefault(name, TreePSet.empty())
+                : Set.of(NodeMapping.key(name));
+    }
 
     /// The listings of the next snapshot.
     ///
@@ -26,22 +38,24 @@ record Listings(TreePSet<FullName> mappings, TreePSet<PeerPlace> peers) {
     Listings next(
             EntryDecoder before, EntryDecoder after, Changes changes, PMap<Ref, FullName> names) {
         TreePSet<FullName> named = mappings;
+        PMap<FullName, TreePSet<Key>> local = localKeys;
         for (Key key : changes.mappings()) {
             if (key.kind() != NodeMapping.KIND) {
                 continue;
             }
             FullName answered = names.get(Ref.ofMapping(key));
-            if (answered != null) {
-                named = named.plus(answered);
-            } else {
-                Optional<FullName> name = FullName.read(key.name().toUtf8());
-                if (name.isPresent()) {
-                    named =
-                            isReadable(key, after.snapshot())
-                                    ? named.plus(name.get())
-                                    : named.minus(name.get());
-                }
+            FullName name = answered != null ? answered : NodeMapping.node(key).orElse(null);
+            if (name == null) {
+                continue;
             }
+            boolean isMapped = answered != null || isReadable(key, after.snapshot());
+            if (name.isOfSpeaker()) {
+                TreePSet<Key> keys = local.getOrDefault(name, TreePSet.empty());
+                keys = isMapped ? keys.plus(key) : keys.minus(key);
+                isMapped = !keys.isEmpty();
+                local = isMapped ? local.plus(name, keys) : local.minus(name);
+            }
+            named = isMapped ? named.plus(name) : named.minus(name);
         }
         TreePSet<PeerPlace> placed = peers;
         Set<PeerId> owners = new HashSet<>(changes.owners());
@@ -57,7 +71,7 @@ record Listings(TreePSet<FullName> mappings, TreePSet<PeerPlace> peers) {
                 placed = placed.plus(is);
             }
         }
-        return new Listings(named, placed);
+        return new Listings(named, local, placed);
     }
 
     private static boolean isReadable(Key key, Snapshot snapshot) {

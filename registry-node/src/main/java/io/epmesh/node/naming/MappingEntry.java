@@ -1,6 +1,8 @@
 package io.epmesh.node.naming;
 
+import io.epmesh.gossip.Mapping;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +16,7 @@ import java.util.Optional;
 /// @param when when it was added, by that peer's clock
 /// @param conflicts concurrent puts of the same name that lost, in the order in which they would
 ///   win
+/// @param override whether other hosts prefer it to the node's registration
 public record MappingEntry(
         FullName node,
         Optional<String> host,
@@ -21,7 +24,8 @@ public record MappingEntry(
         int port,
         Optional<String> writer,
         Instant when,
-        List<Rival> conflicts) {
+        List<Rival> conflicts,
+        boolean override) {
 
     /// Checks the port.
     ///
@@ -29,6 +33,38 @@ public record MappingEntry(
     public MappingEntry {
         Ranges.check("port", port, 1, 0xffff);
         conflicts = List.copyOf(conflicts);
+    }
+
+    /// Reads a replicated mapping; empty if this version cannot. Concurrent puts that agree with
+    /// the winner are no conflicts.
+    static Optional<MappingEntry> of(Mapping mapping) {
+        return NodeMapping.decode(mapping.key(), mapping.winner().value())
+                .map(winner ->
+                        new MappingEntry(
+                                winner.node(),
+                                winner.host(),
+                                winner.address(),
+                                winner.port(),
+                                writer(winner),
+                                Instant.ofEpochMilli(mapping.winner().wallMillis()),
+                                rivals(mapping, winner),
+                                winner.override()));
+    }
+
+    private static List<Rival> rivals(Mapping mapping, NodeMapping winner) {
+        List<Rival> rivals = new ArrayList<>();
+        for (Mapping.Candidate put : mapping.candidates().subList(1, mapping.candidates().size())) {
+            Instant when = Instant.ofEpochMilli(put.wallMillis());
+            NodeMapping.decode(mapping.key(), put.value())
+                    .filter(it -> !it.agreesWith(winner))
+                    .map(it -> new Rival(it.address(), it.port(), writer(it), when))
+                    .ifPresent(rivals::add);
+        }
+        return rivals;
+    }
+
+    private static Optional<String> writer(NodeMapping mapping) {
+        return Optional.of(mapping.writer()).filter(writer -> !writer.isEmpty());
     }
 
     /// A concurrent put that lost.

@@ -132,10 +132,11 @@ public final class NameEvents {
                             .with("port", put.get().port())
                             .with("by", put.get().writer()));
         }
-        contested(
-                put.get().node(),
-                was == null ? 0 : was.candidates().size(),
-                is.candidates().size());
+        contested(put.get().node(), was == null ? 0 : contenders(was), contenders(is));
+    }
+
+    private static int contenders(Mapping mapping) {
+        return MappingEntry.of(mapping).map(it -> 1 + it.conflicts().size()).orElse(0);
     }
 
     /// Adds the events of registrations. An owner has each short name once, so one that returns
@@ -175,7 +176,7 @@ public final class NameEvents {
     private Map<Place, NodeEntry> registrations(NameTable table) {
         Map<Place, NodeEntry> byPlace = new LinkedHashMap<>();
         for (FullName name : after.touched()) {
-            table.entries(name)
+            table.registrations(name)
                     .forEach(entry ->
                             entry.peer()
                                     .ifPresent(peer ->

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
@@ -25,7 +27,8 @@ import org.pcollections.TreePSet;
 /// what has changed.
 ///
 /// If a full name has several entries, all peers that know the same ones return the same winner,
-/// see [RankedEntry#WINNER_FIRST].
+/// see [RankedEntry#WINNER_FIRST]. The exception is a mapping that overrides a registration: it
+/// wins on all hosts but the node's own.
 public final class NameTable {
     private final EntryDecoder entries;
 
@@ -35,8 +38,7 @@ public final class NameTable {
     /// Invariant: the same entries, ranked; no list is empty.
     private final TreePMap<FullName, List<RankedEntry>> byName;
 
-    /// Invariant: the names that have an entry of this host, see [#isHere].
-    private final TreePSet<FullName> here;
+    private final Here here;
 
     private final Listings listings;
 
@@ -46,11 +48,30 @@ public final class NameTable {
     /// Those of them whose winner differs.
     private final List<FullName> changed;
 
+    /// The part of the table that concerns this host.
+    ///
+    /// @param names those that have an entry of this host, see [NameTable#isHere]
+    /// @param overridden the registrations of this peer that a mapping overrides, with its port
+    private record Here(TreePSet<FullName> names, PMap<FullName, Integer> overridden) {
+        Here with(FullName name, List<RankedEntry> held, EntryDecoder now) {
+            Optional<Integer> port =
+                    held.stream()
+                            .filter(one -> one.override() && one.shadowed())
+                            .map(one -> one.entry().port())
+                            .findFirst();
+            return new Here(
+                    held.stream().anyMatch(one -> isHere(one, now))
+                            ? names.plus(name)
+                            : names.minus(name),
+                    port.isPresent() ? overridden.plus(name, port.get()) : overridden.minus(name));
+        }
+    }
+
     private NameTable(
             EntryDecoder entries,
             PMap<Ref, FullName> names,
             TreePMap<FullName, List<RankedEntry>> byName,
-            TreePSet<FullName> here,
+            Here here,
             Listings listings,
             Set<FullName> touched,
             List<FullName> changed) {
@@ -72,7 +93,7 @@ public final class NameTable {
                 new EntryDecoder(self, nothing, HashTreePMap.empty()),
                 HashTreePMap.<Ref, FullName>empty(),
                 TreePMap.<FullName, List<RankedEntry>>empty(),
-                TreePSet.empty(),
+                new Here(TreePSet.empty(), HashTreePMap.empty()),
                 Listings.EMPTY,
                 Set.of(),
                 List.of());
@@ -102,21 +123,20 @@ public final class NameTable {
             if (was != null) {
                 looked.add(was);
                 newNames = newNames.minus(ref);
-                newByName = without(newByName, was, ref);
+                newByName = without(newByName, was, ref, now);
             }
-            Optional<NodeEntry> entry = now.at(ref);
-            if (entry.isPresent()) {
-                looked.add(entry.get().node());
-                newNames = newNames.plus(ref, entry.get().node());
-                newByName = with(newByName, new RankedEntry(ref, entry.get()));
+            Optional<RankedEntry> found = now.at(ref);
+            if (found.isPresent()) {
+                FullName name = found.get().entry().node();
+                looked.add(name);
+                newNames = newNames.plus(ref, name);
+                newByName = with(newByName, found.get(), now);
             }
         }
         TreePMap<FullName, List<RankedEntry>> after = newByName;
-        TreePSet<FullName> newHere = here;
+        Here newHere = here;
         for (FullName name : looked) {
-            boolean isHere =
-                    after.getOrDefault(name, List.of()).stream().anyMatch(one -> isHere(one, now));
-            newHere = isHere ? newHere.plus(name) : newHere.minus(name);
+            newHere = newHere.with(name, after.getOrDefault(name, List.of()), now);
         }
         List<FullName> differ =
                 looked.stream()
@@ -206,9 +226,27 @@ public final class NameTable {
         return touched;
     }
 
-    /// {@return the entries with exactly this name, the winner first}
+    /// {@return the entries with exactly this name, the winner first} Of a mapping and a
+    /// registration that describe the same node, only the one that lookups return is listed.
     public List<NodeEntry> entries(FullName name) {
-        return byName.getOrDefault(name, List.of()).stream().map(RankedEntry::entry).toList();
+        return listed(name).map(RankedEntry::entry).toList();
+    }
+
+    private Stream<RankedEntry> listed(FullName name) {
+        return byName.getOrDefault(name, List.of()).stream().filter(one -> !one.shadowed());
+    }
+
+    /// {@return the registrations with exactly this name, also one that a mapping hides}
+    List<NodeEntry> registrations(FullName name) {
+        return byName.getOrDefault(name, List.of()).stream()
+                .map(RankedEntry::entry)
+                .filter(entry -> entry.peer().isPresent())
+                .toList();
+    }
+
+    /// {@return the ports that other hosts get for this host's nodes, where a mapping overrides}
+    public Map<FullName, Integer> overriddenHere() {
+        return here.overridden();
     }
 
     /// {@return names whose [#winner] differs from the previous table}
@@ -244,26 +282,34 @@ public final class NameTable {
 
     /// {@return the names that have an entry of this host, in order}
     public NavigableSet<FullName> namesHere() {
-        return here;
+        return here.names();
     }
 
     /// {@return this host's entries with exactly this name: its own registration, and a mapping for
     /// one of its names}
     public List<NodeEntry> entriesHere(FullName name) {
-        return byName.getOrDefault(name, List.of()).stream()
-                .filter(one -> isHere(one, entries))
-                .map(RankedEntry::entry)
-                .toList();
+        return listed(name).filter(one -> isHere(one, entries)).map(RankedEntry::entry).toList();
     }
 
     /// {@return all of this host's entries, in the order of their names}
     public List<NodeEntry> entriesHere() {
-        return here.stream().flatMap(name -> entriesHere(name).stream()).toList();
+        return here.names().stream().flatMap(name -> entriesHere(name).stream()).toList();
     }
 
     /// {@return the names of all mappings, in order}
     public NavigableSet<FullName> mappings() {
         return listings.mappings();
+    }
+
+    /// {@return the mapping of a name by its key; for `localhost`, those of all hosts}
+    public Map<Key, MappingEntry> mappingsOf(FullName name) {
+        Map<Key, MappingEntry> found = new TreeMap<>();
+        for (Key key : listings.keys(name)) {
+            Optional.ofNullable(snapshot().mappings().get(key))
+                    .flatMap(MappingEntry::of)
+                    .ifPresent(mapping -> found.put(key, mapping));
+        }
+        return found;
     }
 
     /// {@return all peers, in the order of their hosts}
@@ -325,12 +371,11 @@ public final class NameTable {
     }
 
     private Optional<NodeEntry> mapping(String name, String host) {
-        try {
-            return held(Ref.ofMapping(NodeMapping.key(new FullName(name, host))))
-                    .map(RankedEntry::entry);
-        } catch (IllegalArgumentException e) {
-            return Optional.empty(); // not a valid name, so no node has it
-        }
+        return FullName.read(name + "@" + host).stream()
+                .flatMap(node -> byName.getOrDefault(node, List.of()).stream())
+                .map(RankedEntry::entry)
+                .filter(entry -> entry.source() == NodeEntry.Source.MAPPING)
+                .findFirst();
     }
 
     private static PMap<PeerId, PeerDescription> described(
@@ -370,16 +415,16 @@ public final class NameTable {
     }
 
     private static TreePMap<FullName, List<RankedEntry>> with(
-            TreePMap<FullName, List<RankedEntry>> map, RankedEntry added) {
+            TreePMap<FullName, List<RankedEntry>> map, RankedEntry added, EntryDecoder now) {
         List<RankedEntry> held = new ArrayList<>(map.getOrDefault(added.entry().node(), List.of()));
         held.add(added);
-        return map.plus(added.entry().node(), RankedEntry.ranked(held));
+        return map.plus(added.entry().node(), RankedEntry.ranked(held, now));
     }
 
     private static TreePMap<FullName, List<RankedEntry>> without(
-            TreePMap<FullName, List<RankedEntry>> map, FullName name, Ref ref) {
+            TreePMap<FullName, List<RankedEntry>> map, FullName name, Ref ref, EntryDecoder now) {
         List<RankedEntry> held = new ArrayList<>(map.getOrDefault(name, List.of()));
         held.removeIf(one -> one.ref().equals(ref));
-        return held.isEmpty() ? map.minus(name) : map.plus(name, RankedEntry.ranked(held));
+        return held.isEmpty() ? map.minus(name) : map.plus(name, RankedEntry.ranked(held, now));
     }
 }

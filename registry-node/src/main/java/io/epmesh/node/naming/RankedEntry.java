@@ -10,7 +10,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// One entry of the table, and where it comes from.
-record RankedEntry(Ref ref, NodeEntry entry) {
+///
+/// @param override whether it is a mapping that other hosts prefer to a registration
+/// @param shadowed whether it describes the same node as the winner, and so is no conflict
+record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed) {
     /// All peers that know the same entries of a name rank them alike: living before orphaned, live
     /// before adopted before mapped, older before newer, then by id.
     static final Comparator<RankedEntry> WINNER_FIRST =
@@ -50,15 +53,42 @@ record RankedEntry(Ref ref, NodeEntry entry) {
     }
 
     /// The entries of one full name, the winner first, each with its standing.
-    static List<RankedEntry> ranked(List<RankedEntry> held) {
-        List<RankedEntry> ranked = new ArrayList<>(held.size());
-        for (RankedEntry one : held.stream().sorted(WINNER_FIRST).toList()) {
-            Standing standing =
-                    held.size() == 1
-                            ? Standing.SOLE
-                            : ranked.isEmpty() ? Standing.WINNER : Standing.LOSER;
-            ranked.add(new RankedEntry(one.ref(), one.entry().as(standing)));
+    static List<RankedEntry> ranked(List<RankedEntry> held, EntryDecoder view) {
+        List<RankedEntry> order = new ArrayList<>(held);
+        order.sort(WINNER_FIRST);
+        if (order.getFirst().ref().owner().filter(view.self()::equals).isEmpty()) {
+            order.sort(Comparator.comparing(one -> !one.override()));
         }
+        RankedEntry winner = order.removeFirst();
+        Optional<RankedEntry> twin =
+                order.stream()
+                        .filter(one -> one.maps(winner, view) || winner.maps(one, view))
+                        .findFirst();
+        twin.ifPresent(order::remove);
+        List<RankedEntry> ranked = new ArrayList<>(held.size());
+        ranked.add(winner.as(order.isEmpty() ? Standing.SOLE : Standing.WINNER));
+        order.forEach(one -> ranked.add(one.as(Standing.LOSER)));
+        twin.ifPresent(one ->
+                ranked.add(
+                        new RankedEntry(
+                                one.ref(), one.entry().as(Standing.SOLE), one.override(), true)));
         return List.copyOf(ranked);
+    }
+
+    private RankedEntry as(Standing standing) {
+        return new RankedEntry(ref, entry.as(standing), override, false);
+    }
+
+    /// Whether this is a mapping of the node that has a registration: it overrides the
+    /// registration, or leads to the same port of the same host.
+    private boolean maps(RankedEntry registration, EntryDecoder view) {
+        Optional<PeerId> owner = registration.ref().owner();
+        if (ref.owner().isPresent() || owner.isEmpty()) {
+            return false;
+        }
+        boolean isSameHost =
+                entry.address().equals(registration.entry().address())
+                        || view.isAddressOf(owner.get(), entry.address());
+        return override || (isSameHost && entry.port() == registration.entry().port());
     }
 }

@@ -160,14 +160,18 @@ final class EntryCodec {
     }
 
     static void mapping(FieldWriter out, MappingEntry mapping) {
-        out.record(fields ->
-                fields.string(mapping.node().toString())
-                        .optional(mapping.host(), FieldWriter::string)
-                        .string(mapping.address())
-                        .u16(mapping.port())
-                        .optional(mapping.writer(), FieldWriter::string)
-                        .time(mapping.when())
-                        .list(mapping.conflicts(), EntryCodec::rival));
+        out.record(fields -> {
+            fields.string(mapping.node().toString())
+                    .optional(mapping.host(), FieldWriter::string)
+                    .string(mapping.address())
+                    .u16(mapping.port())
+                    .optional(mapping.writer(), FieldWriter::string)
+                    .time(mapping.when())
+                    .list(mapping.conflicts(), EntryCodec::rival);
+            if (mapping.override()) {
+                fields.bool(true);
+            }
+        });
     }
 
     static MappingEntry mapping(FieldReader in) {
@@ -182,7 +186,8 @@ final class EntryCodec {
                                 f.u16("port"),
                                 f.optional("writer", g -> g.string("writer")),
                                 f.time("when"),
-                                f.list("conflicts", EntryCodec::rival)));
+                                f.list("conflicts", EntryCodec::rival),
+                                f.hasMore() && f.bool("override")));
     }
 
     static void status(FieldWriter out, Status status) {

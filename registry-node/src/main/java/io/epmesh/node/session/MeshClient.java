@@ -223,6 +223,11 @@ public final class MeshClient implements AutoCloseable {
         return write(new Request.AddMapping(node, host, port));
     }
 
+    /// Adds a mapping that other hosts prefer to the node's registration, as [#addMapping].
+    public WriteResult overrideMapping(String node, Optional<String> host, int port) {
+        return write(new Request.AddMapping(node, host, port, true));
+    }
+
     /// Removes a mapping.
     ///
     /// @param node full name

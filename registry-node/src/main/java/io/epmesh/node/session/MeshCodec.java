@@ -95,7 +95,7 @@ final class MeshCodec {
             case Request.Names(Scope scope, Optional<String> glob) ->
                     body.choice(scope, SCOPES).optional(glob, FieldWriter::string);
             case Request.Lookup(String node) -> body.string(node);
-            case Request.AddMapping(String node, Optional<String> host, int port) ->
+            case Request.AddMapping(String node, Optional<String> host, int port, _) ->
                     body.string(node).optional(host, FieldWriter::string).u16(port);
             case Request.RemoveMapping(String node) -> body.string(node);
             case Request.Forget(String peer) -> body.string(peer);
@@ -140,11 +140,12 @@ final class MeshCodec {
                     case MessageType.LOOKUP -> new Request.Lookup(fields.string("node"));
                     case MessageType.PEERS -> new Request.Peers();
                     case MessageType.MAPPINGS -> new Request.Mappings();
-                    case MessageType.ADD_MAPPING ->
+                    case MessageType.ADD_MAPPING, MessageType.OVERRIDE_MAPPING ->
                             new Request.AddMapping(
                                     fields.string("node"),
                                     fields.optional("host", f -> f.string("host")),
-                                    fields.u16("port"));
+                                    fields.u16("port"),
+                                    frame.type() == MessageType.OVERRIDE_MAPPING);
                     case MessageType.REMOVE_MAPPING ->
                             new Request.RemoveMapping(fields.string("node"));
                     case MessageType.STATUS -> new Request.AskStatus();
@@ -266,6 +267,7 @@ final class MeshCodec {
                             fields.optional(
                                     "way", f -> new Endpoint(f.string("address"), f.u16("port"))));
             case MessageType.ANSWER + MessageType.ADD_MAPPING,
+                    MessageType.ANSWER + MessageType.OVERRIDE_MAPPING,
                     MessageType.ANSWER + MessageType.REMOVE_MAPPING,
                     MessageType.ANSWER + MessageType.FORGET,
                     MessageType.ANSWER + MessageType.LEAVE,
@@ -287,7 +289,8 @@ final class MeshCodec {
             case Request.Lookup _ -> MessageType.LOOKUP;
             case Request.Peers _ -> MessageType.PEERS;
             case Request.Mappings _ -> MessageType.MAPPINGS;
-            case Request.AddMapping _ -> MessageType.ADD_MAPPING;
+            case Request.AddMapping add ->
+                    add.override() ? MessageType.OVERRIDE_MAPPING : MessageType.ADD_MAPPING;
             case Request.RemoveMapping _ -> MessageType.REMOVE_MAPPING;
             case Request.AskStatus _ -> MessageType.STATUS;
             case Request.Forget _ -> MessageType.FORGET;

@@ -158,7 +158,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             ctx,
                             frame,
                             parts(settings.iterator(), OTHERS_PER_PART, Answer.Settings::new));
-            case Request.AddMapping(String node, Optional<String> host, int port) -> {
+            case Request.AddMapping(String node, var host, int port, boolean override) -> {
                 FullName name = FullName.parse(node);
                 // A host to connect to must be valid as a host part.
                 Optional<String> dialled = host.map(h -> new FullName("x", h).host());
@@ -168,7 +168,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                 await(
                         ctx,
                         frame,
-                        mesh.addMapping(name.toString(), dialled, port),
+                        mesh.addMapping(name.toString(), dialled, port, override),
                         MeshSessionHandler::answer);
             }
             case Request.RemoveMapping(String node) ->

@@ -17,7 +17,13 @@ sealed interface Request {
 
     record Mappings() implements Request {}
 
-    record AddMapping(String node, Optional<String> host, int port) implements Request {}
+    /// An override has its own message type, so that older peers refuse it.
+    record AddMapping(String node, Optional<String> host, int port, boolean override)
+            implements Request {
+        AddMapping(String node, Optional<String> host, int port) {
+            this(node, host, port, false);
+        }
+    }
 
     record RemoveMapping(String node) implements Request {}
 

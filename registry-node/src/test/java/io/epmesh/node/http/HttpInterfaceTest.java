@@ -119,7 +119,7 @@ class HttpInterfaceTest {
                         {"mappings":[{"node":"b@h2","name":"b","host":"h2","given":"db.test",\
                         "address":"10.0.0.2","port":8002,"writer":"h1",\
                         "when":"2025-11-20T11:13:08Z","conflicts":[{"address":"10.0.0.3",\
-                        "port":8003,"when":"1970-01-01T00:00:00.001Z"}]}]}\
+                        "port":8003,"when":"1970-01-01T00:00:00.001Z"}],"override":false}]}\
                         """);
     }
 

@@ -131,8 +131,11 @@ public final class FakeMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<WriteResult> addMapping(String node, Optional<String> host, int port) {
-        return write("add %s %s %d".formatted(node, host.orElse("-"), port));
+    public CompletionStage<WriteResult> addMapping(
+            String node, Optional<String> host, int port, boolean override) {
+        return write(
+                "%s %s %s %d"
+                        .formatted(override ? "override" : "add", node, host.orElse("-"), port));
     }
 
     @Override

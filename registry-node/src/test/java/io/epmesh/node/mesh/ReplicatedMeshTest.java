@@ -247,10 +247,10 @@ class ReplicatedMeshTest {
         replication.start();
 
         assertRefused(
-                view.addMapping("d@elsewhere", Optional.of("no..host"), 8001),
+                view.addMapping("d@elsewhere", Optional.of("no..host"), 8001, false),
                 "nxdomain: host 'no..host' does not resolve here");
         assertRefused(
-                view.addMapping("d@no..host", Optional.empty(), 8001),
+                view.addMapping("d@no..host", Optional.empty(), 8001, false),
                 "nxdomain: host 'no..host' does not resolve here");
     }
 
@@ -258,9 +258,9 @@ class ReplicatedMeshTest {
     void addMapping_leadsWhereItIsTold_elseToThePeerOfItsHost() throws Exception {
         replication.start();
 
-        assertDone(view.addMapping("a@h2", Optional.empty(), 8001));
-        assertDone(view.addMapping("b@h2", Optional.of("10.0.0.9"), 8002));
-        assertDone(view.addMapping("c@10.0.0.7", Optional.empty(), 8003));
+        assertDone(view.addMapping("a@h2", Optional.empty(), 8001, false));
+        assertDone(view.addMapping("b@h2", Optional.of("10.0.0.9"), 8002, false));
+        assertDone(view.addMapping("c@10.0.0.7", Optional.empty(), 8003, false));
 
         ReplicatedMesh written =
                 new ReplicatedMesh(

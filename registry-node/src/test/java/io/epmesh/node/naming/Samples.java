@@ -148,7 +148,8 @@ public final class Samples {
                     Instant.ofEpochMilli(1_763_637_188_000L),
                     List.of(
                             new MappingEntry.Rival(
-                                    "10.0.0.3", 8003, Optional.empty(), Instant.ofEpochMilli(1))));
+                                    "10.0.0.3", 8003, Optional.empty(), Instant.ofEpochMilli(1))),
+                    false);
 
     /// The status of a mesh whose peers disagree.
     public static final Status DIVERGED =
