@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,14 @@ public final class Sources {
     private static final Set<String> CLIENT_VARIABLES = Set.of("EPMESH_PEER");
 
     private static final String PREFIX = "EPMESH_";
+
+    /// What Kubernetes sets in all pods for a service called `epmesh` or `epmesh-…`. The value
+    /// matters: a service `epmesh-gossip` sets `EPMESH_GOSSIP_PORT`, the variable of a key.
+    private static final Pattern SERVICE_LINK =
+            Pattern.compile(
+                    "\\w+_SERVICE_(HOST|PORT\\w*)=.*"
+                            + "|\\w+_PORT_\\d+_(TCP|UDP|SCTP)\\w*=.*"
+                            + "|\\w+_PORT=(tcp|udp|sctp)://.*");
 
     /// Plain quotes, and what word processors and web pages turn them into.
     private static final Pattern QUOTED =
@@ -48,7 +57,9 @@ public final class Sources {
         if (file.isPresent()) {
             sources.given.putAll(ConfigurationFile.read(file.get()));
         }
-        sources.environment(environment);
+        Map<String, String> meant = new HashMap<>(environment);
+        meant.entrySet().removeIf(it -> isServiceLink(it.getKey(), it.getValue()));
+        sources.environment(meant);
         for (Map.Entry<ConfigurationKey, String> flag : flags.entrySet()) {
             ConfigurationKey key = flag.getKey();
             sources.given.put(key, given(key, flag.getValue(), "flag --" + key.key()));
@@ -83,6 +94,11 @@ public final class Sources {
 
     Setting setting(ConfigurationKey key, String byDefault) {
         return given.getOrDefault(key, new Setting(key.key(), byDefault, "default"));
+    }
+
+    private static boolean isServiceLink(String variable, String value) {
+        return variable.startsWith(PREFIX)
+                && SERVICE_LINK.matcher(variable + "=" + value).matches();
     }
 
     private void environment(Map<String, String> environment) throws ConfigurationException {
@@ -123,38 +139,9 @@ public final class Sources {
         if (value == null || (value.isBlank() && key != ConfigurationKey.RELAXED_COMMAND_CHECK)) {
             return;
         }
-        String meant =
-                switch (key) {
-                    // As in epmd, where any value counts as true.
-                    case RELAXED_COMMAND_CHECK -> "true";
-                    case EPMD_ADDRESS -> addresses(value);
-                    case EPMD_PORT,
-                            EPMD_ALLOW,
-                            REGISTER_ALLOW,
-                            PACKET_TIMEOUT,
-                            REPLY_DELAY,
-                            TAKEOVER,
-                            HOST_NAME,
-                            ADVERTISE,
-                            MESH_NAME,
-                            GOSSIP_ADDRESS,
-                            GOSSIP_PORT,
-                            GOSSIP_ADVERTISE,
-                            JOIN,
-                            KEY_FILE,
-                            INSECURE_GOSSIP,
-                            OPERATOR_FILE,
-                            DATA_DIR,
-                            HTTP,
-                            STATIC_PORT,
-                            RELAY,
-                            MESH_HOST,
-                            RELAY_PORT,
-                            CABLE_PORTS,
-                            LOG_LEVEL,
-                            LOG_FORMAT ->
-                            value;
-                };
+        // As in epmd, any value of ERL_EPMD_RELAXED_COMMAND_CHECK counts as true.
+        String text = key == ConfigurationKey.RELAXED_COMMAND_CHECK ? "true" : value;
+        String meant = key == ConfigurationKey.EPMD_ADDRESS ? addresses(text) : text;
         given.put(key, given(key, meant, "environment " + alias));
     }
 
