@@ -19,7 +19,7 @@ import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.doctor.Doctor;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.http.Health;
-import io.epmesh.node.http.HttpInterface;
+import io.epmesh.node.http.HttpPorts;
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.kernel.ReachableAddress;
@@ -229,9 +229,9 @@ public final class Daemon {
             return 1;
         }
         nodes.describe(it -> it.withEpmdPort(epmd.get().port()));
-        Optional<HttpInterface> http;
+        HttpPorts http;
         try {
-            http = startHttp(epmd.get(), sessions);
+            http = HttpPorts.start(configuration, mesh, operator, health(epmd.get(), sessions));
         } catch (IOException e) {
             LOG.log(Level.ERROR, e.getMessage());
             close(List.of(epmd.get()));
@@ -255,13 +255,13 @@ public final class Daemon {
                 SoftwareVersion.text(),
                 Integer.toString(epmd.get().port()),
                 gossipAddress(),
-                http.map(HttpInterface::address).map(AddressText::text).orElse("off"),
+                http.address().map(AddressText::text).orElse("off"),
                 relay.map(PeerRelay::address).map(AddressText::text).orElse("off"),
                 replication.identity().peer());
         later(this::explainSolitude, SOLITUDE_MILLIS);
-        up.accept(new Ports(epmd.get().port(), http.map(HttpInterface::address)));
+        up.accept(new Ports(epmd.get().port(), http.address()));
         int code = end.join();
-        close(http.isPresent() ? List.of(http.get(), epmd.get()) : List.of(epmd.get()));
+        close(List.of(http, epmd.get()));
         closed.countDown();
         return code;
     }
@@ -281,15 +281,6 @@ public final class Daemon {
                                                     it.text(),
                                                     it.advice())));
         }
-    }
-
-    private Optional<HttpInterface> startHttp(EpmdServer epmd, MeshSessions sessions)
-            throws IOException {
-        Optional<InetSocketAddress> address = configuration.http();
-        return address.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        HttpInterface.start(address.get(), mesh, operator, health(epmd, sessions)));
     }
 
     private Health health(EpmdServer epmd, MeshSessions sessions) {

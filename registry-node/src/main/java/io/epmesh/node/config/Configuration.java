@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 /// @param operatorFile has the token for writes; empty: any user of this host may write
 /// @param dataDir absolute path of the data directory
 /// @param http where the HTTP interface listens; empty: it is off
+/// @param metrics where other hosts get metrics and health checks; empty: nowhere
 /// @param relay cables between nodes
 /// @param staticPorts rules for nodes nobody registered; the first match counts
 /// @param logLevel lowest level that is logged
@@ -34,6 +35,7 @@ public record Configuration(
         Optional<Path> operatorFile,
         Path dataDir,
         Optional<InetSocketAddress> http,
+        Optional<InetSocketAddress> metrics,
         Relay relay,
         List<StaticPort> staticPorts,
         Level logLevel,
@@ -167,6 +169,7 @@ public record Configuration(
                 operatorFile,
                 dataDir,
                 http,
+                metrics,
                 relay,
                 staticPorts,
                 logLevel,

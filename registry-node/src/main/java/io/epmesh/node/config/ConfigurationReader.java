@@ -62,6 +62,7 @@ final class ConfigurationReader {
                                 Syntax.HTTP)
                         .stream()
                         .findFirst(),
+                value(ConfigurationKey.METRICS, Syntax.OFF, Syntax.METRICS).stream().findFirst(),
                 relay(names),
                 value(ConfigurationKey.STATIC_PORT, Syntax.NONE, Syntax.STATIC_PORTS),
                 value(ConfigurationKey.LOG_LEVEL, "info", Syntax.LEVEL),

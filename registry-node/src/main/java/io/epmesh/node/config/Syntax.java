@@ -117,6 +117,14 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                     "off, or ADDRESS:PORT with a loopback address",
                     text -> text.equals(OFF) ? Optional.of(List.of()) : loopback(text));
 
+    static final Syntax<List<InetSocketAddress>> METRICS =
+            new Syntax<>(
+                    "off, or ADDRESS:PORT such as 10.0.0.5:4374, 0.0.0.0:4374 or [::]:4374",
+                    text ->
+                            text.equals(OFF)
+                                    ? Optional.of(List.of())
+                                    : listener(text).map(List::of));
+
     static final Syntax<List<StaticPort>> STATIC_PORTS =
             new Syntax<>(
                     "none, PORT, or a list of GLOB=PORT separated by commas, ports 1..65535",
@@ -264,15 +272,18 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     }
 
     private static Optional<List<InetSocketAddress>> loopback(String text) {
+        return listener(text).filter(it -> it.getAddress().isLoopbackAddress()).map(List::of);
+    }
+
+    private static Optional<InetSocketAddress> listener(String text) {
         Matcher matcher = HOST_PORT.matcher(text);
         if (!matcher.matches() || matcher.group(3) == null) {
             return Optional.empty();
         }
         String host = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
         return literal(host)
-                .filter(InetAddress::isLoopbackAddress)
-                .flatMap(a -> port(matcher.group(3), 0).map(p -> new InetSocketAddress(a, p)))
-                .map(List::of);
+                .filter(address -> !address.isMulticastAddress())
+                .flatMap(a -> port(matcher.group(3), 0).map(p -> new InetSocketAddress(a, p)));
     }
 
     private static Optional<InetSocketAddress> place(String text, int standardPort) {

@@ -46,8 +46,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private final Api api;
     private final EventStreams streams;
-    private final AllowedHosts hosts;
-    private final WriteGuard guard;
+    private final Audience audience;
     private final Queue<FullHttpRequest> waiting = new ArrayDeque<>();
     private boolean busy;
 
@@ -60,11 +59,10 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     /// The long body that is being written.
     private @Nullable LongBody body;
 
-    ApiHandler(Api api, EventStreams streams, AllowedHosts hosts, WriteGuard guard) {
+    ApiHandler(Api api, EventStreams streams, Audience audience) {
         this.api = api;
         this.streams = streams;
-        this.hosts = hosts;
-        this.guard = guard;
+        this.audience = audience;
     }
 
     @Override
@@ -136,14 +134,9 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         // Netty's codec omits the body of an answer to HEAD.
         HttpMethod method =
                 request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
-        Optional<String> objection =
-                hosts.objection(request.headers())
-                        .or(() ->
-                                method.equals(HttpMethod.GET)
-                                        ? Optional.empty()
-                                        : guard.objection(request.headers()));
-        if (objection.isPresent()) {
-            reply(ctx, Reply.error(HttpResponseStatus.FORBIDDEN, objection.get()), keepAlive);
+        Optional<Reply> refusal = audience.refusal(request);
+        if (refusal.isPresent()) {
+            reply(ctx, refusal.get(), keepAlive);
             return;
         }
         if (isStream(request)) {

@@ -2,7 +2,7 @@ package io.epmesh.node.http;
 
 import java.util.concurrent.CompletionStage;
 
-/// The health of the peer itself. Called on the thread `http`; must not block.
+/// The health of the peer itself. Called on the threads `http` and `metrics`; must not block.
 public interface Health {
     /// {@return whether the EPMD port answers}
     boolean isReady();

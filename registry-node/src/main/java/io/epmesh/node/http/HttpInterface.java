@@ -6,6 +6,7 @@ import io.epmesh.node.session.MeshSessions;
 import io.epmesh.node.session.Patience;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -15,6 +16,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpMessage;
@@ -23,10 +25,12 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetSocketAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.TimeUnit;
 
-/// The HTTP server. One thread, named `http`, owns all of its connections.
+/// The HTTP server of one port. One thread, `http` or `metrics`, owns all of its connections.
 public final class HttpInterface implements AutoCloseable {
     static final int MAX_LINE_BYTES = 4_096;
     static final int MAX_HEADER_BYTES = 8_192;
@@ -59,23 +63,32 @@ public final class HttpInterface implements AutoCloseable {
     public static HttpInterface start(
             InetSocketAddress address, Mesh mesh, Operator operator, Health health)
             throws IOException {
+        AllowedHosts hosts = new AllowedHosts(address.getAddress());
+        return start(address, mesh, new Audience.ThisHost(hosts, new WriteGuard(operator)), health);
+    }
+
+    static HttpInterface start(
+            InetSocketAddress address, Mesh mesh, Audience audience, Health health)
+            throws IOException {
+        // Without the family, Java would open 0.0.0.0 for IPv6 too.
+        SocketProtocolFamily family =
+                address.getAddress() instanceof Inet4Address
+                        ? SocketProtocolFamily.INET
+                        : SocketProtocolFamily.INET6;
+        ChannelFactory<NioServerSocketChannel> channels =
+                () -> new NioServerSocketChannel(SelectorProvider.provider(), family);
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(
                         1,
-                        Thread.ofPlatform().name("http").daemon().factory(),
+                        Thread.ofPlatform().name(audience.key()).daemon().factory(),
                         NioIoHandler.newFactory());
         ChannelGroup accepted = new DefaultChannelGroup(group.next(), true);
         Connections connections =
-                new Connections(
-                        accepted,
-                        new Api(mesh, health),
-                        new EventStreams(mesh),
-                        new AllowedHosts(address.getAddress()),
-                        new WriteGuard(operator));
+                new Connections(accepted, new Api(mesh, health), new EventStreams(mesh), audience);
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(group)
-                        .channel(NioServerSocketChannel.class)
+                        .channelFactory(channels)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.SO_SNDBUF, MeshSessions.SEND_BUFFER)
                         .childHandler(connections)
@@ -84,8 +97,9 @@ public final class HttpInterface implements AutoCloseable {
         if (!bound.isSuccess()) {
             shutDown(group);
             throw new IOException(
-                    "http: cannot listen on %s:%d: %s (expected: a free port, or http = off)"
+                    "%s: cannot listen on %s:%d: %s (expected: a free port, or %1$s = off)"
                             .formatted(
+                                    audience.key(),
                                     address.getAddress().getHostAddress(),
                                     address.getPort(),
                                     bound.cause() == null ? "?" : bound.cause().getMessage()),
@@ -111,35 +125,30 @@ public final class HttpInterface implements AutoCloseable {
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MILLIS);
     }
 
-    /// Sets up connections, up to the limit. Owned by the thread `http`.
+    /// Sets up connections, up to the limit. Owned by the port's thread.
     private static final class Connections extends ChannelInitializer<Channel> {
         private final ChannelGroup accepted;
         private final Api api;
         private final EventStreams streams;
-        private final AllowedHosts hosts;
-        private final WriteGuard guard;
+        private final Audience audience;
 
-        Connections(
-                ChannelGroup accepted,
-                Api api,
-                EventStreams streams,
-                AllowedHosts hosts,
-                WriteGuard guard) {
+        Connections(ChannelGroup accepted, Api api, EventStreams streams, Audience audience) {
             this.accepted = accepted;
             this.api = api;
             this.streams = streams;
-            this.hosts = hosts;
-            this.guard = guard;
+            this.audience = audience;
         }
 
         @Override
         protected void initChannel(Channel channel) {
-            if (accepted.size() >= MAX_CONNECTIONS) {
+            long ofSource =
+                    accepted.stream().filter(other -> haveOneSource(channel, other)).count();
+            if (accepted.size() >= MAX_CONNECTIONS || ofSource >= audience.share()) {
                 ChannelFuture _ = channel.close();
                 return;
             }
             accepted.add(channel);
-            ApiHandler handler = new ApiHandler(api, streams, hosts, guard);
+            ApiHandler handler = new ApiHandler(api, streams, audience);
             channel.pipeline()
                     .addLast(new Patience())
                     .addLast(
@@ -148,6 +157,12 @@ public final class HttpInterface implements AutoCloseable {
                                             .setMaxInitialLineLength(MAX_LINE_BYTES)
                                             .setMaxHeaderSize(MAX_HEADER_BYTES)))
                     .addLast(new BoundedBody(handler), handler);
+        }
+
+        private static boolean haveOneSource(Channel one, Channel other) {
+            return one.remoteAddress() instanceof InetSocketAddress first
+                    && other.remoteAddress() instanceof InetSocketAddress second
+                    && first.getAddress().equals(second.getAddress());
         }
     }
 

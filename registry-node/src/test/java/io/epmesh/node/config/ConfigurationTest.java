@@ -107,6 +107,7 @@ class ConfigurationTest {
                                 Optional.empty(),
                                 Path.of("/state/epmesh"),
                                 Optional.of(new InetSocketAddress(address("127.0.0.1"), 4371)),
+                                Optional.empty(),
                                 new Configuration.Relay(
                                         RelayMode.OFF, Optional.empty(), 4372, PortRange.ANY),
                                 List.of(),

@@ -33,8 +33,9 @@ class ApiHandlerTest {
                         new ApiHandler(
                                 new Api(mesh, new FakeHealth(new AtomicBoolean(true))),
                                 new EventStreams(mesh),
-                                new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),
-                                new WriteGuard(Operator.ANY_USER)));
+                                new Audience.ThisHost(
+                                        new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),
+                                        new WriteGuard(Operator.ANY_USER))));
     }
 
     @AfterEach

@@ -163,8 +163,9 @@ class EventStreamTest {
                 new ApiHandler(
                         new Api(mesh, new FakeHealth(new AtomicBoolean(true))),
                         streams,
-                        new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),
-                        new WriteGuard(Operator.ANY_USER));
+                        new Audience.ThisHost(
+                                new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),
+                                new WriteGuard(Operator.ANY_USER)));
         opened.pipeline()
                 .addLast(new Patience())
                 .addLast(new HttpServerCodec(), new HttpObjectAggregator(100), handler);

@@ -1,0 +1,70 @@
+package io.epmesh.node.http;
+
+import io.epmesh.node.config.ConfigurationKey;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Whom a port serves, and so which requests it lets through to the [Api].
+sealed interface Audience {
+    /// The configuration key of the port, and the name of its thread.
+    String key();
+
+    /// How many of the port's connections one address may have.
+    int share();
+
+    /// The answer to a request that is not let through; empty if it is.
+    Optional<Reply> refusal(HttpRequest request);
+
+    /// The programs and browsers of this host, which may use all resources.
+    record ThisHost(AllowedHosts hosts, WriteGuard guard) implements Audience {
+        @Override
+        public String key() {
+            return ConfigurationKey.HTTP.key();
+        }
+
+        @Override
+        public int share() {
+            return HttpInterface.MAX_CONNECTIONS;
+        }
+
+        @Override
+        public Optional<Reply> refusal(HttpRequest request) {
+            boolean reads = List.of(HttpMethod.GET, HttpMethod.HEAD).contains(request.method());
+            return hosts.objection(request.headers())
+                    .or(() -> reads ? Optional.empty() : guard.objection(request.headers()))
+                    .map(text -> Reply.error(HttpResponseStatus.FORBIDDEN, text));
+        }
+    }
+
+    /// Monitoring systems on any host. They get counts and no names, so any `Host` is allowed.
+    record Monitors() implements Audience {
+        private static final Set<String> PATHS = Set.of("/metrics", "/livez", "/readyz");
+
+        @Override
+        public String key() {
+            return ConfigurationKey.METRICS.key();
+        }
+
+        /// One client must not lock out the liveness probe, whose failure restarts the peer.
+        @Override
+        public int share() {
+            return HttpInterface.MAX_CONNECTIONS / 4;
+        }
+
+        @Override
+        public Optional<Reply> refusal(HttpRequest request) {
+            String path = new QueryStringDecoder(request.uri()).rawPath();
+            return PATHS.contains(path)
+                    ? Optional.empty()
+                    : Optional.of(
+                            Reply.error(
+                                    HttpResponseStatus.NOT_FOUND,
+                                    path + " (expected: /metrics, /livez or /readyz)"));
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.epmesh.node.http;
+
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.Operator;
+import io.epmesh.node.mesh.Mesh;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+
+/// The servers of the keys `http` and `metrics`. Each has its own thread and limits, so other hosts
+/// cannot use up what this one needs.
+///
+/// @param http empty if it is off
+/// @param metrics empty if it is off
+public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> metrics)
+        implements AutoCloseable {
+    /// Starts the servers that are not off.
+    ///
+    /// @throws IOException if an address cannot be bound; neither runs then
+    public static HttpPorts start(
+            Configuration configuration, Mesh mesh, Operator operator, Health health)
+            throws IOException {
+        Optional<HttpInterface> http = Optional.empty();
+        if (configuration.http().isPresent()) {
+            InetSocketAddress address = configuration.http().get();
+            http = Optional.of(HttpInterface.start(address, mesh, operator, health));
+        }
+        if (configuration.metrics().isEmpty()) {
+            return new HttpPorts(http, Optional.empty());
+        }
+        try {
+            HttpInterface metrics =
+                    HttpInterface.start(
+                            configuration.metrics().get(), mesh, new Audience.Monitors(), health);
+            System.getLogger(HttpPorts.class.getName())
+                    .log(Level.INFO, "metrics are on port " + metrics.address().getPort());
+            return new HttpPorts(http, Optional.of(metrics));
+        } catch (IOException e) {
+            http.ifPresent(HttpInterface::close);
+            throw e;
+        }
+    }
+
+    /// {@return where the server of `http` listens; empty if it is off}
+    public Optional<InetSocketAddress> address() {
+        return http.map(HttpInterface::address);
+    }
+
+    @Override
+    public void close() {
+        metrics.ifPresent(HttpInterface::close);
+        http.ifPresent(HttpInterface::close);
+    }
+}
