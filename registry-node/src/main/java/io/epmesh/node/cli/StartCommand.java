@@ -7,6 +7,7 @@ import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.log.DaemonLog;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
@@ -82,11 +83,12 @@ final class StartCommand implements Command {
                             Sources.read(
                                     flags, Optional.ofNullable(config), terminal.environment()),
                             HostFacts.read(terminal.environment()));
-        } catch (ConfigurationException e) {
+            DaemonLog.setUp(
+                    configuration.logLevel(), configuration.logFormat(), configuration.logFile());
+        } catch (ConfigurationException | IOException e) {
             terminal.error(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
         }
-        DaemonLog.setUp(configuration.logLevel(), configuration.logFormat());
         try {
             return starter.run(configuration);
         } finally {

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 /// @param relay cables between nodes
 /// @param staticPorts rules for nodes nobody registered; the first match counts
 /// @param logLevel lowest level that is logged
+/// @param logFile where the log goes; empty: to standard error
 /// @param logFormat the format of log lines
 /// @param settings all values with their origins, in the order of [ConfigurationKey]
 public record Configuration(
@@ -39,6 +40,7 @@ public record Configuration(
         Relay relay,
         List<StaticPort> staticPorts,
         Level logLevel,
+        Optional<Path> logFile,
         LogFormat logFormat,
         List<Setting> settings) {
 
@@ -173,6 +175,7 @@ public record Configuration(
                 relay,
                 staticPorts,
                 logLevel,
+                logFile,
                 logFormat,
                 settings.stream()
                         .map(it ->

@@ -45,6 +45,7 @@ public enum ConfigurationKey {
     CABLE_PORTS(
             "FIRST-LAST", null, "ports where other hosts reach this host's nodes with relay = all"),
     LOG_LEVEL("LEVEL", "EPMESH_LOG", "log level: error, warning, info, debug or trace"),
+    LOG_FILE("FILE", null, "log file, rotated at 8 MiB; none: standard error"),
     LOG_FORMAT("FORMAT", null, "log format: text or json");
 
     private final String label;

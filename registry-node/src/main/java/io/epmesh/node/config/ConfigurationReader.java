@@ -66,6 +66,7 @@ final class ConfigurationReader {
                 relay(names),
                 value(ConfigurationKey.STATIC_PORT, Syntax.NONE, Syntax.STATIC_PORTS),
                 value(ConfigurationKey.LOG_LEVEL, "info", Syntax.LEVEL),
+                file(ConfigurationKey.LOG_FILE),
                 value(ConfigurationKey.LOG_FORMAT, "text", Syntax.LOG_FORMAT),
                 inOrder());
     }

@@ -3,12 +3,16 @@ package io.epmesh.node.log;
 import io.epmesh.node.config.LogFormat;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.System.Logger;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 
-/// The daemon's log: one line per message on standard error. No thread waits for it.
+/// The daemon's log: one line per message on standard error or in a file. No thread waits for it.
 public final class DaemonLog {
     private static final java.util.logging.Logger ROOT = java.util.logging.Logger.getLogger("");
 
@@ -23,14 +27,21 @@ public final class DaemonLog {
     ///
     /// @param level lowest level that is written
     /// @param format of the lines
-    public static void setUp(Logger.Level level, LogFormat format) {
+    /// @param file where they go; empty: to standard error
+    /// @throws IOException if the file cannot be opened; the message says what to do
+    public static void setUp(Logger.Level level, LogFormat format, Optional<Path> file)
+            throws IOException {
+        // Not System.err: threads that print there take its lock.
+        OutputStream out =
+                file.isPresent()
+                        ? new LogFile(file.get(), LogFile.MAX_BYTES)
+                        : new FileOutputStream(FileDescriptor.err);
         for (Handler before : ROOT.getHandlers()) {
             ROOT.removeHandler(before);
         }
-        // Not System.err: threads that print there take its lock.
         LogQueue queue =
                 new LogQueue(
-                        new FileOutputStream(FileDescriptor.err),
+                        out,
                         switch (format) {
                             case TEXT -> new OneLine();
                             case JSON -> new JsonLine();

@@ -64,6 +64,8 @@ class ConfigurationTest {
         defaults.put(ConfigurationKey.RELAY_PORT, "4372");
         defaults.put(ConfigurationKey.CABLE_PORTS, "any");
         defaults.put(ConfigurationKey.LOG_LEVEL, "info");
+        defaults.put(ConfigurationKey.LOG_FILE, "none");
+        defaults.put(ConfigurationKey.METRICS, "off");
         defaults.put(ConfigurationKey.LOG_FORMAT, "text");
         assertThat(defaults).containsOnlyKeys(ConfigurationKey.values());
 
@@ -112,6 +114,7 @@ class ConfigurationTest {
                                         RelayMode.OFF, Optional.empty(), 4372, PortRange.ANY),
                                 List.of(),
                                 Level.INFO,
+                                Optional.empty(),
                                 LogFormat.TEXT,
                                 List.of()));
     }
@@ -150,6 +153,8 @@ class ConfigurationTest {
                         relay-port = 14372
                         cable-ports = 29000-29099
                         log-level = debug
+                        log-file = /var/log/peer.log
+                        metrics = [::]:4374
                         log-format = json
                         """);
 
