@@ -51,6 +51,11 @@ final class Claims {
         this.halfOpen = halfOpen;
     }
 
+    /// See [Registrar#nameFor].
+    NodeName nameFor(NodeName name, String host, InetAddress source) {
+        return registrations.nameFor(name, host, source);
+    }
+
     /// See [Registrar#claim].
     void claim(Alive2 request, InetAddress source, RegistrationHolder owner) {
         switch (registrations.claim(request, source, owner)) {

@@ -2,6 +2,7 @@ package io.epmesh.epmd;
 
 import io.epmesh.epmd.EpmdRequest.Alive2;
 import io.netty.channel.Channel;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /// The [Registrar] of a connection that was handed over.
@@ -15,10 +16,14 @@ record ConnectionRegistrar(Channel channel, Admission admission, Claims claims)
     }
 
     @Override
+    public NodeName nameFor(NodeName name, String host) {
+        return claims.nameFor(name, host, source());
+    }
+
+    @Override
     public void claim(Alive2 request, RegistrationHolder owner) {
         if (admission.mayRegister(channel)) {
-            claims.claim(
-                    request, ((InetSocketAddress) channel.remoteAddress()).getAddress(), owner);
+            claims.claim(request, source(), owner);
         } else {
             owner.refused(Refusal.NOT_ALLOWED);
         }
@@ -32,5 +37,9 @@ record ConnectionRegistrar(Channel channel, Admission admission, Claims claims)
     @Override
     public void release(Registration registration) {
         claims.release(registration);
+    }
+
+    private InetAddress source() {
+        return ((InetSocketAddress) channel.remoteAddress()).getAddress();
     }
 }

@@ -26,6 +26,7 @@ final class NamesReply {
         if (changes != registrations.changes() || port != epmdPort) {
             List<NamedPort> names =
                     registrations.active().stream()
+                            .filter(each -> !each.name().isFull())
                             .map(each -> new NamedPort(each.name(), each.info().port()))
                             .toList();
             ByteBuf encoded = Unpooled.buffer();

@@ -81,6 +81,17 @@ public record NodeName(String value) {
         return value.indexOf('@') >= 0;
     }
 
+    /// The full name on a host; empty if that would be too long.
+    Optional<NodeName> at(String host) {
+        return Optional.of(value + '@' + host).filter(NodeName::isName).map(NodeName::new);
+    }
+
+    /// The part before the `@`, or the whole of a short name.
+    NodeName withoutHost() {
+        int at = value.indexOf('@');
+        return at > 0 ? new NodeName(value.substring(0, at)) : this;
+    }
+
     /// The bytes sent over the wire.
     ///
     /// @return 1 to [#MAX_BYTES] bytes of UTF-8, a new array

@@ -11,6 +11,15 @@ public interface Registrar {
     /// @return whether they may; otherwise a claim is refused
     boolean mayRegister();
 
+    /// The name that a node should claim. Containers that share this server may each have a node
+    /// with the same short name. The first one gets it, and its *namesakes* register under their
+    /// full names, which EPMD's own requests neither list nor find.
+    ///
+    /// @param name the node's short name
+    /// @param host the host part of its full name
+    /// @return the short or the full name
+    NodeName nameFor(NodeName name, String host);
+
     /// Claims a name. The owner is notified, at once or within the grace for taken names.
     ///
     /// @param request what is claimed

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 /// A live node's entry. It lasts as long as the connection over which it came.
 ///
 /// @param id unique during one run of this server, rising from 1
-/// @param name the short name
+/// @param name the short name, or the full name of a namesake, see [Registrar#nameFor]
 /// @param info port, type, versions and Extra, as the node sent them
 /// @param creation Creation as sent to the node: 4..2³²−1, or 1..3 if HighestVersion is below 6
 /// @param since when it was accepted, by the wall clock

@@ -1,6 +1,7 @@
 package io.epmesh.epmd;
 
 import io.epmesh.epmd.EpmdRequest.Alive2;
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -65,6 +66,27 @@ final class Registrations {
         this.isFar = isFar;
     }
 
+    /// See [Registrar#nameFor].
+    NodeName nameFor(NodeName name, String host, InetAddress source) {
+        Entry first = entries.get(name);
+        boolean isNamesake = first != null && isOfAnotherHost(first, host, source);
+        return name.at(host)
+                .filter(full -> isFar.test(source) && (isNamesake || entries.containsKey(full)))
+                .orElse(name);
+    }
+
+    /// Ordinary and adopted nodes have no host part here, so their addresses decide. A container
+    /// may use this host's name, unless it is named after its own address.
+    private static boolean isOfAnotherHost(Entry entry, String host, InetAddress source) {
+        Registration holder = entry.registration();
+        if (holder.host().isPresent()) {
+            return !holder.host().get().equals(host);
+        }
+        return entry.far()
+                ? !holder.source().equals(source)
+                : source.equals(NetUtil.createInetAddressFromIpAddressString(host));
+    }
+
     Claim claim(Alive2 request, InetAddress source, RegistrationHolder owner) {
         return obstacle(request.name(), source)
                 .orElseGet(() -> new Claim.Granted(claimFreed(request, source, owner)));
@@ -122,7 +144,12 @@ final class Registrations {
             LongFunction<Registration> late, Function<Registration, RegistrationHolder> owner) {
         Registration adopted = late.apply(lastId + 1);
         NodeName name = adopted.name();
-        if (obstacle(name, adopted.source()).isPresent() || freed.remembers(name)) {
+        // A namesake may have found the short name free when it registered again.
+        boolean isBack =
+                find(name.withoutHost())
+                        .filter(it -> it.source().equals(adopted.source()))
+                        .isPresent();
+        if (isBack || obstacle(name, adopted.source()).isPresent() || freed.remembers(name)) {
             return Optional.empty();
         }
         adopt(adopted, owner.apply(adopted));

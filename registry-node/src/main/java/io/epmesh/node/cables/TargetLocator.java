@@ -52,7 +52,8 @@ final class TargetLocator {
     ///
     /// @param node full name; any host part matches a node whose own is only assumed
     Optional<Place.Near> here(FullName node) {
-        return nodes.apply(node.name())
+        return nodes.apply(node.toString())
+                .or(() -> nodes.apply(node.name()))
                 .filter(it -> it.assumed() || it.node().equals(node))
                 .filter(it -> it.port() > 0)
                 .map(it ->

@@ -182,11 +182,13 @@ public final class LocalNodes {
                         && node.registration().creationVerified()
                 ? Optional.of(
                         new SelfDescription(
-                                name, node.registration().host(), node.registration().creation()))
+                                node.registration().shortName(),
+                                node.registration().host(),
+                                node.registration().creation()))
                 : Optional.empty();
     }
 
-    /// Finds a node of this host by its short name.
+    /// Finds a node of this host by its short name, or a namesake by its full name.
     public Optional<LocalNode> find(String name) {
         return Optional.ofNullable(state.get().nodes().get(NodeRegistration.key(name)))
                 .map(LocalNodes::local);
@@ -208,7 +210,7 @@ public final class LocalNodes {
     private static LocalNode local(Node node) {
         NodeRegistration registration = node.registration();
         return new LocalNode(
-                new FullName(registration.name(), registration.host()),
+                new FullName(registration.shortName(), registration.host()),
                 registration.hostIs() == HostIs.ASSUMED,
                 registration.address(),
                 registration.port());
@@ -249,7 +251,9 @@ public final class LocalNodes {
     /// The node at its registration. Its host part is assumed, unless the node sent it.
     private Optional<NodeRegistration> asRegistered(Registration registration) {
         String name = name(registration);
-        if (FullName.read(name + "@" + host).isEmpty()) {
+        Optional<FullName> full =
+                FullName.read(registration.name().isFull() ? name : name + "@" + host);
+        if (full.isEmpty()) {
             return Optional.empty();
         }
         PortInfo info = registration.info();
@@ -257,7 +261,7 @@ public final class LocalNodes {
         NodeRegistration node =
                 new NodeRegistration(
                         name,
-                        host,
+                        full.get().host(),
                         HostIs.ASSUMED,
                         OwnAddresses.contains(source)
                                 ? Optional.empty()

@@ -188,8 +188,8 @@ public final class OrphanVerification {
             case HandshakeResult.Identified(var full, var creation) -> {
                 boolean sameName =
                         node.hostIs() == HostIs.VERIFIED
-                                ? full.equals(node.name() + "@" + node.host())
-                                : full.startsWith(node.name() + "@");
+                                ? full.equals(node.shortName() + "@" + node.host())
+                                : full.startsWith(node.shortName() + "@");
                 boolean sameLife =
                         !node.creationVerified()
                                 || creation.isEmpty()

@@ -170,8 +170,15 @@ public final class NameEvents {
     }
 
     /// @param owner id of the peer
-    /// @param name short
-    private record Place(String owner, String name) {}
+    /// @param key of the registration, which stays when the node tells its host part
+    private record Place(String owner, Key key) {}
+
+    private static Key key(NameTable table, String owner, FullName node) {
+        Key ofNamesake = NodeRegistration.key(node.toString());
+        return owner(table, owner).filter(it -> it.entries().containsKey(ofNamesake)).isPresent()
+                ? ofNamesake
+                : NodeRegistration.key(node.name());
+    }
 
     private Map<Place, NodeEntry> registrations(NameTable table) {
         Map<Place, NodeEntry> byPlace = new LinkedHashMap<>();
@@ -180,7 +187,9 @@ public final class NameEvents {
                     .forEach(entry ->
                             entry.peer()
                                     .ifPresent(peer ->
-                                            byPlace.put(new Place(peer, name.name()), entry)));
+                                            byPlace.put(
+                                                    new Place(peer, key(table, peer, name)),
+                                                    entry)));
         }
         return byPlace;
     }
@@ -200,8 +209,7 @@ public final class NameEvents {
                     phase(before, owner) == Phase.ORPHANED
                             && owner(before, owner)
                                     .map(OwnerView::entries)
-                                    .filter(all ->
-                                            all.containsKey(NodeRegistration.key(is.node().name())))
+                                    .filter(all -> all.containsKey(key(after, owner, is.node())))
                                     .isPresent();
             return Optional.of(adopted ? Kind.ADOPTED : back ? Kind.RETURNED : Kind.REGISTERED);
         }

@@ -15,7 +15,7 @@ public record NameLookup(Supplier<NameTable> table, Own own) {
     public interface Own {
         /// {@return its entry as the table will have it; empty if it is not registered}
         ///
-        /// @param name short name
+        /// @param name short name, or the full name of a namesake
         /// @param self this peer
         Optional<NodeEntry> entry(String name, PeerId self);
     }
@@ -29,7 +29,9 @@ public record NameLookup(Supplier<NameTable> table, Own own) {
         Optional<NodeEntry> shown = now.lookup(node);
         return shown.isPresent() && !isOwn(shown.get(), now)
                 ? shown
-                : own(node.name(), shown, now).filter(entry -> answers(entry, node, now));
+                : own(node.name(), shown, now)
+                        .filter(entry -> answers(entry, node, now))
+                        .or(() -> own(node.toString(), shown, now));
     }
 
     /// The entry for a short name on this host, as [NameTable#lookupHere].

@@ -8,7 +8,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A registration, as its peer publishes it under a key of kind [#KIND] and the short name.
+/// A registration, as its peer publishes it under a key of kind [#KIND] and the short name. A
+/// *namesake*, a node in a container whose short name another node of the same peer has, is
+/// published under its full name. Peers that predate namesakes pass it on without showing it.
 ///
 /// ```
 /// | port 16 | nodeType 8 | protocol 8 | highestVersion 16 | lowestVersion 16 | creation 64 |
@@ -17,7 +19,7 @@ import java.util.OptionalLong;
 /// | Extra: length 16, bytes |
 /// ```
 ///
-/// @param name short name
+/// @param name short name, or the full name of a namesake
 /// @param host part of the full name
 /// @param hostIs how the host part is known
 /// @param address where the node is reached, if not at its peer's address
@@ -85,13 +87,18 @@ public record NodeRegistration(
 
     /// {@return the key of a registration}
     ///
-    /// @param name short name
+    /// @param name short name, or the full name of a namesake
     public static Key key(String name) {
         return new Key(KIND, Bytes.utf8(name));
     }
 
     public Key key() {
         return key(name);
+    }
+
+    /// {@return the part of the node's name before the `@`}
+    public String shortName() {
+        return name.endsWith("@" + host) ? name.substring(0, name.indexOf('@')) : name;
     }
 
     /// {@return a copy with what the node said about itself}
@@ -144,7 +151,7 @@ public record NodeRegistration(
         try {
             return Optional.of(
                     new NodeEntry(
-                            new FullName(name, host),
+                            new FullName(shortName(), host),
                             hostIs,
                             address.orElse(description.advertise().getFirst()),
                             port,

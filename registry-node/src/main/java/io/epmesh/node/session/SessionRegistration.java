@@ -59,9 +59,10 @@ final class SessionRegistration implements RegistrationHolder {
         if (request.creation().equals(Optional.of(0L))) {
             throw new IllegalArgumentException("creation: 0 (expected: 1..4294967295)");
         }
+        NodeName name = new NodeName(checked.name());
         this.alive =
                 new Alive2(
-                        new NodeName(checked.name()),
+                        full ? registrar.nameFor(name, checked.host()) : name,
                         new PortInfo(
                                 request.port(),
                                 request.nodeType(),

@@ -8,9 +8,14 @@ import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.epmd.Registration;
 import io.epmesh.gossip.OwnerEntries;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.NameLookup;
+import io.epmesh.node.naming.NameTable;
 import io.epmesh.node.naming.NodeEntry.HostIs;
 import io.epmesh.node.naming.NodeRegistration;
 import io.epmesh.node.naming.PeerDescription;
+import io.epmesh.node.naming.Samples;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,6 +47,21 @@ class LocalNodesTest {
         assertThat(published.address()).isEmpty();
         assertThat(published.creation()).isEqualTo(101);
         assertThat(published.creationVerified()).isFalse();
+    }
+
+    @Test
+    void namesake_isPublishedAndFoundNextToTheFirst() {
+        Registration namesake = node(2, "a@pod", 9002);
+        nodes.registered(node(1, "a", 9001));
+        nodes.registered(namesake);
+        nodes.verified(namesake, "pod", Optional.of(7L));
+        NameTable table = NameTable.empty(PeerId.parse(Samples.ID_1));
+        NameLookup lookup = new NameLookup(() -> table, nodes::entry);
+
+        assertThat(published("a@pod").orElseThrow().shortName()).isEqualTo("a");
+        assertThat(nodes.said(namesake)).contains(new SelfDescription("a", "pod", 7));
+        assertThat(lookup.full(FullName.parse("a@pod")).orElseThrow().port()).isEqualTo(9002);
+        assertThat(lookup.full(FullName.parse("a@h1")).orElseThrow().port()).isEqualTo(9001);
     }
 
     @Test

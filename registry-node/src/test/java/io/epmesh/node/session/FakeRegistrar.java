@@ -95,4 +95,9 @@ final class FakeRegistrar implements Registrar {
         }
         return next.owner();
     }
+
+    @Override
+    public NodeName nameFor(NodeName name, String host) {
+        return name;
+    }
 }
