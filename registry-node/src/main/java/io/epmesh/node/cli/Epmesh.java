@@ -148,7 +148,7 @@ public final class Epmesh {
                 .formatted(text);
     }
 
-    private static Map<String, Function<Terminal, Command>> commands(Starter starter) {
+    private Map<String, Function<Terminal, Command>> commands(Starter starter) {
         Map<String, Function<Terminal, Command>> commands = new LinkedHashMap<>();
         commands.put("start", terminal -> StartCommand.start(terminal, starter));
         commands.put("takeover", terminal -> StartCommand.takeover(terminal, starter));
@@ -170,6 +170,7 @@ public final class Epmesh {
         commands.put("leave", LeaveCommand::new);
         commands.put("config show", ConfigShowCommand::new);
         commands.put("keys new", KeysNewCommand::new);
+        commands.put("completion", terminal -> new CompletionCommand(terminal, this::usages));
         commands.put("version", VersionCommand::new);
         return commands;
     }

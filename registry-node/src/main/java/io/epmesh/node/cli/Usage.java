@@ -58,6 +58,17 @@ final class Usage {
         return options.values().stream().distinct().map(Option::names).toList();
     }
 
+    /// The label of an option's value; empty if it needs none.
+    String label(String name) {
+        Option option = options.get(name);
+        return option != null && option.value() == Value.ONE ? option.label() : "";
+    }
+
+    /// The labels of the operands, in order.
+    List<String> operands() {
+        return operands.stream().map(Operand::label).toList();
+    }
+
     /// Adds an option with a value.
     ///
     /// @param name with its dashes
