@@ -1,7 +1,7 @@
 package io.epmesh.node;
 
+import io.epmesh.epmd.Directory;
 import io.epmesh.epmd.EpmdServer;
-import io.epmesh.epmd.Registration;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.gossip.jgroups.JGroupsSettings;
@@ -9,13 +9,17 @@ import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.adoption.RestartRecovery;
 import io.epmesh.node.cables.ConnectionSources;
+import io.epmesh.node.cables.MappedDirectory;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.cables.RelayCables;
+import io.epmesh.node.cables.RelayedDirectory;
+import io.epmesh.node.cables.StandbyRelay;
 import io.epmesh.node.cables.TunnelKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.SoftwareVersion;
+import io.epmesh.node.dns.PeerDns;
 import io.epmesh.node.doctor.Doctor;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.http.Health;
@@ -23,9 +27,9 @@ import io.epmesh.node.http.HttpPorts;
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.kernel.ReachableAddress;
+import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameLearner;
-import io.epmesh.node.log.DaemonLog;
 import io.epmesh.node.mesh.Convergence;
 import io.epmesh.node.mesh.DataDirectory;
 import io.epmesh.node.mesh.OrphanVerification;
@@ -46,9 +50,7 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -63,9 +65,6 @@ public final class Daemon {
 
     private static final long SOLITUDE_MILLIS = 10_000;
 
-    /// Longer than any part takes to close.
-    private static final long CLOSE_SECONDS = 8;
-
     static {
         // otherwise Netty tries three other libraries first
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
@@ -74,26 +73,29 @@ public final class Daemon {
     private final Configuration configuration;
     private final TunnelKey key;
     private final Operator operator;
-    private final CompletableFuture<Integer> end = new CompletableFuture<>();
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final TaskThread scheduler = new TaskThread("verify", this::stopForBug);
+    private final Lifetime lifetime = new Lifetime();
+    private final TaskThread scheduler = new TaskThread("verify", lifetime::stopForBug);
     private final DistributionHandshake handshake =
             new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE);
     private final LocalNodes nodes;
     private final Seeds seeds;
     private final ReachableAddress reachable;
-    private final NameLearner learner;
+    private final HostAliases aliases = new HostAliases();
     private final RestartRecovery adoption;
     private final Replication replication;
     private final MeshCuts cuts;
     private final ReplicatedMesh mesh;
     private final ConnectionSources sources;
+    private final StandbyRelay standby;
 
     /// The configuration, with defaults that follow this host's addresses.
     private volatile Configuration present;
 
     /// Set once, if at all, before anything that uses it starts.
     private volatile Optional<PeerRelay> relay = Optional.empty();
+
+    /// Set once, as soon as the EPMD port is known.
+    private volatile Optional<PeerDns> dns = Optional.empty();
 
     /// The network of the current identity.
     private volatile Optional<JGroupsNetwork> network = Optional.empty();
@@ -162,25 +164,26 @@ public final class Daemon {
                                         .map(InetSocketAddress::getAddress)
                                         .toList());
         this.replication =
-                new Replication(configuration.dataDir(), nodes, this::network, this::stopForBug);
+                new Replication(
+                        configuration.dataDir(), nodes, this::network, lifetime::stopForBug);
         this.sources =
                 new ConnectionSources(
                         nodes::all, configuration.relay().meshAddresses(), replication::table);
-        this.learner = new NameLearner(handshake, scheduler, nodes);
+        this.standby = new StandbyRelay(sources);
         this.adoption =
                 new RestartRecovery(
                         configuration.dataDir(),
                         nodes,
                         handshake,
                         configuration.epmd().registrations()::contains,
-                        this::stopForBug);
+                        lifetime::stopForBug);
         Executor resolver = task -> Thread.ofVirtual().name("resolve").start(task);
         this.cuts =
                 new MeshCuts(
                         replication::table,
                         changes -> replication.running().write(changes),
                         replication.events()::add,
-                        this::stopForBug);
+                        lifetime::stopForBug);
         replication.onPublished(cuts::published);
         replication.onPublished((snapshot, changes) ->
                 network.ifPresent(it -> PeerPlaces.learn(snapshot, changes, it::learn)));
@@ -196,8 +199,10 @@ public final class Daemon {
                         cuts,
                         configuration.staticPorts(),
                         resolver,
-                        () -> stopIn(FAREWELL_MILLIS));
-        nodes.announceTo(new Followers());
+                        () -> later(lifetime::stop, FAREWELL_MILLIS));
+        nodes.announceTo(
+                new NodeFollowers(
+                        replication, new NameLearner(handshake, scheduler, nodes), adoption));
     }
 
     private int run(Consumer<Ports> up) throws InterruptedException, IOException {
@@ -210,7 +215,7 @@ public final class Daemon {
                 return 1;
             }
         } else {
-            cuts.attach(new RelayCables(key, replication::table));
+            cuts.attach(new RelayCables(standby, key, replication::table));
         }
         MeshSessions sessions = sessions();
         Optional<EpmdServer> epmd =
@@ -221,8 +226,8 @@ public final class Daemon {
                                 adoption,
                                 replication,
                                 sessions,
-                                this::stopRequested,
-                                relay.map(PeerRelay::routes))
+                                lifetime::stopRequested,
+                                this::withDetours)
                         .start();
         if (epmd.isEmpty()) {
             close(List.of());
@@ -231,13 +236,22 @@ public final class Daemon {
         nodes.describe(it -> it.withEpmdPort(epmd.get().port()));
         HttpPorts http;
         try {
+
+            dns =
+                    Optional.of(
+                            new PeerDns(
+                                    configuration,
+                                    mesh::history,
+                                    aliases,
+                                    epmd.get().port(),
+                                    lifetime::stopForBug));
             http = HttpPorts.start(configuration, mesh, operator, health(epmd.get(), sessions));
         } catch (IOException e) {
             LOG.log(Level.ERROR, e.getMessage());
             close(List.of(epmd.get()));
             return 1;
         }
-        endOnSignal();
+        lifetime.stopOnSignal();
         epmd.get().ready();
         replication.start();
         adoption.start(epmd.get(), scheduler);
@@ -247,7 +261,7 @@ public final class Daemon {
                         replication::table,
                         (owner, findings) ->
                                 replication.running().judge(owner.id(), owner.beat(), findings),
-                        this::stopForBug)
+                        lifetime::stopForBug)
                 .start();
         LOG.log(
                 Level.INFO,
@@ -260,10 +274,7 @@ public final class Daemon {
                 replication.identity().peer());
         later(this::explainSolitude, SOLITUDE_MILLIS);
         up.accept(new Ports(epmd.get().port(), http.address()));
-        int code = end.join();
-        close(List.of(http, epmd.get()));
-        closed.countDown();
-        return code;
+        return lifetime.await(() -> close(List.of(http, epmd.get())));
     }
 
     /// Logs why a peer that should join others has met none so far.
@@ -292,7 +303,8 @@ public final class Daemon {
                                 epmd::statistics,
                                 () -> replication.running().statistics(),
                                 () -> network,
-                                sessions::open));
+                                sessions::open,
+                                dns.orElseThrow()::statistics));
         return new Health() {
             @Override
             public boolean isReady() {
@@ -314,6 +326,16 @@ public final class Daemon {
         nodes.describe(it -> it.withRelayPort(started.port()));
     }
 
+    private Directory withDetours(Directory known) {
+        if (relay.isEmpty()) {
+            return new MappedDirectory(known, replication::table, aliases, standby::open);
+        }
+        String host = configuration.host().names().getFirst();
+        Directory relayed =
+                new RelayedDirectory(known, relay.get().routes(), replication.lookup(), host);
+        return new MappedDirectory(relayed, replication::table, aliases, relay.get()::open);
+    }
+
     private MeshSessions sessions() {
         MeshSessions sessions =
                 new MeshSessions(
@@ -321,7 +343,9 @@ public final class Daemon {
                         () -> replication.identity().peer().toString(),
                         configuration.gossip().meshName(),
                         SoftwareVersion.text(),
-                        () -> present.settings(),
+                        () ->
+                                dns.map(it -> it.asBound(present.settings()))
+                                        .orElse(present.settings()),
                         channel ->
                                 channel.remoteAddress() instanceof InetSocketAddress remote
                                         && OwnAddresses.contains(remote.getAddress()),
@@ -401,55 +425,12 @@ public final class Daemon {
                         .orElseGet(() -> new InetSocketAddress(gossip.address(), gossip.port())));
     }
 
-    /// Called on the EPMD event loop when an epmd client stops this peer.
-    private void stopRequested() {
-        LOG.log(Level.INFO, "stopped by an epmd client");
-        endNow(0);
-    }
-
-    /// A registry that gives wrong answers is worse than one that restarts.
-    private void stopForBug(Throwable bug) {
-        LOG.log(Level.ERROR, "a bug has stopped this peer", bug);
-        endNow(70);
-    }
-
-    private void stopIn(long millis) {
-        var _ = scheduler.schedule(() -> endNow(0), millis, TimeUnit.MILLISECONDS);
-    }
-
     private void later(Runnable task, long millis) {
         try {
             var _ = scheduler.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
             // the peer is stopping and does not need it
         }
-    }
-
-    private void endNow(int code) {
-        end.complete(code);
-    }
-
-    /// Stops the peer on a signal. The JVM exits when the hook returns.
-    private void endOnSignal() {
-        try {
-            Runtime.getRuntime()
-                    .addShutdownHook(
-                            Thread.ofPlatform().name("shutdown").unstarted(this::endAndWait));
-        } catch (IllegalStateException _) {
-            endNow(0); // the signal came first
-        }
-    }
-
-    private void endAndWait() {
-        endNow(0);
-        try {
-            if (!closed.await(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.log(Level.WARNING, "did not shut down within {0} s", CLOSE_SECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        DaemonLog.flush();
     }
 
     private void close(List<AutoCloseable> servers) {
@@ -460,30 +441,14 @@ public final class Daemon {
                 LOG.log(Level.WARNING, "error while shutting down: {0}", e.toString());
             }
         }
+        dns.ifPresent(PeerDns::close);
         relay.ifPresent(PeerRelay::close);
+        standby.close();
         sources.close();
         scheduler.shutdownNow();
         handshake.close();
         adoption.close();
         replication.close();
         cuts.close();
-    }
-
-    /// Reacts to changes of this host's nodes.
-    private final class Followers implements LocalNodes.Listener {
-        @Override
-        public void changed() {
-            replication.ownChanged();
-        }
-
-        @Override
-        public void unidentified(Registration registration) {
-            learner.learn(registration);
-        }
-
-        @Override
-        public void identified() {
-            adoption.learnt();
-        }
     }
 }

@@ -13,8 +13,6 @@ import io.epmesh.epmd.StartResult;
 import io.epmesh.node.adoption.RecordedNode;
 import io.epmesh.node.adoption.RestartRecovery;
 import io.epmesh.node.adoption.TakeoverCheck;
-import io.epmesh.node.cables.RelayRoutes;
-import io.epmesh.node.cables.RelayedDirectory;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.kernel.AddressText;
@@ -37,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /// Starts this host's EPMD server, if need be in place of a running epmd. Registrations from before
 /// a restart are published before the port is bound.
@@ -51,10 +50,10 @@ final class EpmdStarter {
     private final Replication replication;
     private final MeshSessions sessions;
     private final Runnable stopRequested;
-    private final Optional<RelayRoutes> routes;
+    private final UnaryOperator<Directory> detours;
 
     /// @param stopRequested run when an epmd client stops this peer
-    /// @param routes of the relay, if there is one
+    /// @param detours adds the answers that mappings and the relay change
     EpmdStarter(
             Configuration configuration,
             DistributionHandshake handshake,
@@ -63,7 +62,7 @@ final class EpmdStarter {
             Replication replication,
             MeshSessions sessions,
             Runnable stopRequested,
-            Optional<RelayRoutes> routes) {
+            UnaryOperator<Directory> detours) {
         this.configuration = configuration;
         this.handshake = handshake;
         this.nodes = nodes;
@@ -71,7 +70,7 @@ final class EpmdStarter {
         this.replication = replication;
         this.sessions = sessions;
         this.stopRequested = stopRequested;
-        this.routes = routes;
+        this.detours = detours;
     }
 
     /// The running server; empty if it could not start, with a sentence in the log.
@@ -137,11 +136,6 @@ final class EpmdStarter {
         return adoptions;
     }
 
-    private Directory relayed(Directory known, RelayRoutes led) {
-        return new RelayedDirectory(
-                known, led, replication.lookup(), configuration.host().names().getFirst());
-    }
-
     /// The addresses to listen on, with those of the mesh host.
     private List<InetAddress> addresses() {
         Set<InetAddress> all = new LinkedHashSet<>(configuration.epmd().addresses());
@@ -179,7 +173,7 @@ final class EpmdStarter {
                                 configuration.host().names().getFirst(),
                                 source -> peers.contains(source) || access.mayRegister(source),
                                 stopRequested));
-        Directory relayed = routes.<Directory>map(it -> relayed(directory, it)).orElse(directory);
+        Directory relayed = detours.apply(directory);
         return switch (EpmdServer.start(settings, relayed, extensions, adoptions, sockets)) {
             case StartResult.Started(EpmdServer server) -> Optional.of(server);
             case StartResult.AddressInUse(InetSocketAddress address) -> {
@@ -187,7 +181,7 @@ final class EpmdStarter {
                         Level.ERROR,
                         "epmd-port: {0} is in use by {1}. To replace an epmd and keep its nodes,"
                                 + " run `epmesh takeover`. Otherwise choose a free port (a peer"
-                                + " uses 4369 to 4372 by default)",
+                                + " uses 4369 to 4373 by default)",
                         Integer.toString(address.getPort()),
                         SocketHolders.listeningAt(address.getPort()).stream()
                                 .map(SocketHolders.Holder::toString)

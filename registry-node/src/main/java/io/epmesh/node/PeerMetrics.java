@@ -6,6 +6,7 @@ import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.cuts.CableEntry;
+import io.epmesh.node.dns.DnsStatistics;
 import io.epmesh.node.log.DaemonLog;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.mesh.Status;
@@ -42,7 +43,8 @@ final class PeerMetrics {
             Supplier<EpmdStatistics> epmd,
             Supplier<GossipStatistics> gossip,
             Supplier<Optional<JGroupsNetwork>> network,
-            Supplier<Long> sessions) {}
+            Supplier<Long> sessions,
+            Supplier<DnsStatistics> dns) {}
 
     PeerMetrics(Sources sources) {
         this.sources = sources;
@@ -60,6 +62,7 @@ final class PeerMetrics {
                             Exposition out = new Exposition();
                             build(out);
                             epmd(out, sources.epmd().get());
+                            dns(out, sources.dns().get());
                             names(out, sources.mesh().names(Scope.MESH));
                             peers(out, sources.mesh().peers());
                             status(out, status);
@@ -111,6 +114,16 @@ final class PeerMetrics {
                         MetricType.COUNTER,
                         "Failed accepts, usually for lack of file descriptors.")
                 .sample(epmd.acceptFailures());
+    }
+
+    private static void dns(Exposition out, DnsStatistics dns) {
+        out.metric("epmesh_dns_queries_total", MetricType.COUNTER, "Queries on the DNS port.")
+                .sample(dns.queries());
+        out.metric(
+                        "epmesh_dns_malformed_total",
+                        MetricType.COUNTER,
+                        "Malformed messages that the DNS port dropped.")
+                .sample(dns.malformed());
     }
 
     private static void names(Exposition out, Iterator<NodeEntry> names) {

@@ -51,6 +51,7 @@ class LayeringTest {
         mayKnow("handshake");
         mayKnow("metrics", "kernel");
         mayKnow("local", "config", "handshake", "kernel", "naming");
+        mayKnow("dns", "config", "kernel", "local", "naming", "tasks");
         mayKnow("cables", "config", "cuts", "kernel", "local", "naming", "tasks");
         mayKnow("mesh", "cables", "config", "cuts", "handshake", "kernel", "local", "naming");
         mayKnow("adoption", "config", "handshake", "kernel", "local", "mesh", "session", "tasks");

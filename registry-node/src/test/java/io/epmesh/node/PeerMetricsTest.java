@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.epmd.EpmdStatistics;
 import io.epmesh.gossip.GossipStatistics;
 import io.epmesh.node.cables.MeshCuts;
+import io.epmesh.node.dns.DnsStatistics;
 import io.epmesh.node.mesh.FakeMesh;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +38,8 @@ class PeerMetricsTest {
                                     this::epmd,
                                     PeerMetricsTest::gossip,
                                     Optional::empty,
-                                    () -> 0L));
+                                    () -> 0L,
+                                    () -> DnsStatistics.NONE));
             assertThat(metrics.text().toCompletableFuture().get(60, TimeUnit.SECONDS))
                     .contains("epmesh_sessions 0");
         }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 /// A cable between two hosts is in the relays of both, under the same two names. It is cut as soon
 /// as one of them cuts it.
 public interface CableControl extends AutoCloseable {
-    /// {@return whether this peer has a relay; without one, [#govern] does nothing}
+    /// {@return whether this peer is configured to have a relay}
     boolean isOn();
 
     /// Applies a policy to all cables of this peer, now and later. Call it again when the policy

@@ -5,8 +5,10 @@ import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.local.LocalNode;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NameLookup;
+import io.epmesh.relay.OpenResult;
 import io.epmesh.relay.Relay;
 import io.epmesh.relay.RelayLimits;
+import io.epmesh.relay.Route;
 import io.epmesh.relay.SourceFinder;
 import io.epmesh.relay.TunnelSettings;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /// The relay of a peer, with its tunnel port, routes and cables. Thread-safe.
@@ -87,6 +90,11 @@ public final class PeerRelay implements AutoCloseable {
     /// @throws IOException if it cannot, and says why in one sentence; the old address stays
     public void moveTo(InetAddress address) throws IOException {
         relay.moveTunnel(address);
+    }
+
+    /// Opens a listener, as [Relay#open].
+    public CompletionStage<OpenResult> open(Route route) {
+        return relay.open(route);
     }
 
     /// {@return the routes through this relay}

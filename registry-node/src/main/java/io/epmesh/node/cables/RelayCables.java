@@ -21,25 +21,28 @@ import java.util.function.Supplier;
 
 /// The cables of this peer's relay, if it has one, and those that the other peers report.
 public final class RelayCables implements CableControl {
-    private final Optional<Relay> relay;
+    private final Function<Policy, CompletionStage<Void>> govern;
+    private final Supplier<CompletionStage<List<CableView>>> ownCables;
 
-    /// Used instead of a relay.
+    /// Asks the other peers if this one has no tunnel.
     private final Optional<Onlooker> onlooker;
 
     private final Supplier<NameTable> table;
     private final Function<InetSocketAddress, CompletionStage<Optional<CableListing>>> ask;
 
     RelayCables(Relay relay, Supplier<NameTable> table) {
-        this.relay = Optional.of(relay);
+        this.govern = relay::govern;
+        this.ownCables = relay::cables;
         this.onlooker = Optional.empty();
         this.table = table;
         this.ask = relay::cablesOf;
     }
 
-    /// For a peer without a relay.
-    public RelayCables(TunnelKey key, Supplier<NameTable> table) {
+    /// For a peer whose relay is off.
+    public RelayCables(StandbyRelay standby, TunnelKey key, Supplier<NameTable> table) {
         Onlooker asking = new Onlooker(key);
-        this.relay = Optional.empty();
+        this.govern = standby::govern;
+        this.ownCables = standby::cables;
         this.onlooker = Optional.of(asking);
         this.table = table;
         this.ask = asking::cablesOf;
@@ -47,20 +50,17 @@ public final class RelayCables implements CableControl {
 
     @Override
     public boolean isOn() {
-        return relay.isPresent();
+        return onlooker.isEmpty();
     }
 
     @Override
     public CompletionStage<Void> govern(Policy policy) {
-        return relay.map(it -> it.govern(policy))
-                .orElseGet(() -> CompletableFuture.completedFuture(null));
+        return govern.apply(policy);
     }
 
     @Override
     public CompletionStage<List<CableEntry>> cables() {
-        return relay.map(Relay::cables)
-                .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
-                .thenApply(cables -> entries(table.get().snapshot().self(), cables));
+        return ownCables.get().thenApply(cables -> entries(table.get().snapshot().self(), cables));
     }
 
     @Override

@@ -105,7 +105,7 @@ final class TargetLocator {
     }
 
     /// Host names are not resolved.
-    private static Optional<InetSocketAddress> address(String literal, int port) {
+    static Optional<InetSocketAddress> address(String literal, int port) {
         try {
             return port == 0
                     ? Optional.empty()

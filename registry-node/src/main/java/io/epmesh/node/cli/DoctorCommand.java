@@ -2,9 +2,7 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
-import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
-import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.doctor.Diagnosis;
 import io.epmesh.node.doctor.DiagnosisJson;
@@ -15,9 +13,7 @@ import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -74,8 +70,7 @@ final class DoctorCommand implements Command {
             return name;
         }
         try (MeshClient client =
-                MeshClient.connect(
-                        PeerOptions.loopback(), port(peer.sources()), MeshClient.TIMEOUT)) {
+                MeshClient.connect(PeerOptions.loopback(), peer.port(), MeshClient.TIMEOUT)) {
             Optional<NodeEntry> known = client.lookup(name);
             if (known.isPresent()) {
                 return known.get().node().toString();
@@ -94,12 +89,12 @@ final class DoctorCommand implements Command {
     }
 
     private List<Diagnosis> node(FullName name) throws ConfigurationException {
-        return Doctor.node(name, port(peer.sources()));
+        return Doctor.node(name, peer.port());
     }
 
     private List<Diagnosis> host() throws ConfigurationException {
         Sources own = peer.sources();
-        Optional<Sources> told = ofPeer(port(own));
+        Optional<Sources> told = peer.sourcesOfPeer();
         HostFacts facts = HostFacts.read(peer.terminal().environment());
         if (told.isEmpty()) {
             Configuration next = Configuration.of(own, facts);
@@ -113,23 +108,5 @@ final class DoctorCommand implements Command {
             findings.addAll(Doctor.host(running, List.of()));
             return findings;
         }
-    }
-
-    private int port(Sources sources) throws ConfigurationException {
-        return PeerLocation.ofPeer(sources, Map.of()).port().orElseThrow();
-    }
-
-    /// The configuration of the running peer, which matters more than that of the next start.
-    private static Optional<Sources> ofPeer(int port) throws ConfigurationException {
-        Map<ConfigurationKey, String> told = new EnumMap<>(ConfigurationKey.class);
-        try (MeshClient client =
-                MeshClient.connect(PeerOptions.loopback(), port, MeshClient.TIMEOUT)) {
-            for (Setting setting : client.settings()) {
-                ConfigurationKey.of(setting.key()).ifPresent(key -> told.put(key, setting.value()));
-            }
-        } catch (MeshClientException noPeer) {
-            return Optional.empty(); // the examination will report it
-        }
-        return Optional.of(Sources.read(told, Optional.empty(), Map.of()));
     }
 }

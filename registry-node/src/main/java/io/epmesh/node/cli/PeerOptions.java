@@ -3,6 +3,7 @@ package io.epmesh.node.cli;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Operator;
+import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.config.Syntax;
 import io.epmesh.node.cuts.CutResult;
@@ -211,6 +212,25 @@ final class PeerOptions {
             flags.put(ConfigurationKey.OPERATOR_FILE, operatorFile);
         }
         return Sources.read(flags, Optional.ofNullable(config), terminal.environment());
+    }
+
+    /// The EPMD port of this host's peer.
+    int port() throws ConfigurationException {
+        return PeerLocation.ofPeer(sources(), Map.of()).port().orElseThrow();
+    }
+
+    /// The configuration of this host's peer; empty if none is running.
+    Optional<Sources> sourcesOfPeer() throws ConfigurationException {
+        Map<ConfigurationKey, String> told = new EnumMap<>(ConfigurationKey.class);
+        told.put(ConfigurationKey.DNS, "off"); // older peers have no such key
+        try (MeshClient client = MeshClient.connect(loopback(), port(), MeshClient.TIMEOUT)) {
+            for (Setting setting : client.settings()) {
+                ConfigurationKey.of(setting.key()).ifPresent(key -> told.put(key, setting.value()));
+            }
+        } catch (MeshClientException noPeer) {
+            return Optional.empty();
+        }
+        return Optional.of(Sources.read(told, Optional.empty(), Map.of()));
     }
 
     private static String token(Sources sources) throws ConfigurationException {

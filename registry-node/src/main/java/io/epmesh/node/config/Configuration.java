@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 /// @param dataDir absolute path of the data directory
 /// @param http where the HTTP interface listens; empty: it is off
 /// @param metrics where other hosts get metrics and health checks; empty: nowhere
+/// @param dns where the name server listens; empty: it is off
 /// @param relay cables between nodes
 /// @param staticPorts rules for nodes nobody registered; the first match counts
 /// @param logLevel lowest level that is logged
@@ -37,6 +38,7 @@ public record Configuration(
         Path dataDir,
         Optional<InetSocketAddress> http,
         Optional<InetSocketAddress> metrics,
+        Optional<InetSocketAddress> dns,
         Relay relay,
         List<StaticPort> staticPorts,
         Level logLevel,
@@ -52,6 +54,7 @@ public record Configuration(
     static final int HTTP_PORT = 4371;
 
     static final int RELAY_PORT = 4372;
+    static final int DNS_PORT = 4373;
 
     /// UDP; the same for all peers, whatever their gossip ports.
     static final int BEACON_PORT = 4370;
@@ -172,6 +175,7 @@ public record Configuration(
                 dataDir,
                 http,
                 metrics,
+                dns,
                 relay,
                 staticPorts,
                 logLevel,
@@ -186,7 +190,8 @@ public record Configuration(
                         .toList());
     }
 
-    private boolean isDefault(ConfigurationKey key) {
+    /// {@return whether the operator gave no value for a key}
+    public boolean isDefault(ConfigurationKey key) {
         return settings.stream()
                 .anyMatch(it -> it.key().equals(key.key()) && it.origin().equals("default"));
     }

@@ -38,6 +38,7 @@ public enum ConfigurationKey {
     DATA_DIR("DIRECTORY", null, "identity, journal and registrations of this peer"),
     HTTP("ADDRESS:PORT", null, "loopback address of the HTTP interface, or off"),
     METRICS("ADDRESS:PORT", null, "address of metrics and health checks for other hosts, or off"),
+    DNS("ADDRESS:PORT", null, "loopback address of the name server for nodes, or off"),
     STATIC_PORT("RULES", null, "port of unregistered nodes, PORT or GLOB=PORT,…"),
     RELAY("MODE", null, "lookups that go through cables: off, module or all"),
     MESH_HOST("SHORT[,DOTTED]", null, "host part of nodes that are found on any host"),

@@ -55,14 +55,9 @@ final class ConfigurationReader {
                 gossip,
                 file(ConfigurationKey.OPERATOR_FILE),
                 directory(ConfigurationKey.DATA_DIR, facts.stateDir()),
-                value(
-                                ConfigurationKey.HTTP,
-                                AddressText.text(
-                                        new InetSocketAddress(loopback, Configuration.HTTP_PORT)),
-                                Syntax.HTTP)
-                        .stream()
-                        .findFirst(),
+                loopbackPort(ConfigurationKey.HTTP, Configuration.HTTP_PORT),
                 value(ConfigurationKey.METRICS, Syntax.OFF, Syntax.METRICS).stream().findFirst(),
+                loopbackPort(ConfigurationKey.DNS, Configuration.DNS_PORT),
                 relay(names),
                 value(ConfigurationKey.STATIC_PORT, Syntax.NONE, Syntax.STATIC_PORTS),
                 value(ConfigurationKey.LOG_LEVEL, "info", Syntax.LEVEL),
@@ -168,6 +163,12 @@ final class ConfigurationReader {
                 names.isEmpty() ? Optional.empty() : Optional.of(new MeshHost(names, addresses)),
                 port,
                 value(ConfigurationKey.CABLE_PORTS, "any", Syntax.PORT_RANGE));
+    }
+
+    private Optional<InetSocketAddress> loopbackPort(ConfigurationKey key, int byDefault)
+            throws ConfigurationException {
+        String address = AddressText.text(new InetSocketAddress(loopback, byDefault));
+        return value(key, address, Syntax.LOOPBACK_PORT).stream().findFirst();
     }
 
     private String ownNames() {

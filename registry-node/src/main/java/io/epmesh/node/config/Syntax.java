@@ -112,7 +112,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                                             .filter(t -> !t.isEmpty())
                                             .map(t -> List.of(Path.of(t).toAbsolutePath())));
 
-    static final Syntax<List<InetSocketAddress>> HTTP =
+    static final Syntax<List<InetSocketAddress>> LOOPBACK_PORT =
             new Syntax<>(
                     "off, or ADDRESS:PORT with a loopback address",
                     text -> text.equals(OFF) ? Optional.of(List.of()) : loopback(text));

@@ -1,8 +1,10 @@
 package io.epmesh.node.naming;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import org.pcollections.TreePMap;
 
 /// The newest name table, and the names that earlier versions changed. Immutable; any thread.
@@ -86,6 +88,17 @@ public final class NameHistory {
     /// @param number of a version that is remembered
     List<FullName> changedBy(long number) {
         return changes.getOrDefault(number, List.of());
+    }
+
+    /// {@return the names whose winners may have changed after a version; empty if that is too long
+    /// ago}
+    public Optional<Set<FullName>> changedSince(NameVersion older) {
+        if (!remembers(older)) {
+            return Optional.empty();
+        }
+        Set<FullName> names = new HashSet<>();
+        changes.tailMap(older.number(), false).values().forEach(names::addAll);
+        return Optional.of(names);
     }
 
     /// {@return the names that have an entry, in order}

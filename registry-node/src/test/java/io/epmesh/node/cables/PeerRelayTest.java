@@ -147,7 +147,8 @@ class PeerRelayTest {
         mesh.describe(3, "127.0.0.1", "h3");
 
         TunnelKey key = TunnelKey.of(Optional.of(newKey("other")));
-        try (CableControl h3 = new RelayCables(key, () -> mesh.table(3))) {
+        try (CableControl h3 =
+                new RelayCables(new StandbyRelay(SourceFinder.NONE), key, () -> mesh.table(3))) {
             assertThat(get(h3.meshCables()).silent()).hasSize(2);
 
             key.use(theirs);

@@ -161,7 +161,8 @@ class DocumentsTest {
                 .isEmpty();
         String command = Files.readString(directory.resolve("epmesh.1"));
         String configuration = Files.readString(directory.resolve("epmesh.conf.5"));
-        assertThat(command).contains("\n.TP\n\\fBadd\\-node NODE [HOST:]PORT\\fR\n");
+        assertThat(command)
+                .contains("\n.TP\n\\fBadd\\-node NODE [HOST:]PORT [\\-\\-override]\\fR\n");
         for (ConfigurationKey key : ConfigurationKey.values()) {
             String name = key.key().replace("-", "\\-");
             assertThat(configuration).contains("\n.TP\n\\fB" + name + "\\fR\ndefault: ");

@@ -58,6 +58,7 @@ class ConfigurationTest {
         defaults.put(ConfigurationKey.OPERATOR_FILE, "none");
         defaults.put(ConfigurationKey.DATA_DIR, "/state/epmesh");
         defaults.put(ConfigurationKey.HTTP, "127.0.0.1:4371");
+        defaults.put(ConfigurationKey.DNS, "127.0.0.1:4373");
         defaults.put(ConfigurationKey.STATIC_PORT, "none");
         defaults.put(ConfigurationKey.RELAY, "off");
         defaults.put(ConfigurationKey.MESH_HOST, "none");
@@ -110,6 +111,7 @@ class ConfigurationTest {
                                 Path.of("/state/epmesh"),
                                 Optional.of(new InetSocketAddress(address("127.0.0.1"), 4371)),
                                 Optional.empty(),
+                                Optional.of(new InetSocketAddress(address("127.0.0.1"), 4373)),
                                 new Configuration.Relay(
                                         RelayMode.OFF, Optional.empty(), 4372, PortRange.ANY),
                                 List.of(),
@@ -147,6 +149,7 @@ class ConfigurationTest {
                         operator-file = /etc/epmesh/operator
                         data-dir = /var/tmp/../tmp/peer
                         http = [::1]:0
+                        dns = off
                         static-port = rabbit@*=25672, 9100
                         relay = all
                         mesh-host = mesh
@@ -351,6 +354,7 @@ class ConfigurationTest {
                         + " separated by commas",
                 "insecure-gossip | yes | true or false",
                 "http | 10.0.0.1:80 | off, or ADDRESS:PORT with a loopback address",
+                "dns | 0.0.0.0:53 | off, or ADDRESS:PORT with a loopback address",
                 "http | 127.0.0.1 | off, or ADDRESS:PORT with a loopback address",
                 "static-port | 0 | none, PORT, or a list of GLOB=PORT separated by commas, ports"
                         + " 1..65535",

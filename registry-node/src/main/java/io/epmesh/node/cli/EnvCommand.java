@@ -1,0 +1,138 @@
+package io.epmesh.node.cli;
+
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.dns.Inetrc;
+import io.epmesh.node.dns.InetrcFile;
+import io.epmesh.node.dns.ResolvConf;
+import io.epmesh.node.http.MeshJson;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+final class EnvCommand implements Command {
+    private static final String INETRC = "ERL_INETRC";
+
+    private final PeerOptions peer;
+    private @Nullable Path extended;
+
+    EnvCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Prints the variables with which ordinary nodes use the whole mesh.")
+                .option(
+                        "--extend",
+                        "FILE",
+                        "an application's own inetrc, to which the settings are added",
+                        text -> extended = Arguments.file("--extend", text));
+    }
+
+    @Override
+    public int run() throws IOException {
+        try {
+            return print(configuration());
+        } catch (ConfigurationException e) {
+            peer.terminal().error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        }
+    }
+
+    /// A node may start before its peer. Then the configuration says where the peer will be.
+    private Configuration configuration() throws ConfigurationException {
+        return Configuration.of(
+                peer.sourcesOfPeer().orElse(peer.sources()), HostFacts.read(environment()));
+    }
+
+    private int print(Configuration configuration) throws ConfigurationException, IOException {
+        Optional<InetSocketAddress> dns = configuration.dns().filter(it -> it.getPort() != 0);
+        if (dns.isEmpty()) {
+            peer.terminal()
+                    .error(
+                            "the peer has no DNS port: it is off, or was taken at the start."
+                                    + " Set dns to a free ADDRESS:PORT and restart the peer");
+            return ExitCode.NO;
+        }
+        Inetrc inetrc = new Inetrc(dns.get(), ResolvConf.read(), configuration.host().names());
+        Map<String, String> variables = new LinkedHashMap<>();
+        variables.put(INETRC, file(inetrc.after(ownSettings()), configuration).toString());
+        int port = peer.port();
+        if (port != Configuration.EPMD_PORT) {
+            variables.put("ERL_EPMD_PORT", Integer.toString(port));
+        }
+        switch (peer.format) {
+            case JSON -> peer.json(out -> MeshJson.texts(out, variables));
+            case TABLE -> variables.forEach(this::export);
+        }
+        return ExitCode.OK;
+    }
+
+    private void export(String name, String value) {
+        peer.terminal().out().println("export " + name + "='" + value.replace("'", "'\\''") + "'");
+    }
+
+    /// The settings that the application has anyway; usually none.
+    private String ownSettings() throws ConfigurationException {
+        String named =
+                extended != null ? extended.toString() : environment().getOrDefault(INETRC, "");
+        if (named.isEmpty()) {
+            return "";
+        }
+        try {
+            String own = Inetrc.ownPart(new InetrcFile(Path.of(named)).read());
+            if (Inetrc.hasOwnServers(own)) {
+                peer.terminal()
+                        .error(
+                                named
+                                        + " sets resolv_conf. Its name servers stay first, so the"
+                                        + " mesh only resolves names with a dot");
+            }
+            return own;
+        } catch (IOException e) {
+            throw new ConfigurationException(
+                    "%s: cannot read %s: %s (expected: an inetrc file)"
+                            .formatted(extended != null ? "--extend" : INETRC, named, e));
+        }
+    }
+
+    /// The peer's file serves if it fits and this user can read it. Otherwise the user gets a copy.
+    private Path file(String text, Configuration configuration) throws ConfigurationException {
+        Path path = configuration.dataDir().resolve(Inetrc.FILE_NAME);
+        try {
+            if (extended != null) {
+                path = extended;
+            } else if (!new InetrcFile(path).has(text)) {
+                path =
+                        cache().resolve(
+                                        Inetrc.FILE_NAME
+                                                + "-"
+                                                + Integer.toHexString(text.hashCode()));
+                Files.createDirectories(cache());
+            }
+            new InetrcFile(path).write(text);
+            return path.toAbsolutePath();
+        } catch (IOException e) {
+            throw new ConfigurationException(
+                    "cannot write %s: %s (expected: write access to its directory)"
+                            .formatted(path, e));
+        }
+    }
+
+    private Path cache() {
+        String named = environment().getOrDefault("XDG_CACHE_HOME", "");
+        String home = environment().getOrDefault("HOME", System.getProperty("user.home", ""));
+        return named.startsWith("/") ? Path.of(named, "epmesh") : Path.of(home, ".cache", "epmesh");
+    }
+
+    private Map<String, String> environment() {
+        return peer.terminal().environment();
+    }
+}

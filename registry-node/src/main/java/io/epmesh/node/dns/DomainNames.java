@@ -1,0 +1,57 @@
+package io.epmesh.node.dns;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Converts between host names, addresses and names in DNS.
+final class DomainNames {
+    private static final int MAX_LENGTH = 253;
+    private static final Pattern VALID = Pattern.compile("[\\w-]{1,63}(\\.[\\w-]{1,63})*");
+    private static final Pattern REVERSE_V4 =
+            Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.in-addr\\.arpa");
+    private static final Pattern REVERSE_V6 = Pattern.compile("((?:[0-9a-f]\\.){32})ip6\\.arpa");
+
+    private DomainNames() {}
+
+    static String lower(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+
+    /// Whether a text is a name that DNS can carry, and not an address.
+    static boolean isValid(String name) {
+        return name.length() <= MAX_LENGTH
+                && VALID.matcher(name).matches()
+                && literal(name).isEmpty();
+    }
+
+    static Optional<InetAddress> literal(String text) {
+        return Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(text));
+    }
+
+    /// An address as one label: `10-0-0-2`.
+    static String label(InetAddress address) {
+        return NetUtil.bytesToIpAddress(address.getAddress()).replace('.', '-').replace(':', '-');
+    }
+
+    static Optional<InetAddress> fromLabel(String label) {
+        return literal(label.replace('-', '.')).or(() -> literal(label.replace('-', ':')));
+    }
+
+    /// The address that a name in `in-addr.arpa` or `ip6.arpa` stands for.
+    static Optional<InetAddress> fromReverse(String name) {
+        Matcher v4 = REVERSE_V4.matcher(name);
+        if (v4.matches()) {
+            return literal(v4.replaceFirst("$4.$3.$2.$1"));
+        }
+        Matcher v6 = REVERSE_V6.matcher(name);
+        if (!v6.matches()) {
+            return Optional.empty();
+        }
+        String digits = new StringBuilder(v6.group(1).replace(".", "")).reverse().toString();
+        return literal(digits.replaceAll("(.{4})(?!$)", "$1:"));
+    }
+}

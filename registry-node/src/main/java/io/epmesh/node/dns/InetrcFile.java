@@ -1,0 +1,63 @@
+package io.epmesh.node.dns;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/// Reads and writes a file of Erlang's resolver settings. Its bytes are kept in any encoding.
+public record InetrcFile(Path path) {
+    private static final int MAX_BYTES = 1 << 20;
+
+    /// {@return its text}
+    ///
+    /// @throws IOException also if it is larger than 1 MiB
+    public String read() throws IOException {
+        try (InputStream in = Files.newInputStream(path)) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw new IOException("larger than %d bytes".formatted(MAX_BYTES));
+            }
+            return new String(bytes, StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    /// {@return whether this user can read it, and it has this text}
+    public boolean has(String text) throws IOException {
+        return Files.isReadable(path) && read().equals(text);
+    }
+
+    /// Replaces the text in one step, unless it is the same. Every user may read a new file; an
+    /// existing one keeps its owner and permissions.
+    public void write(String text) throws IOException {
+        if (has(text)) {
+            return;
+        }
+        boolean exists = Files.exists(path);
+        Path target = exists ? path.toRealPath() : path;
+        Path draft =
+                target.resolveSibling(
+                        target.getFileName() + "." + Long.toHexString(System.nanoTime()));
+        try {
+            if (exists) {
+                Files.copy(target, draft, StandardCopyOption.COPY_ATTRIBUTES);
+            } else {
+                Files.setPosixFilePermissions(
+                        Files.createFile(draft), PosixFilePermissions.fromString("rw-r--r--"));
+            }
+            Files.writeString(
+                    draft,
+                    text,
+                    StandardCharsets.ISO_8859_1,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.DSYNC);
+            Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.epmesh.node.dns;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.node.naming.PeerDescription;
+import io.netty.handler.codec.dns.DnsRecordType;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The domain in which applications discover their nodes. Used on the thread `dns`.
+///
+/// ```
+/// NAME.epmesh.internal          A, AAAA, SRV   all nodes called NAME
+/// NAME.oldest.epmesh.internal   A, AAAA, SRV   the first of them to appear
+/// 10-0-0-2.ip.epmesh.internal   A or AAAA      the target of SRV where no host name fits
+/// ```
+record MeshZone(NameIndex index) {
+    static final String DOMAIN = "epmesh.internal";
+
+    private static final String NODES = "." + DOMAIN;
+    private static final String OLDEST = ".oldest" + NODES;
+    private static final String ADDRESSES = ".ip" + NODES;
+    private static final Set<String> PARENTS = Set.of(NODES, OLDEST, ADDRESSES);
+
+    /// A message has no room for more.
+    private static final int MAX_RECORDS = 4_096;
+
+    static boolean contains(String name) {
+        return name.endsWith(NODES) || name.equals(DOMAIN);
+    }
+
+    /// Answers a query for a name that the zone [#contains].
+    Answer answer(String name, DnsRecordType type) {
+        if (name.endsWith(ADDRESSES)) {
+            return DomainNames.fromLabel(before(ADDRESSES, name))
+                    .map(address -> Answer.ofAddresses(type, List.of(address)))
+                    .orElse(Answer.NO_SUCH_NAME);
+        }
+        Collection<NodeEntry> nodes = nodes(name);
+        if (nodes.isEmpty()) {
+            return PARENTS.contains("." + name) ? Answer.NO_SUCH_TYPE : Answer.NO_SUCH_NAME;
+        }
+        Set<Answer.Data> records = new LinkedHashSet<>();
+        for (Iterator<NodeEntry> each = nodes.iterator();
+                each.hasNext() && records.size() < MAX_RECORDS; ) {
+            NodeEntry node = each.next();
+            for (String literal : addresses(node)) {
+                DomainNames.literal(literal)
+                        .map(address -> record(type, node, address))
+                        .filter(data -> data.answers(type))
+                        .ifPresent(records::add);
+            }
+        }
+        return Answer.of(type, records);
+    }
+
+    private Collection<NodeEntry> nodes(String name) {
+        if (name.endsWith(OLDEST)) {
+            return index.called(before(OLDEST, name)).stream()
+                    .min(Comparator.comparing(NodeEntry::since))
+                    .stream()
+                    .toList();
+        }
+        return name.equals(DOMAIN) ? List.of() : index.called(before(NODES, name));
+    }
+
+    /// Clients make `NAME@ADDRESS` of the answer, so an address in the node's name has priority.
+    private List<String> addresses(NodeEntry node) {
+        if (DomainNames.literal(node.node().host()).isPresent()) {
+            return List.of(node.node().host());
+        }
+        return node.peer()
+                .map(PeerId::parse)
+                .flatMap(index.table()::description)
+                .map(PeerDescription::advertise)
+                .filter(all -> all.contains(node.address()))
+                .orElse(List.of(node.address()));
+    }
+
+    private Answer.Data record(DnsRecordType type, NodeEntry node, InetAddress address) {
+        if (!type.equals(DnsRecordType.SRV)) {
+            return new Answer.Address(address);
+        }
+        String host = node.node().host();
+        boolean leadsThere =
+                DomainNames.isValid(host)
+                        && index.peer(DomainNames.lower(host))
+                                .filter(peer -> peer.advertise().contains(node.address()))
+                                .isPresent();
+        return new Answer.Service(
+                leadsThere ? host : DomainNames.label(address) + ADDRESSES, node.port());
+    }
+
+    private static String before(String suffix, String name) {
+        return name.substring(0, name.length() - suffix.length());
+    }
+}

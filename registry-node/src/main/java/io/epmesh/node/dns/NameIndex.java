@@ -1,0 +1,134 @@
+package io.epmesh.node.dns;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.NameHistory;
+import io.epmesh.node.naming.NameTable;
+import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.node.naming.PeerDescription;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// The winning entries and the peers of a name table, by what DNS asks for. Names are in lower
+/// case. Owned by the thread `dns`.
+///
+/// It catches up when a query arrives, so a peer that nobody asks keeps no index.
+final class NameIndex {
+    private final Groups byName = new Groups(entry -> DomainNames.lower(entry.node().name()));
+    private final Groups byHost = new Groups(entry -> DomainNames.lower(entry.node().host()));
+    private final Groups byAddress = new Groups(NodeEntry::address);
+    private final List<Groups> all = List.of(byName, byHost, byAddress);
+
+    /// The keys are the peers' host names and address literals.
+    private final Map<String, List<PeerId>> peers = new HashMap<>();
+
+    private NameHistory indexed;
+
+    NameIndex(NameHistory first) {
+        indexed = first;
+        indexAllNodes();
+        indexPeers();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // unchanged parts are shared, and equals would walk them
+    void follow(NameHistory newest) {
+        if (newest == indexed) {
+            return;
+        }
+        NameHistory before = indexed;
+        indexed = newest;
+        newest.changedSince(before.version())
+                .ifPresentOrElse(
+                        names -> names.forEach(name -> replace(name, before)), this::indexAllNodes);
+        if (newest.table().descriptions() != before.table().descriptions()) {
+            indexPeers();
+        }
+    }
+
+    NameTable table() {
+        return indexed.table();
+    }
+
+    Collection<NodeEntry> called(String name) {
+        return byName.get(name);
+    }
+
+    Collection<NodeEntry> onHost(String host) {
+        return byHost.get(host);
+    }
+
+    Collection<NodeEntry> at(InetAddress address) {
+        return byAddress.get(address.getHostAddress());
+    }
+
+    /// The peer with a host name or an address literal. A living one is preferred.
+    Optional<PeerDescription> peer(String host) {
+        return peers.getOrDefault(host, List.of()).stream()
+                .min(
+                        Comparator.comparing((PeerId id) -> !table().isLiving(id))
+                                .thenComparing(id -> id))
+                .flatMap(table()::description);
+    }
+
+    private void replace(FullName name, NameHistory before) {
+        before.winner(name).ifPresent(entry -> all.forEach(groups -> groups.remove(entry)));
+        add(name);
+    }
+
+    /// Nodes with port 0 take no connections.
+    private void add(FullName name) {
+        indexed.winner(name)
+                .filter(entry -> entry.port() != 0)
+                .ifPresent(entry -> all.forEach(groups -> groups.add(entry)));
+    }
+
+    private void indexAllNodes() {
+        all.forEach(groups -> groups.byKey().clear());
+        table().names().forEach(this::add);
+    }
+
+    private void indexPeers() {
+        peers.clear();
+        table().descriptions()
+                .forEach((id, peer) ->
+                        Stream.concat(peer.hosts().stream(), peer.advertise().stream())
+                                .map(DomainNames::lower)
+                                .forEach(key ->
+                                        peers.computeIfAbsent(key, _ -> new ArrayList<>())
+                                                .add(id)));
+    }
+
+    /// Invariant: no group is empty.
+    private record Groups(
+            Function<NodeEntry, String> key, Map<String, Map<FullName, NodeEntry>> byKey) {
+        Groups(Function<NodeEntry, String> key) {
+            this(key, new HashMap<>());
+        }
+
+        Collection<NodeEntry> get(String wanted) {
+            return byKey.getOrDefault(wanted, Map.of()).values();
+        }
+
+        void add(NodeEntry entry) {
+            byKey.computeIfAbsent(key.apply(entry), _ -> new TreeMap<>()).put(entry.node(), entry);
+        }
+
+        void remove(NodeEntry entry) {
+            byKey.computeIfPresent(
+                    key.apply(entry),
+                    (_, group) -> {
+                        group.remove(entry.node());
+                        return group.isEmpty() ? null : group;
+                    });
+        }
+    }
+}

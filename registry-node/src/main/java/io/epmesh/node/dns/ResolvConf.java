@@ -1,0 +1,56 @@
+package io.epmesh.node.dns;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The system's name servers and search domains, read as Erlang's resolver reads them.
+///
+/// @param servers in the order in which they are asked
+/// @param search the domains that complete a name, in order
+public record ResolvConf(List<InetSocketAddress> servers, List<String> search) {
+    private static final Path FILE = Path.of("/etc/resolv.conf");
+    private static final int DNS_PORT = 53;
+
+    /// {@return the system's settings as they are now}
+    public static ResolvConf read() {
+        try {
+            return parse(Files.readAllLines(FILE, StandardCharsets.ISO_8859_1));
+        } catch (IOException _) {
+            return parse(List.of()); // Erlang treats such a file as empty too
+        }
+    }
+
+    static ResolvConf parse(List<String> lines) {
+        List<InetSocketAddress> servers = new ArrayList<>();
+        List<String> search = List.of();
+        for (String line : lines) {
+            List<String> words = List.of(line.replaceFirst("[#;].*", "").strip().split("\\s+"));
+            List<String> values = words.subList(1, words.size());
+            switch (words.getFirst()) {
+                case "nameserver" ->
+                        values.stream()
+                                .findFirst()
+                                .flatMap(ResolvConf::server)
+                                .ifPresent(servers::add);
+                case "search", "domain" -> search = values;
+                default -> {}
+            }
+        }
+        return new ResolvConf(List.copyOf(servers), search);
+    }
+
+    private static Optional<InetSocketAddress> server(String literal) {
+        try {
+            return Optional.of(new InetSocketAddress(InetAddress.ofLiteral(literal), DNS_PORT));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty(); // resolvers skip such a line
+        }
+    }
+}
