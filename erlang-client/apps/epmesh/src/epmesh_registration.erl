@@ -8,7 +8,7 @@
 -behaviour(gen_server).
 
 -export([start_link/0, register/4, info/0]).
--export([init/1, handle_call/3, handle_cast/2, handle_info/2]).
+-export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -define(BOOT_MS, 2000).
 %% As erl_epmd does.
@@ -20,6 +20,8 @@
     family = inet :: inet | inet6,
     way = none :: way(),
     link = connecting :: epmesh_session:link(),
+    %% Monitor of the session's process, which cannot announce its own crash.
+    session :: reference() | undefined,
     %% The caller that waits for the first result. fail: a taken name ends the node's start.
     from :: gen_server:from() | undefined,
     on_taken = fail :: fail | start,
@@ -51,8 +53,15 @@ register(Node, Port, Family, OnTaken) ->
     try
         gen_server:call(?MODULE, {register, Own, Family, OnTaken}, infinity)
     catch
-        exit:_ -> {error, no_peer}
+        exit:_ -> register_later(whereis(epmesh_sup), Own, Family)
     end.
+
+%% The server has crashed. The node starts anyway, and the next server registers it.
+register_later(undefined, _Own, _Family) ->
+    {error, no_peer};
+register_later(_Supervisor, Own, Family) ->
+    ok = epmesh_names:set(registration, {Own, Family}),
+    {ok, -1}.
 
 -spec info() -> map().
 info() ->
@@ -66,12 +75,21 @@ init([]) ->
     ok = epmesh_session:announce(),
     %% From an earlier process.
     {Own, Family} = epmesh_names:get(registration, {undefined, inet}),
-    {ok, #state{own = Own, family = Family}}.
+    _ = Own =/= undefined andalso monitor_distribution(),
+    {ok, monitor_session(#state{own = Own, family = Family})}.
+
+monitor_distribution() ->
+    is_pid(whereis(net_kernel)) andalso erlang:monitor(process, net_kernel).
+
+monitor_session(#state{session = undefined} = State) ->
+    State#state{session = erlang:monitor(process, epmesh_session)};
+monitor_session(State) ->
+    State.
 
 handle_call({register, Own, Family, OnTaken}, From, #state{way = none, from = undefined} = State) ->
     ok = epmesh_names:set(registration, {Own, Family}),
     _ = erlang:start_timer(?BOOT_MS, self(), {boot, From}),
-    _ = is_pid(whereis(net_kernel)) andalso erlang:monitor(process, net_kernel),
+    _ = monitor_distribution(),
     Wanted = State#state{own = Own, family = Family, from = From, on_taken = OnTaken},
     {noreply, try_now(Wanted)};
 handle_call({register, _, _, _}, _From, State) ->
@@ -88,7 +106,7 @@ registered(#state{refusal = undefined}) -> no;
 registered(#state{refusal = Refusal}) -> {no, Refusal}.
 
 handle_cast({link, Link}, #state{way = Way} = State) ->
-    Now = State#state{link = Link},
+    Now = monitor_session(State#state{link = Link}),
     case Link of
         {down, _} when Way =:= session -> {noreply, try_now(Now#state{way = none})};
         _ when Way =:= none -> {noreply, try_now(Now)};
@@ -99,6 +117,13 @@ handle_info({Tag, Answer}, #state{way = {asking, Tag}} = State) ->
     {noreply, asked(Answer, State#state{way = none})};
 handle_info({'DOWN', Mon, process, _, Result}, #state{way = {connecting, Mon}} = State) ->
     {noreply, connected(Result, State#state{way = none})};
+handle_info({'DOWN', Mon, process, _, _}, #state{session = Mon, way = Way} = State) ->
+    Now = State#state{session = undefined, link = {down, crashed}},
+    case Way of
+        {asking, _} -> {noreply, try_now(Now#state{way = none})};
+        _ when Way =:= session; Way =:= none -> {noreply, try_now(Now#state{way = none})};
+        _ -> {noreply, Now}
+    end;
 handle_info({'DOWN', _, process, {net_kernel, _}, _}, State) ->
     {noreply, withdraw(State)};
 handle_info({tcp, Socket, Data}, #state{way = {sent, Socket, Before, Timer}} = State) ->
@@ -123,6 +148,9 @@ handle_info(_, State) ->
     %% From an earlier socket, timer or request.
     {noreply, State}.
 
+terminate(Reason, _State) ->
+    epmesh_restarter:exit_quietly(Reason).
+
 %% Invariant: way = none.
 try_now(#state{own = undefined} = State) ->
     State;
@@ -137,6 +165,9 @@ try_now(#state{link = {down, starting}} = State) ->
     State;
 try_now(#state{link = {down, {lost, _}}} = State) ->
     %% There was a session. The next attempt shows whether there is another.
+    State;
+try_now(#state{link = {down, hangs}, own = #{resume := Resume}} = State) when is_binary(Resume) ->
+    %% The peer is slow to restart. A plain registration would stay, without the full name.
     State;
 try_now(#state{link = {down, {unreachable, _} = Reason}} = State) ->
     %% Nothing listens, so there is nothing to wait for. Tried again when the link changes.

@@ -9,7 +9,7 @@
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
 -export([subscribe/1, unsubscribe/1, result/2]).
--export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2]).
+-export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([link/0, failure/0]).
 
@@ -48,6 +48,8 @@
         | {greeting, gen_tcp:socket()}
         | {up, gen_tcp:socket()},
     welcome = #{} :: map(),
+    %% Why the link was last down; undefined once it is up.
+    outage :: term(),
     received = <<>> :: binary(),
     %% For the link's current state: the next attempt, the welcome's deadline, the next ping.
     timer :: reference() | undefined,
@@ -75,11 +77,11 @@
 start_link() ->
     gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
 
-%% Asks the peer. A failure is always an error term. If there is no session, opens one for this
-%% request, since tools look up names before they are nodes.
+%% Asks the peer. A failure is always an error term. If the client is not started, opens a session
+%% for this request, since tools look up names before they are nodes.
 -spec request(epmesh_codec:request(), pos_integer()) -> {ok, term()} | {error, failure()}.
 request(Request, Timeout) ->
-    case whereis(?MODULE) of
+    case whereis(epmesh_sup) of
         undefined -> epmesh_exchange:ask(<<>>, Request, Timeout);
         _ -> call({request, Request, Timeout})
     end.
@@ -144,7 +146,10 @@ handle_call({unsubscribe, Ref}, _From, State) ->
     {reply, epmesh_watch:unsubscribe(Ref), State};
 handle_call(info, _From, #state{welcome = Welcome, watch = Watch} = State) ->
     Info = #{
-        link => link_of(State), names => epmesh_names:size(), watch => epmesh_watch:kind(Watch)
+        link => link_of(State),
+        outage => State#state.outage,
+        names => epmesh_names:size(),
+        watch => epmesh_watch:kind(Watch)
     },
     {reply, maps:merge(Welcome, Info), State}.
 
@@ -198,6 +203,9 @@ handle_info(_, State) ->
     %% From an earlier socket or timer.
     {noreply, State}.
 
+terminate(Reason, _State) ->
+    epmesh_restarter:exit_quietly(Reason).
+
 %% The link.
 
 connect(State) ->
@@ -249,7 +257,11 @@ welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
     ok = epmesh_names:set(ask_the_way, maps:get(ask_the_way, Welcome)),
     Up = State#state{
-        link = {up, Socket}, welcome = Welcome, retry_ms = ?FIRST_RETRY_MS, forget = undefined
+        link = {up, Socket},
+        welcome = Welcome,
+        outage = undefined,
+        retry_ms = ?FIRST_RETRY_MS,
+        forget = undefined
     },
     Watching = begin_watch(epmesh_watch:begin_all(Up#state.watch), Up),
     Sent = maps:fold(
@@ -279,7 +291,9 @@ fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = S
         end,
         maps:values(Requests)
     ),
-    Down = State#state{link = {down, Reason}, requests = #{}, received = <<>>, welcome = #{}},
+    Down = State#state{
+        link = {down, Reason}, outage = Reason, requests = #{}, received = <<>>, welcome = #{}
+    },
     announce(case Reason of
         plain_epmd -> start_timer(?PLAIN_RETRY_MS, ask_plainly, forget_later(Down));
         _ -> start_timer(Ms, connect, Down#state{retry_ms = min(2 * Ms, ?LAST_RETRY_MS)})

@@ -1,7 +1,7 @@
 %% Started with distribution: owns the table of names, and supervises the two processes behind it.
 %%
-%% net_sup stops distribution if one of its children ends, so this one never does: it restarts
-%% crashed processes, however often. A crash would be a bug.
+%% net_sup stops distribution if one of its children ends, so this one never does: each process
+%% runs under an epmesh_restarter, which ends only if it is killed.
 -module(epmesh_sup).
 
 -behaviour(supervisor).
@@ -18,8 +18,5 @@ start_link() ->
 
 init([]) ->
     ok = epmesh_names:create(),
-    Children = [
-        #{id => epmesh_session, start => {epmesh_session, start_link, []}},
-        #{id => epmesh_registration, start => {epmesh_registration, start_link, []}}
-    ],
+    Children = [epmesh_restarter:child_spec(M) || M <- [epmesh_session, epmesh_registration]],
     {ok, {#{strategy => one_for_one, intensity => 1000000, period => 1}, Children}}.

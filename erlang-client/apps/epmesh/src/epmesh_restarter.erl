@@ -1,0 +1,95 @@
+%% Runs one server of the client, and restarts it after a pause that doubles with each crash.
+%%
+%% A supervisor cannot do this: it restarts at once, and when it gives up it takes distribution or
+%% the application with it, and so the node. A series of crashes is logged once.
+-module(epmesh_restarter).
+
+-behaviour(gen_server).
+
+-export([child_spec/1, start_link/2, exit_quietly/1]).
+-export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
+
+-define(FIRST_PAUSE_MS, 100).
+-define(LAST_PAUSE_MS, 30000).
+%% A server that has run this long has recovered.
+-define(STABLE_MS, 30000).
+
+-record(state, {
+    module :: module(),
+    args :: [term()],
+    server :: pid() | undefined,
+    %% The last pause; 0 outside of a series of crashes.
+    pause_ms = 0 :: non_neg_integer()
+}).
+
+-spec child_spec(module()) -> supervisor:child_spec().
+child_spec(Module) ->
+    #{id => Module, start => {?MODULE, start_link, [Module, []]}}.
+
+%% Returns after the first call of Module:start_link with Args, even if that has failed.
+-spec start_link(module(), Args :: [term()]) -> {ok, pid()} | {error, term()}.
+start_link(Module, Args) ->
+    gen_server:start_link(?MODULE, #state{module = Module, args = Args}, []).
+
+%% For a server's terminate/2. The signal ends the server before gen_server and proc_lib write
+%% their reports, which they would repeat at each crash.
+-spec exit_quietly(Reason :: term()) -> true.
+exit_quietly(Reason) ->
+    exit(self(), Reason).
+
+init(State) ->
+    process_flag(trap_exit, true),
+    {ok, start(State)}.
+
+handle_call(_, _From, State) ->
+    {reply, {error, badarg}, State}.
+
+handle_cast(_, State) ->
+    {noreply, State}.
+
+handle_info({'EXIT', Server, Reason}, #state{server = Server} = State) ->
+    {noreply, pause(Reason, State)};
+handle_info(start, State) ->
+    {noreply, start(State)};
+handle_info({stable, Server}, #state{server = Server, pause_ms = Ms} = State) when Ms > 0 ->
+    logger:notice("epmesh: ~s has recovered.", [State#state.module]),
+    {noreply, State#state{pause_ms = 0}};
+handle_info(_, State) ->
+    {noreply, State}.
+
+%% Waits for the server, since a successor needs its name.
+terminate(_Reason, #state{server = undefined}) ->
+    ok;
+terminate(_Reason, #state{server = Server}) ->
+    exit(Server, shutdown),
+    receive
+        {'EXIT', Server, _} -> ok
+    end.
+
+start(#state{module = Module, args = Args} = State) ->
+    try apply(Module, start_link, Args) of
+        {ok, Server} ->
+            _ = erlang:send_after(?STABLE_MS, self(), {stable, Server}),
+            State#state{server = Server};
+        {error, Reason} ->
+            pause(Reason, State)
+    catch
+        _:Reason:Stack -> pause({Reason, Stack}, State)
+    end.
+
+pause(Reason, #state{pause_ms = 0, module = Module} = State) ->
+    logger:error(
+        "epmesh: ~s crashed. The node keeps running. Restarts follow, up to ~b s apart, "
+        "without further reports.~s Reason: ~0tP",
+        [Module, ?LAST_PAUSE_MS div 1000, advice(Reason), Reason, 30]
+    ),
+    start_after(?FIRST_PAUSE_MS, State);
+pause(_Reason, #state{pause_ms = Ms} = State) ->
+    start_after(min(2 * Ms, ?LAST_PAUSE_MS), State).
+
+advice({undef, _}) -> " A module does not load: compile epmesh with this node's release of OTP.";
+advice(_) -> "".
+
+start_after(Ms, State) ->
+    _ = erlang:send_after(Ms, self(), start),
+    State#state{server = undefined, pause_ms = Ms}.
