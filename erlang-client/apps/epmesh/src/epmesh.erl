@@ -220,7 +220,7 @@ text(Text) -> epmesh_text:to_binary(Text).
 write(Request) ->
     case outcome(epmesh_operator:write(Request, ?ASK_MS)) of
         {ok, ok} -> ok;
-        {error, {refused, <<"nxdomain", _/binary>>}} -> {error, nxdomain};
+        {error, {refused, <<"nxdomain", _/bits>>}} -> {error, nxdomain};
         {error, _} = Error -> Error
     end.
 

@@ -18,7 +18,7 @@ reply(<<$v, 0, Creation:32>>) -> {ok, Creation};
 reply(<<$y, 0, Creation:16>>) -> {ok, Creation};
 reply(<<$v, _, _:32>>) -> taken;
 reply(<<$y, _, _:16>>) -> taken;
-reply(<<$v, _/binary>> = Short) when byte_size(Short) < 6 -> more;
-reply(<<$y, _/binary>> = Short) when byte_size(Short) < 4 -> more;
+reply(<<$v, _/bits>> = Short) when byte_size(Short) < 6 -> more;
+reply(<<$y, _/bits>> = Short) when byte_size(Short) < 4 -> more;
 reply(<<>>) -> more;
 reply(Garbage) -> {error, {garbage_from_epmd, Garbage}}.

@@ -2,6 +2,9 @@
 %%
 %% Readers check everything and throw {malformed, Text}, which decode/1 catches. Names from the wire
 %% stay binaries, since an atom for each name of the mesh would fill the atom table.
+%%
+%% Patterns end in /bits here and in the other modules. For /binary, OTP 25 emits an instruction
+%% that OTP 29 does not load, and the packages ship one build for both.
 -module(epmesh_codec).
 
 -export([hello/2, request/2, split/1, decode/1, node_info/1]).
@@ -215,16 +218,16 @@ optional(Value, Write) -> <<1, (Write(Value))/binary>>.
 
 %% Takes the first frame from the received bytes.
 -spec split(binary()) -> {ok, Frame :: binary(), Rest :: binary()} | more | {malformed, binary()}.
-split(<<Length:32, _/binary>>) when Length < 5; Length > ?MAX_FRAME ->
+split(<<Length:32, _/bits>>) when Length < 5; Length > ?MAX_FRAME ->
     {malformed, text("frame of ~b bytes (expected: 5..~b)", [Length, ?MAX_FRAME])};
-split(<<Length:32, Frame:Length/binary, Rest/binary>>) ->
+split(<<Length:32, Frame:Length/binary, Rest/bits>>) ->
     {ok, Frame, Rest};
 split(_) ->
     more.
 
 %% Decodes a frame without its length.
 -spec decode(binary()) -> message() | {malformed, binary()}.
-decode(<<Type, Number:32, Body/binary>>) ->
+decode(<<Type, Number:32, Body/bits>>) ->
     try
         message(Type, Number, Body)
     catch
@@ -478,10 +481,10 @@ address(Text) ->
         {error, einval} -> String
     end.
 
-record(<<Size:32, Record:Size/binary, Rest/binary>>) -> {Record, Rest};
+record(<<Size:32, Record:Size/binary, Rest/bits>>) -> {Record, Rest};
 record(Bytes) -> short("record", Bytes).
 
-string_field(<<Length:16, Text:Length/binary, Rest/binary>>) ->
+string_field(<<Length:16, Text:Length/binary, Rest/bits>>) ->
     case unicode:characters_to_binary(Text) of
         Text -> {Text, Rest};
         _ -> malformed("string of ~b bytes (expected: UTF-8)", [Length])
@@ -489,13 +492,13 @@ string_field(<<Length:16, Text:Length/binary, Rest/binary>>) ->
 string_field(Bytes) ->
     short("string", Bytes).
 
-optional_field(<<0, Rest/binary>>, _Read) -> {undefined, Rest};
-optional_field(<<1, Rest/binary>>, Read) -> Read(Rest);
-optional_field(<<Other, _/binary>>, _Read) -> malformed("present: ~b (expected: 0, 1)", [Other]);
+optional_field(<<0, Rest/bits>>, _Read) -> {undefined, Rest};
+optional_field(<<1, Rest/bits>>, Read) -> Read(Rest);
+optional_field(<<Other, _/bits>>, _Read) -> malformed("present: ~b (expected: 0, 1)", [Other]);
 optional_field(<<>>, _Read) -> short("optional", <<>>).
 
 %% The count is not trusted: each element must be there.
-list(<<Count:32, Rest/binary>>, Read) -> list(Count, Rest, Read, []);
+list(<<Count:32, Rest/bits>>, Read) -> list(Count, Rest, Read, []);
 list(Bytes, _Read) -> short("list", Bytes).
 
 list(0, Rest, _Read, Read1) ->
@@ -504,25 +507,25 @@ list(Count, Bytes, Read, Read1) ->
     {Element, Rest} = Read(Bytes),
     list(Count - 1, Rest, Read, [Element | Read1]).
 
-choice(<<Index, Rest/binary>>, Values) when Index < length(Values) ->
+choice(<<Index, Rest/bits>>, Values) when Index < length(Values) ->
     {lists:nth(Index + 1, Values), Rest};
-choice(<<Index, _/binary>>, Values) ->
+choice(<<Index, _/bits>>, Values) ->
     malformed("~b (expected: 0..~b)", [Index, length(Values) - 1]);
 choice(<<>>, _Values) ->
     short("value", <<>>).
 
 bool(Bytes) -> choice(Bytes, [false, true]).
 
-u8(<<N, Rest/binary>>) -> {N, Rest};
+u8(<<N, Rest/bits>>) -> {N, Rest};
 u8(Bytes) -> short("8 bits", Bytes).
 
-u16(<<N:16, Rest/binary>>) -> {N, Rest};
+u16(<<N:16, Rest/bits>>) -> {N, Rest};
 u16(Bytes) -> short("16 bits", Bytes).
 
-u32(<<N:32, Rest/binary>>) -> {N, Rest};
+u32(<<N:32, Rest/bits>>) -> {N, Rest};
 u32(Bytes) -> short("32 bits", Bytes).
 
-i64(<<N:64/signed, Rest/binary>>) -> {N, Rest};
+i64(<<N:64/signed, Rest/bits>>) -> {N, Rest};
 i64(Bytes) -> short("64 bits", Bytes).
 
 -spec short(string(), binary()) -> no_return().

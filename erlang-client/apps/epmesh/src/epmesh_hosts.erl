@@ -46,7 +46,7 @@ is_in(Host, Hosts) -> lists:member(Host, Hosts).
 
 is_loopback(<<"localhost">>) -> true;
 is_loopback(<<"::1">>) -> true;
-is_loopback(<<"127.", _/binary>>) -> true;
+is_loopback(<<"127.", _/bits>>) -> true;
 is_loopback(_) -> false.
 
 host_part(Node) ->

@@ -1,0 +1,70 @@
+%% The client as bin/package compiles it, on the oldest and the newest release that the page names.
+-module(epmesh_shipped_SUITE).
+
+-include_lib("common_test/include/ct.hrl").
+-include_lib("stdlib/include/assert.hrl").
+
+-compile([export_all, nowarn_export_all]).
+
+-import(epmesh_world, [call/2]).
+
+all() ->
+    [oldestRelease_runsIt, newestRelease_runsIt].
+
+suite() ->
+    [{timetrap, {minutes, 4}}].
+
+init_per_suite(Config) ->
+    Lib = filename:join(?config(priv_dir, Config), "lib"),
+    Make = ["-c", ". packaging/lib/client.sh && client_make . \"$0\"", Lib],
+    {0, _} = epmesh_project:run("bash", Make, epmesh_tree:root(), []),
+    [{lib, Lib} | Config].
+
+end_per_suite(_Config) ->
+    ok.
+
+end_per_testcase(_Case, _Config) ->
+    epmesh_world:stop_all().
+
+oldestRelease_runsIt(Config) ->
+    case erlang:system_info(otp_release) of
+        "25" -> runs(filename:join(code:root_dir(), "bin"), "25", Config);
+        Other -> {skip, "packages are made with OTP 25, and this is OTP " ++ Other}
+    end.
+
+newestRelease_runsIt(Config) ->
+    epmesh_project:with_newest(fun(Bin) -> runs(Bin, "29", Config) end).
+
+runs(Bin, Release, Config) ->
+    Dir = ?config(priv_dir, Config),
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(Dir, Port),
+    Start = fun(Name, Module) ->
+        epmesh_world:node(Dir, Name, #{
+            port => Port,
+            exec => {filename:join(Bin, "erl"), []},
+            env => [{"ERL_LIBS", ?config(lib, Config)}],
+            flags => ["-start_epmd", "false", "-epmd_module", Module, "-setcookie", "epmesh"],
+            args => ["-epmesh", "auto_connect", "true"]
+        })
+    end,
+    B = Start(b, "epmdless_client"),
+    A = Start(a, "epmesh_epmd"),
+    ?assertEqual(Release, call(A, {erlang, system_info, [otp_release]})),
+    Beams = filelib:wildcard("*/ebin/*.beam", ?config(lib, Config)),
+    Modules = [list_to_atom(filename:basename(Beam, ".beam")) || Beam <- Beams],
+    ?assertEqual(ok, call(A, {code, ensure_modules_loaded, [Modules]})),
+    {ok, _} = call(A, {application, ensure_all_started, [epmesh]}),
+    epmesh_world:until(fun() -> call(A, {erlang, nodes, []}) =:= [b@localhost] end),
+    ?assertEqual(ok, call(B, {epmdless_client, add_node, [c@localhost, 8003]})),
+    ?assertMatch({ok, #{port := 8003}}, call(A, {epmesh, lookup, [c@localhost]})),
+    %% Releases differ most in how they match binaries.
+    Tests = [epmesh_codec_tests, epmesh_alive_tests],
+    [load_source(A, Module) || Module <- [epmesh_tree | Tests]],
+    ?assertEqual(ok, call(A, {eunit, test, [Tests]})),
+    ?assertEqual([], epmesh_world:crashes(A) ++ epmesh_world:crashes(B)).
+
+load_source(Node, Module) ->
+    File = filename:join([epmesh_tree:root(), "erlang-client/apps/epmesh/test", Module]),
+    {ok, Module, Code} = call(Node, {compile, file, [File, [binary]]}),
+    {module, Module} = call(Node, {code, load_binary, [Module, File, Code]}).
