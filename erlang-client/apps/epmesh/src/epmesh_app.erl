@@ -14,5 +14,5 @@ stop(_State) ->
 
 init([]) ->
     Client = #{id => epmesh_sup, start => {epmesh_sup, start_link, []}, type => supervisor},
-    Connect = #{id => epmesh_autoconnect, start => {epmesh_autoconnect, start_link, []}},
+    Connect = #{id => epmesh_autoconnect, start => {epmesh_autoconnect, start_configured, []}},
     {ok, {#{strategy => one_for_one}, [Client, Connect]}}.

@@ -2,7 +2,7 @@
 %% accept queue blocks the caller. The result is the process's exit reason.
 -module(epmesh_connector).
 
--export([start/1, peer/0, parse/2, epmd_port/0]).
+-export([start/1, peer/0, describe/0, parse/2, epmd_port/0]).
 
 -export_type([peer/0, result/0]).
 
@@ -59,6 +59,14 @@ peer() ->
             {ok, {[{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}], epmd_port()}};
         Text ->
             parse(Text, epmd_port())
+    end.
+
+%% The same as text, for the log.
+-spec describe() -> string().
+describe() ->
+    case os:getenv("EPMESH_PEER", "") of
+        "" -> "127.0.0.1:" ++ integer_to_list(epmd_port());
+        Text -> Text
     end.
 
 %% Parses HOST or [ADDRESS], with or without :PORT.

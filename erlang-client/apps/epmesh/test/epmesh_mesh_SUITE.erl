@@ -24,7 +24,6 @@ all() ->
         codeUpgrade_keepsTheSession,
         stockNodes_meetNodesOfTheModule,
         autoConnect_connects,
-        autoConnect_leavesTheNodeItselfOut,
         application_withoutTheModule_knowsTheMesh,
         vmThatIsNoNode_mayAskAndWrite
     ].
@@ -341,19 +340,6 @@ autoConnect_connects(Config) ->
     epmesh_world:until(fun() -> nodes_of(A) =:= ['app2@localhost'] end),
     _ = start(Config, app3),
     epmesh_world:until(fun() -> nodes_of(A) =:= ['app2@localhost', 'app3@localhost'] end).
-
-%% x@localhost used to connect to itself: the peer lists it as x@h1 until it knows the host part.
-autoConnect_leavesTheNodeItselfOut(Config) ->
-    A = start(Config, a),
-    epmesh_world:until(fun() -> [N || #{node := N} <- names(A)] =:= [<<"a@localhost">>] end),
-    [Own] = names(A),
-    Wanted = fun(Entries) ->
-        epmesh_world:call(A, {epmesh_autoconnect, wanted, [Entries, <<"*">>]})
-    end,
-    Assumed = Own#{node := <<"a@h1">>, host_is := assumed},
-    ?assertEqual([], Wanted([Own, Assumed])),
-    ?assertEqual(['a@h1'], Wanted([Assumed#{host_is := verified}])),
-    ?assertEqual(['a@h1'], Wanted([Assumed#{peer := <<"another">>}])).
 
 application_withoutTheModule_knowsTheMesh(Config) ->
     S = start(Config, s, #{flags => stock() ++ ["-pa", epmesh_world:ebin()]}),

@@ -1,10 +1,10 @@
--module(epmesh_autoconnect_tests).
+-module(epmesh_pattern_tests).
 
 -include_lib("eunit/include/eunit.hrl").
 
 matches_test_() ->
     [
-        ?_assertEqual(Expected, epmesh_autoconnect:matches(Node, Pattern))
+        ?_assertEqual(Expected, matches(Node, Pattern))
      || {Node, Pattern, Expected} <- [
             {<<"app1@h1">>, <<"*">>, true},
             {<<"app1@h1">>, <<"app*@*">>, true},
@@ -15,12 +15,15 @@ matches_test_() ->
             {<<"my_app1@h1">>, <<"app*@*">>, false},
             {<<"app1@h10">>, <<"app1@h1">>, false},
             {<<"räbbit@h1"/utf8>>, <<"r?bbit@*">>, true},
-            {of_length(255), <<"*">>, true},
-            {of_length(256), <<"*">>, false}
+            {<<"web@h1">>, ["app@*", <<"web@*">>], true},
+            {<<"app_admin@h1">>, "app@*", false},
+            {<<"app@h1">>, [], false}
         ]
     ].
 
-%% Any EPMD client can register a name that is too long for an atom. Such a name used to crash the
-%% application on each node with auto_connect.
-of_length(Length) ->
-    <<(unicode:characters_to_binary(lists:duplicate(Length - 3, $ä)))/binary, "@h1">>.
+compile_notText_error_test_() ->
+    [?_assertEqual(error, epmesh_pattern:compile(Bad)) || Bad <- [nil, 7, ["a", b], <<255>>]].
+
+matches(Node, Given) ->
+    {ok, Patterns} = epmesh_pattern:compile(Given),
+    epmesh_pattern:matches(Node, Patterns).

@@ -1,0 +1,92 @@
+%% The names by which this node may dial an entry of the mesh.
+%%
+%% EPMD registers only the part before the @. A peer asks the node for the rest, but a node with
+%% TLS does not tell, so its entry keeps an assumed host part. The nodes of a cluster are usually
+%% named alike, so the best guess has the form of this node's own host part.
+-module(epmesh_candidates).
+
+-export([caller/1, names/2, is_assumed/1]).
+
+-export_type([caller/0]).
+
+%% Longer names can be registered, but no node has one: it would not fit into an atom.
+-define(MOST_CHARACTERS, 255).
+-define(ASK_MS, 2000).
+
+%% The node that dials, its peer, and the host names of peers as far as guesses need them.
+-type caller() :: #{
+    node := binary(),
+    longnames := boolean(),
+    peer := binary() | undefined,
+    hosts := #{Peer :: binary() => [binary()]}
+}.
+
+%% Describes this node, for dialling these entries.
+-spec caller([epmesh:entry()]) -> caller().
+caller(Entries) ->
+    Node = atom_to_binary(node(), utf8),
+    [_, Host] = split(Node),
+    Needed = form(Host) =:= qualified andalso lists:any(fun is_assumed/1, Entries),
+    Peers =
+        case Needed andalso epmesh_session:request(peers, ?ASK_MS) of
+            {ok, Known} -> Known;
+            _ -> []
+        end,
+    #{
+        node => Node,
+        longnames => net_kernel:longnames() =:= true,
+        peer => maps:get(peer, epmesh_session:info(), undefined),
+        hosts => maps:from_list([{Id, Hosts} || #{id := Id, hosts := Hosts} <- Peers])
+    }.
+
+-spec is_assumed(epmesh:entry()) -> boolean().
+is_assumed(#{host_is := HostIs, source := Source}) ->
+    HostIs =:= assumed andalso (Source =:= live orelse Source =:= adopted).
+
+%% The likeliest name comes first. There is none for the caller itself, and none that its
+%% distribution would call illegal.
+-spec names(epmesh:entry(), caller()) -> [binary()].
+names(#{node := Node} = Entry, #{node := Own, longnames := Long} = Caller) ->
+    [Short, Listed] = split(Node),
+    Guesses =
+        case is_assumed(Entry) of
+            true -> guesses(Listed, Entry, Caller);
+            false -> []
+        end,
+    Hosts = Guesses ++ ([Listed] -- Guesses),
+    Names = [<<Short/binary, $@, Host/binary>> || Host <- Hosts, is_legal(Host, Long)],
+    case lists:member(Own, Names) of
+        true -> [];
+        false -> [N || N <- Names, length(unicode:characters_to_list(N)) =< ?MOST_CHARACTERS]
+    end.
+
+guesses(_Listed, #{peer := Peer}, #{peer := Peer, node := Own}) ->
+    tl(split(Own));
+guesses(Listed, #{peer := Peer, address := Address}, #{node := Own, hosts := Hosts}) ->
+    [_, OwnHost] = split(Own),
+    case {form(OwnHost), form(Listed)} of
+        {Same, Same} ->
+            [];
+        {address, _} ->
+            [list_to_binary(inet:ntoa(Address)) || is_tuple(Address)];
+        {short, Form} ->
+            [hd(binary:split(Listed, <<".">>)) || Form =:= qualified];
+        {qualified, Form} ->
+            [_, Domain] = binary:split(OwnHost, <<".">>),
+            Alike = [<<Listed/binary, $., Domain/binary>> || Form =:= short],
+            Alike ++ ([H || H <- maps:get(Peer, Hosts, []), form(H) =:= qualified] -- Alike)
+    end.
+
+is_legal(Host, true) -> form(Host) =/= short;
+is_legal(Host, false) -> not has_dot(Host).
+
+form(Host) ->
+    case {inet:parse_strict_address(binary_to_list(Host)), has_dot(Host)} of
+        {{ok, _}, _} -> address;
+        {_, true} -> qualified;
+        {_, false} -> short
+    end.
+
+has_dot(Host) -> binary:match(Host, <<".">>) =/= nomatch.
+
+split(Node) -> binary:split(Node, <<"@">>).

@@ -1,0 +1,74 @@
+%% One attempt to connect to a node. It may take seconds, so it has its own process, whose exit
+%% reason is the result.
+-module(epmesh_dial).
+
+-export([start/3, connected/1, pause_ms/1]).
+
+-export_type([call/0, dialler/0, result/0]).
+
+%% An attempt that fails later than this has timed out.
+-define(REFUSAL_MS, 3000).
+%% Nothing but another attempt shows that a partition has ended.
+-define(AGAIN_MS, 10000).
+-define(FIRST_REFUSED_MS, 5000).
+-define(LAST_REFUSED_MS, 300000).
+
+-type call() :: {module(), atom(), [term()]}.
+%% As in libcluster: connect gets the node as its last argument, and returns true on success.
+-type dialler() :: #{connect := call(), list_nodes := call()}.
+-type result() :: connected | unreachable | refused.
+
+%% Tries the names of an entry in turn.
+-spec start(epmesh:entry(), [node(), ...], dialler()) -> Monitor :: reference().
+start(Entry, Names, Dialler) ->
+    {_, Monitor} = spawn_monitor(fun() -> exit(dial(Entry, Names, Dialler)) end),
+    Monitor.
+
+-spec connected(dialler()) -> [node()].
+connected(#{list_nodes := {Module, Function, Args}}) ->
+    apply(Module, Function, Args).
+
+%% The time until the next attempt, after this many refusals in a row. Both nodes log a refusal.
+-spec pause_ms(non_neg_integer()) -> pos_integer().
+pause_ms(0) -> ?AGAIN_MS;
+pause_ms(Refusals) -> min(?FIRST_REFUSED_MS bsl min(Refusals - 1, 16), ?LAST_REFUSED_MS).
+
+%% Distribution does not say why an attempt failed. A node has refused if the attempt failed
+%% quickly although its port is open.
+dial(Entry, Names, #{connect := {Module, Function, Args}}) ->
+    Began = erlang:monotonic_time(millisecond),
+    Connect = fun(Node) ->
+        is_connected_by_alias(Entry) orelse apply(Module, Function, Args ++ [Node]) =:= true
+    end,
+    case lists:any(Connect, Names) of
+        true ->
+            connected;
+        false ->
+            Quick = erlang:monotonic_time(millisecond) - Began < ?REFUSAL_MS,
+            case Quick andalso is_open(Entry) of
+                true -> refused;
+                false -> unreachable
+            end
+    end.
+
+%% A connected node must not be dialled by a wrong name: it would conclude that this node has
+%% restarted, and drop the connection.
+is_connected_by_alias(#{node := Listed, address := Address} = Entry) ->
+    IsAlias = fun(Node) ->
+        short(atom_to_binary(Node, utf8)) =:= short(Listed) andalso address(Node) =:= Address
+    end,
+    epmesh_candidates:is_assumed(Entry) andalso lists:any(IsAlias, nodes(connected)).
+
+short(Node) -> hd(binary:split(Node, <<"@">>)).
+
+address(Node) ->
+    case net_kernel:node_info(Node, address) of
+        {ok, {net_address, {Address, _Port}, _Host, _Protocol, _Family}} -> Address;
+        _ -> undefined
+    end.
+
+is_open(#{address := Address, port := Port}) ->
+    case gen_tcp:connect(Address, Port, [], ?REFUSAL_MS) of
+        {ok, Socket} -> gen_tcp:close(Socket) =:= ok;
+        {error, _} -> false
+    end.

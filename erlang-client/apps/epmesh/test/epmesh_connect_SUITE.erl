@@ -1,0 +1,129 @@
+%% auto_connect among nodes that are frozen, refuse or hide their names, and a client that crashes.
+-module(epmesh_connect_SUITE).
+
+-include_lib("common_test/include/ct.hrl").
+-include_lib("stdlib/include/assert.hrl").
+
+-compile([export_all, nowarn_export_all]).
+
+-import(epmesh_world, [call/2, until/1]).
+
+all() ->
+    [
+        start_frozenNodes_hasConnectedTheOthers,
+        start_tlsAndLongNames_connects,
+        dial_failure_onlyARefusalLengthensThePause,
+        outage_isLoggedOnce,
+        crash_atEachStart_isLoggedOnceAndTheNodeWorks,
+        crash_ofTheSession_nodeIsRegisteredAgain
+    ].
+
+suite() ->
+    [{timetrap, {minutes, 2}}].
+
+init_per_testcase(_Case, Config) ->
+    Port = epmesh_world:free_port(),
+    [{port, Port}, {peer, epmesh_world:peer(?config(priv_dir, Config), Port)} | Config].
+
+end_per_testcase(_Case, _Config) ->
+    epmesh_world:stop_all().
+
+%% An attempt outlasts the test, so a node that waits for its turn is never dialled.
+start_frozenNodes_hasConnectedTheOthers(Config) ->
+    Frozen = [start(Config, Name, #{}) || Name <- [app1, web2]],
+    _ = [start(Config, Name, #{}) || Name <- [web1, other]],
+    A = start(Config, a, #{args => ["-kernel", "net_setuptime", "120"]}),
+    _ = entry(A, "other@localhost"),
+    [epmesh_world:signal(Node, "STOP") || Node <- Frozen],
+    try
+        {ok, _} = auto_connect(A, ["app?@*", <<"web?@*">>]),
+        ?assertEqual([web1@localhost], call(A, {erlang, nodes, []}))
+    after
+        [epmesh_world:signal(Node, "CONT") || Node <- Frozen]
+    end.
+
+%% Without the epmd module the peer never learns these names.
+start_tlsAndLongNames_connects(Config) ->
+    Tls = #{
+        flags => ["-start_epmd", "false", "-setcookie", "epmesh", "-pa", epmesh_world:ebin()],
+        args => ["-proto_dist", "inet_tls" | epmesh_world:tls(?config(priv_dir, Config))],
+        longnames => true,
+        host => "127.0.0.1"
+    },
+    [_, A] = [start(Config, Name, Tls) || Name <- [b, a]],
+    {ok, _} = auto_connect(A, true),
+    until(fun() -> call(A, {erlang, nodes, []}) =:= ['b@127.0.0.1'] end),
+    ?assertEqual(0, logged(A, "illegal")).
+
+dial_failure_onlyARefusalLengthensThePause(Config) ->
+    [A, B] = [start(Config, Name, #{}) || Name <- [a, b]],
+    true = call(B, {erlang, set_cookie, [b@localhost, another]}),
+    Dial = {?MODULE, dial, [entry(A, "b@localhost"), b@localhost]},
+    ?assertEqual(refused, call(A, Dial)),
+    epmesh_world:stop(B),
+    ?assertEqual(unreachable, call(A, Dial)),
+    ?assertEqual(
+        [10, 5, 10, 20, 300, 300], [epmesh_dial:pause_ms(N) div 1000 || N <- [0, 1, 2, 3, 7, 999]]
+    ).
+
+dial(Entry, Node) ->
+    Monitor = epmesh_dial:start(Entry, [Node], #{connect => {net_kernel, connect_node, []}}),
+    receive
+        {'DOWN', Monitor, process, _, Result} -> Result
+    end.
+
+outage_isLoggedOnce(Config) ->
+    A = start(Config, a, #{}),
+    ?assertMatch({error, _}, auto_connect(A, [app])),
+    {ok, _} = auto_connect(A, true),
+    epmesh_world:kill(?config(peer, Config)),
+    until(fun() -> logged(A, "no peer answers at 127.0.0.1:") > 0 end),
+    _ = epmesh_world:peer(?config(priv_dir, Config), ?config(port, Config)),
+    _ = start(Config, b, #{}),
+    until(fun() -> call(A, {erlang, nodes, []}) =:= [b@localhost] end),
+    until(fun() -> logged(A, "answers again") =:= 1 end),
+    ?assertEqual(1, logged(A, "no peer answers")).
+
+crash_atEachStart_isLoggedOnceAndTheNodeWorks(Config) ->
+    Ebin = filename:join(?config(priv_dir, Config), "ebin"),
+    {0, _} = epmesh_project:run("cp", ["-RL", epmesh_world:ebin(), Ebin], ".", []),
+    Codec = filename:join(Ebin, "epmesh_codec.beam"),
+    ok = file:rename(Codec, Codec ++ ".away"),
+    Flags = lists:takewhile(fun(Flag) -> Flag =/= "-pa" end, epmesh_world:flags()),
+    A = start(Config, a, #{flags => Flags ++ ["-pa", Ebin]}),
+    {ok, _} = auto_connect(A, "none@*"),
+    B = start(Config, b, #{}),
+    _ = entry(B, "a@localhost"),
+    ?assertEqual(pong, call(A, {net_adm, ping, [b@localhost]})),
+    ok = file:rename(Codec ++ ".away", Codec),
+    _ = entry(A, "b@localhost"),
+    ?assertEqual(1, logged(A, "epmesh_session crashed")),
+    ?assertMatch([_], epmesh_world:crashes(A)).
+
+crash_ofTheSession_nodeIsRegisteredAgain(Config) ->
+    [A, B] = [start(Config, Name, #{}) || Name <- [a, b]],
+    Before = entry(B, "a@localhost"),
+    true = call(A, {erlang, exit, [call(A, {erlang, whereis, [epmesh_session]}), kill]}),
+    until(fun() -> entry(B, "a@localhost") =/= Before end),
+    ?assertEqual(pong, call(B, {net_adm, ping, [a@localhost]})).
+
+start(Config, Name, Options) ->
+    epmesh_world:node(?config(priv_dir, Config), Name, Options#{port => ?config(port, Config)}).
+
+auto_connect(Node, Setting) ->
+    ok = call(Node, {application, set_env, [epmesh, auto_connect, Setting, [{persistent, true}]]}),
+    call(Node, {application, ensure_all_started, [epmesh]}).
+
+%% Waits until a node knows a name; the timetrap bounds this.
+entry(Node, Name) ->
+    case call(Node, {epmesh, lookup, [Name]}) of
+        {ok, Entry} ->
+            Entry;
+        {error, _} ->
+            timer:sleep(10),
+            entry(Node, Name)
+    end.
+
+logged(Node, Text) ->
+    ok = call(Node, {logger_std_h, filesync, [default]}),
+    length(binary:matches(epmesh_world:log(Node), list_to_binary(Text))).
