@@ -92,9 +92,11 @@ listed(#{node := Node, address := Address, port := Port}) ->
         {unicode:characters_to_list(Host), Port}
     }.
 
+%% The port that this node listens on. If it does not listen: ERL_DIST_PORT, or 0.
 -spec get_info() -> [{dist_port, inet:port_number()}].
 get_info() ->
-    case epmdless_port:dist() of
-        {ok, Port} -> [{dist_port, Port}];
-        error -> [{dist_port, 0}]
+    case {epmesh_registration:info(), epmdless_port:dist()} of
+        {#{listens := Port}, _} -> [{dist_port, Port}];
+        {_, {ok, Port}} -> [{dist_port, Port}];
+        {_, error} -> [{dist_port, 0}]
     end.

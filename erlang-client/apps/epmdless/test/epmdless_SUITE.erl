@@ -38,6 +38,8 @@ variablePorts_addNodeOnOneNode_makesAFullMesh(Config) ->
     A = start(Config, Port, a, epmdless_client, [{"ERL_DIST_PORT", str(APort)}]),
     C = start(Config, Port, c, epmdless_client, []),
     ?assertEqual([{dist_port, APort}], epmesh_world:call(A, {epmdless_client, get_info, []})),
+    {port, CPort, 6} = epmesh_world:call(A, {epmdless_client, port_please, ["c", "localhost"]}),
+    ?assertEqual([{dist_port, CPort}], epmesh_world:call(C, {epmdless_client, get_info, []})),
     ?assertEqual(
         {port, APort, 6}, epmesh_world:call(C, {epmdless_client, port_please, ["a", "localhost"]})
     ),

@@ -17,7 +17,10 @@ all() ->
         addNode_onOneHost_isEnoughForAll,
         container_registersWithThePeerOfItsHost,
         container_thatMayNotRegister_isToldWhy,
-        operatorToken_staysOnItsHost
+        operatorToken_staysOnItsHost,
+        autoConnect_tlsNodesNamedByAddress_meet,
+        mixRelease_systemsElixir_formsACluster,
+        mixRelease_newestElixir_formsACluster
     ].
 
 suite() ->
@@ -95,7 +98,7 @@ peer(Prefix, Dir, N) ->
         "--register-allow", register_allow(N),
         "--insecure-gossip", "true",
         "--join", lists:flatten(lists:join(",", Gossip)),
-        "--host-name", host(N)
+        "--host-name", host(N) ++ "," ++ address(N)
     ], ["ip", "netns", "exec", Prefix ++ integer_to_list(N)]).
 
 %% The container reaches its host's epmd. The other hosts' are on loopback only.
@@ -231,6 +234,48 @@ operatorToken_staysOnItsHost(Config) ->
     ?assertEqual(WithToken, Hears(Here, "127.0.0.1")),
     ?assertEqual(WithToken, Hears(Here, address(2))).
 
+%% b has no client, and its peer lists it as b@nowhere2.
+autoConnect_tlsNodesNamedByAddress_meet(Config) ->
+    Tls = ["-proto_dist", "inet_tls" | epmesh_world:tls(?config(dir, Config))],
+    Start = fun(N, Name, Flags) ->
+        epmesh_world:node(?config(dir, Config), Name, #{
+            port => ?EPMD_PORT,
+            longnames => true,
+            host => address(N),
+            flags => Flags ++ Tls,
+            exec => {os:find_executable("ip"), on_host(Config, N, ["erl"])}
+        })
+    end,
+    A = Start(1, a, ["-epmesh", "auto_connect", "true" | epmesh_world:flags()]),
+    {ok, _} = epmesh_world:call(A, {application, ensure_all_started, [epmesh]}),
+    #{node := B} = Start(2, b, ["-start_epmd", "false", "-setcookie", "epmesh"]),
+    epmesh_world:until(fun() -> epmesh_world:call(A, {erlang, nodes, []}) =:= [B] end).
+
+mixRelease_systemsElixir_formsACluster(Config) ->
+    epmesh_project:with_mix(fun(Bin) -> mix_cluster(Bin, Config) end).
+
+mixRelease_newestElixir_formsACluster(Config) ->
+    epmesh_project:with_newest(fun(Bin) -> mix_cluster(Bin, Config) end).
+
+mix_cluster(Bin, Config) ->
+    Dir = ?config(dir, Config),
+    Script = epmesh_project:mix_release(Bin, "epmesh", Dir),
+    On = fun(N, Args) ->
+        on_host(Config, N, ["env", "RELEASE_NODE=my_app@" ++ host(N), Script | Args])
+    end,
+    Run = fun(N, Args) -> epmesh_project:run("ip", On(N, Args), Dir, []) end,
+    _ = [epmesh_world:spawned("ip", On(N, ["start"]), ?EPMD_PORT) || N <- [1, 2, 3]],
+    Sees = fun(Nodes) ->
+        Rpc = ["rpc", "IO.inspect(Enum.sort(Node.list()))"],
+        epmesh_world:until(fun() -> Run(1, Rpc) =:= {0, Nodes} end, 120000)
+    end,
+    Sees(<<"[:my_app@nowhere2, :my_app@nowhere3]\n">>),
+    ?assertEqual({0, <<>>}, Run(3, ["stop"])),
+    Sees(<<"[:my_app@nowhere2]\n">>).
+
+on_host(Config, N, Command) ->
+    ["netns", "exec", ?config(prefix, Config) ++ integer_to_list(N) | Command].
+
 restart_peer(Config, N) ->
     Keeper = ?config(keeper, Config),
     Keeper ! {restart, N, self()},
@@ -253,13 +298,12 @@ node(Config, N, Name, Flags, Port) ->
     node(Config, N, Name, Flags, Port, []).
 
 node(Config, N, Name, Flags, Port, Env) ->
-    Namespace = ?config(prefix, Config) ++ integer_to_list(N),
     epmesh_world:node(?config(dir, Config), Name, #{
         env => Env,
         port => Port,
         host => host(N),
         flags => Flags,
-        exec => {os:find_executable("ip"), ["netns", "exec", Namespace, "erl"]}
+        exec => {os:find_executable("ip"), on_host(Config, N, ["erl"])}
     }).
 
 ping(Node, N, Name) ->

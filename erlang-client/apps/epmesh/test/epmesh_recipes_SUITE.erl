@@ -6,11 +6,18 @@
 
 -compile([export_all, nowarn_export_all]).
 
+-import(epmesh_project, [block/2, ended/1, flags/0, run/4, spawned/4, write/3]).
+
 %% Virtual machines of RabbitMQ and build tools take seconds, and many on a busy machine.
 -define(PATIENCE_MS, 120000).
 
 all() ->
-    [rebar3Release_ofThePage_isSeen, mixRelease_ofThePage_isSeen, rabbitMq_isFoundByItsTools].
+    [
+        rebar3Release_ofThePage_isSeen,
+        epmdless_oneLineForRebar3_bringsTheClient,
+        epmdless_oneLineForMix_bringsTheClient,
+        rabbitMq_isFoundByItsTools
+    ].
 
 suite() ->
     [{timetrap, {minutes, 5}}].
@@ -51,85 +58,25 @@ rebar3(Dir) ->
     ?assertMatch({0, _}, run(Script, ["stop"], App, [{"USE_NODETOOL", "1"} | Env])),
     ended(Release).
 
-mixRelease_ofThePage_isSeen(Config) ->
-    case [os:find_executable(Tool) || Tool <- ["mix", "rebar3", "git"]] of
-        [Mix, Rebar3, Git] when is_list(Mix), is_list(Rebar3), is_list(Git) ->
-            mix(?config(dir, Config), Rebar3);
-        _ ->
-            {skip, "needs mix, rebar3 and git (Debian: apt-get install elixir rebar3 git)"}
-    end.
-
-mix(Dir, Rebar3) ->
-    write(Dir, "mix.exs", [
-        "defmodule MeshMix.MixProject do\n"
-        "  use Mix.Project\n"
-        "  def project do\n"
-        "    [app: :mesh_mix, version: \"0.1.0\", releases: [mesh_mix: [include_erts: false]],\n"
-        "     deps: [", block("```elixir\n{:epmesh", Dir), "]]\n"
-        "  end\n"
-        "end\n"
+%% The release names only epmdless, as it did before the move.
+epmdless_oneLineForRebar3_bringsTheClient(Config) ->
+    Dir = ?config(dir, Config),
+    write(Dir, "rebar.config", [
+        block("```erlang\n{deps, [{epmdless", Dir),
+        "{relx, [{release, {my_app, \"1\"}, [epmdless]}, {mode, minimal}]}.\n"
     ]),
-    write(
-        Dir,
-        "lib/mesh_mix.ex",
-        "defmodule MeshMix do\n  def who, do: {node(), Enum.sort(Node.list())}\nend\n"
-    ),
-    write(Dir, "config/config.exs", "import Config\nconfig :epmesh, auto_connect: \"mix*@*\"\n"),
-    write(Dir, "rel/vm.args.eex", flags()),
-    write(Dir, "rel/remote.vm.args.eex", flags()),
-    Tools = [{"MIX_ENV", "prod"}, {"MIX_REBAR3", Rebar3}, {"MIX_HOME", filename:join(Dir, "home")}],
-    {0, _} = run("mix", ["do", "deps.get,", "release"], Dir, Tools),
+    {0, _} = run("rebar3", ["release"], Dir, []),
+    has_client(Dir).
 
-    Port = epmesh_world:free_port(),
-    _ = epmesh_world:peer(Dir, Port),
-    Script = filename:join(Dir, "_build/prod/rel/mesh_mix/bin/mesh_mix"),
-    Env = fun(Name) ->
-        [{"ERL_EPMD_PORT", integer_to_list(Port)}, {"RELEASE_NODE", Name}] ++
-            [{"RELEASE_DISTRIBUTION", "sname"}, {"RELEASE_COOKIE", "epmesh"}]
-    end,
-    Releases = [spawned(Script, ["start"], Dir, Env(Name)) || Name <- ["mix1", "mix2"]],
-    {ok, Host} = inet:gethostname(),
-    Who = fun() ->
-        run(Script, ["rpc", "IO.inspect(MeshMix.who())"], Dir, Env("mix1"))
-    end,
-    Expected = iolist_to_binary(io_lib:format("{:mix1@~s, [:mix2@~s]}\n", [Host, Host])),
-    epmesh_world:until(fun() -> Who() =:= {0, Expected} orelse Who() end, ?PATIENCE_MS),
-    [?assertEqual({0, <<>>}, run(Script, ["stop"], Dir, Env(N))) || N <- ["mix1", "mix2"]],
-    [ended(Release) || Release <- Releases].
+epmdless_oneLineForMix_bringsTheClient(Config) ->
+    epmesh_project:with_mix(fun(Bin) ->
+        _ = epmesh_project:mix_release(Bin, "epmdless", ?config(dir, Config)),
+        has_client(?config(dir, Config))
+    end).
 
-%% The two lines for vm.args.
-flags() ->
-    block("```\n-start_epmd", "").
-
-%% The page's code block that begins like this. REPOSITORY becomes a repository in Dir.
-block(Begin, Dir) ->
-    {ok, Page} = file:read_file(filename:join(epmesh_tree:root(), "docs/erlang-client.md")),
-    [_, Rest] = string:split(Page, Begin),
-    [Block | _] = string:split(Rest, "```"),
-    [_, First] = string:split(Begin, "\n"),
-    Text = [First, Block],
-    case string:find(Text, "REPOSITORY") of
-        nomatch -> Text;
-        _ -> string:replace(Text, "REPOSITORY", ["file://", repository(Dir)])
-    end.
-
-%% The source tree may not be a clone, or may have uncommitted changes.
-repository(Dir) ->
-    Repository = filename:join(Dir, "repository"),
-    Client = filename:join(Repository, "erlang-client"),
-    ok = filelib:ensure_dir(filename:join(Client, "x")),
-    Apps = filename:join(epmesh_tree:root(), "erlang-client/apps"),
-    Git = fun(Args) -> {0, _} = run("git", Args, Repository, []) end,
-    {0, _} = run("cp", ["-R", Apps, Client], Dir, []),
-    Git(["init", "-q", "-b", "main"]),
-    Git(["add", "."]),
-    Git(["-c", "user.name=t", "-c", "user.email=t@localhost", "commit", "-q", "-m", "all"]),
-    Repository.
-
-write(Dir, Name, Text) ->
-    File = filename:join(Dir, Name),
-    ok = filelib:ensure_dir(File),
-    ok = file:write_file(File, unicode:characters_to_binary(Text)).
+has_client(Dir) ->
+    Modules = "_build/*/rel/my_app/lib/*/ebin/{epmesh_epmd,epmdless_client}.beam",
+    ?assertMatch([_, _], filelib:wildcard(Modules, Dir)).
 
 %% The names that epmd's tools list at a port.
 seen(Port) ->
@@ -190,24 +137,3 @@ rabbit(Dir, Scripts) ->
     ?assertMatch({69, _}, run(Tool, Running, Dir, Alone)),
     ?assertMatch({0, _}, Ctl(["stop"])),
     ended(Broker).
-
-run(Command, Args, Dir, Env) ->
-    output(spawned(Command, Args, Dir, Env), <<>>).
-
-spawned(Command, Args, Dir, Env) ->
-    Executable = os:find_executable(Command),
-    Options = [exit_status, binary, stderr_to_stdout, {args, Args}, {cd, Dir}],
-    open_port({spawn_executable, Executable}, [{env, [{"LC_ALL", "C.UTF-8"} | Env]} | Options]).
-
-ended(Process) ->
-    {Status, _} = output(Process, <<>>),
-    ?assertEqual(0, Status).
-
-output(Process, Said) ->
-    receive
-        {Process, {data, Data}} ->
-            output(Process, <<Said/binary, Data/binary>>);
-        {Process, {exit_status, Status}} ->
-            ct:log("~ts", [Said]),
-            {Status, Said}
-    end.

@@ -103,15 +103,15 @@ strategy(Config) ->
         "  defstruct [:topology, :connect, :list_nodes, :config]\n"
         "end\n"
         "defmodule Cluster.Strategy do\n"
-        "  def connect_nodes(:mesh, connect, :list, nodes), do: connect.(nodes)\n"
+        "  def connect_nodes(:mesh, connect, {Node, :list, []}, ns), do: connect.(ns)\n"
         "end\n"
         "me = self()\n"
         "connect = fn nodes -> Enum.each(nodes, &send(me, {:connect, &1})) end\n"
         "state = struct(Cluster.Strategy.State, topology: :mesh, connect: connect,\n"
-        "  list_nodes: :list, config: [pattern: \"app*@*\"])\n"
+        "  list_nodes: {Node, :list, []}, config: [pattern: \"app*@*\"])\n"
         "child = {Cluster.Strategy.Epmesh, [state]}\n"
         "{:ok, _} = Supervisor.start_link([child], strategy: :one_for_one)\n"
-        "receive do {:connect, node} -> IO.puts(node) end\n"
+        "receive do {:connect, node} -> IO.puts(node) after 0 -> :not_tried end\n"
     ]),
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(Dir, Port),
@@ -136,6 +136,7 @@ package_compilesAlone(Config) ->
     ok = erl_tar:extract(filename:join(Dir, "contents.tar.gz"), [{cwd, Dir}, compressed]),
     {0, _} = run("rebar3 compile", [{cd, Dir}]),
     ?assert(filelib:is_file(filename:join(Dir, "_build/default/lib/epmesh/ebin/epmesh_epmd.beam"))),
+    ?assert(filelib:is_file(filename:join(Dir, "mix.exs"))),
     {ok, Metadata} = file:consult(filename:join(Dir, "metadata.config")),
     ?assertMatch({_, [<<"Apache-2.0">>]}, lists:keyfind(<<"licenses">>, 1, Metadata)),
     [_] = filelib:wildcard(filename:join(Client, "_build/hex/epmesh-*-docs.tar.gz")).

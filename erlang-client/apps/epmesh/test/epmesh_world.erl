@@ -11,7 +11,7 @@
 -export([c_epmd/1, c_epmd/2, said_until/2, stop_epmd/1, listener/1]).
 -export([node/3, stop/1, stop_all/0, call/2, log/1, crashes/1]).
 -export([is_other_release/0, ebin/0, tests/0, flags/0, tls/1, erl/3]).
--export([until/2, until/1]).
+-export([spawned/3, until/2, until/1]).
 
 -define(PATIENCE_MS, 20000).
 
