@@ -107,6 +107,16 @@ final class PagesTest {
     }
 
     @Test
+    void couchDb() throws Exception {
+        CouchDb.assumeThere();
+        for (Host host : hosts.all()) {
+            CouchDb.install(host);
+        }
+        startPeers("");
+        follow("docs/applications.md", "CouchDB");
+    }
+
+    @Test
     void phoenix() throws Exception {
         assumeTrue(
                 Commands.run("sh", "-c", "command -v mix").exit() == 0,
