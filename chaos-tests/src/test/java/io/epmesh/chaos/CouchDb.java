@@ -37,7 +37,8 @@ final class CouchDb {
                 export COUCHDB_ARGS_FILE="$HOME/vm.args"
                 export COUCHDB_INI_FILES="%1$s/etc/default.ini $HOME/local.ini"
                 exec '%1$s/bin/couchdb' "$@"
-                """;
-        Workplace.of(host).install("couchdb", script.formatted(FETCHED.resolve("lib/couchdb")));
+                """
+                        .formatted(FETCHED.resolve("lib/couchdb"));
+        Workplace.of(host).install("couchdb", script);
     }
 }
