@@ -6,6 +6,7 @@ import {listen, mesh, start} from '/mesh.js';
 import {strip} from '/strip.js';
 import {mapView} from '/map.js';
 import {namesView} from '/names.js';
+import {mappingsView} from '/mappings.js';
 import {peersView} from '/peers.js';
 import {eventsView} from '/events.js';
 import {nodeView} from '/node.js';
@@ -15,8 +16,10 @@ const search = document.getElementById('search');
 let view = null;
 let route = null;
 
-const VIEWS = {'': mapView, names: namesView, peers: peersView, events: eventsView, node: nodeView};
-const TITLES = {'': 'Map', names: 'Names', peers: 'Peers', events: 'Events', node: 'Node'};
+const VIEWS = {'': mapView, names: namesView, mappings: mappingsView,
+  peers: peersView, events: eventsView, node: nodeView};
+const TITLES = {'': 'Map', names: 'Names', mappings: 'Mappings',
+  peers: 'Peers', events: 'Events', node: 'Node'};
 
 /** Shows the view in the URL: {element, update(parts), full?, go?, search?, close?}. */
 function go() {
@@ -78,7 +81,7 @@ addEventListener('keydown', (event) => {
   }
 });
 search.addEventListener('input', () => {
-  if (search.value && route !== 'names') location.hash = '#/names';
+  if (search.value && !view?.search) location.hash = '#/names';
   else view?.search?.();
 });
 setInterval(() => { if (mesh.link !== 'live') showLink(); }, 1000);

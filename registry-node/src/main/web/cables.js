@@ -2,7 +2,8 @@
 
 import {h, show} from '/dom.js';
 import {duration, plural} from '/format.js';
-import {isCut, mesh, order, setToken} from '/mesh.js';
+import {isCut, mesh, order} from '/mesh.js';
+import {ask} from '/write.js';
 
 const TIMES = [['30s', '30 seconds'], ['2m', '2 minutes'], ['10m', '10 minutes'], ['1h', '1 hour'],
   ['ever', 'until fixed']];
@@ -64,18 +65,13 @@ export function cablesPanel(sides, choose) {
     sure.then((yes) => yes && run(verb.toLowerCase(), order));
   }
 
-  /** Sends an order. Asks for the token if the peer wants one. */
+  /** Sends an order, and shows the outcome. */
   async function run(verb, order_) {
     show(said, h('li', {class: 'soft'}, 'Asking all relays…'));
-    let answer = await order(verb, order_);
-    if (answer.status === 403 && /operator/.test(answer.body.error ?? '')) {
-      const given = await askToken();
-      if (given === null) {
-        show(said, h('li', {}, 'Nothing was changed.'));
-        return;
-      }
-      setToken(given);
-      answer = await order(verb, order_);
+    const answer = await order(verb, order_);
+    if (!answer) {
+      show(said, h('li', {}, 'Nothing was changed.'));
+      return;
     }
     show(said, answer.ok
       ? [h('li', {}, {cut: 'Cut.', slow: 'Slowed.', fix: 'Fixed.'}[verb]),
@@ -146,30 +142,4 @@ function remark({kind, one, other}) {
     unattributed: `The source of the cable from ${one} to ${other} could not be identified.`,
     silent: `${one} did not report its cables.`,
   }[kind] ?? `${kind}: ${one} ${other}`;
-}
-
-function ask(title, text, yes, ...fields) {
-  return new Promise((resolve) => {
-    const close = (answer) => {
-      dialog.close();
-      dialog.remove();
-      resolve(answer);
-    };
-    const dialog = h('dialog', {'aria-labelledby': 'asked', oncancel: () => close(false)},
-      h('h2', {id: 'asked'}, title), h('p', {}, text), fields,
-      h('div', {class: 'bar'},
-        h('button', {onclick: () => close(false)}, 'Cancel'),
-        h('button', {class: 'main', id: 'yes', onclick: () => close(true)}, yes)));
-    document.body.append(dialog);
-    dialog.showModal();
-    dialog.querySelector('input')?.focus();
-  });
-}
-
-async function askToken() {
-  const input = h('input', {type: 'password', id: 'token', 'aria-label': 'Token', autocomplete: 'off',
-    onkeydown: (event) => event.key === 'Enter' && document.getElementById('yes').click()});
-  const yes = await ask('Operator token', 'Enter the token from this peer’s operator-file. '
-    + 'This page forgets it when you close it.', 'Continue', input);
-  return yes ? input.value.trim() : null;
 }

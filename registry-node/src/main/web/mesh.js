@@ -1,5 +1,7 @@
 // What the page knows of the mesh. Names and events are pushed as they happen; figures are polled.
 
+import {write} from '/write.js';
+
 export const mesh = {
   /** Entries that lookups return, by full name. */
   names: new Map(),
@@ -192,24 +194,11 @@ export function start() {
 
 // Orders.
 
-/** Kept only in this page's memory. */
-let token = '';
-
-export const setToken = (given) => { token = given; };
-
-/** Sends an order for cables. Returns {ok, status, body}. */
+/** Sends an order for cables. Returns the same as write. */
 export async function order(verb, body) {
-  const headers = {'X-Epmesh': '1', 'Content-Type': 'application/json'};
-  if (token) headers.Authorization = 'Bearer ' + token;
-  try {
-    const response = await fetch('/api/v1/cables/' + verb, {
-      method: 'POST', headers, body: JSON.stringify(body), signal: AbortSignal.timeout(8000),
-    });
-    soon(askCables);
-    return {ok: response.ok, status: response.status, body: await response.json()};
-  } catch (error) {
-    return {ok: false, status: 0, body: {error: 'no answer from the peer; the change may have taken effect'}};
-  }
+  const answer = await write('POST', 'cables/' + verb, body);
+  soon(askCables);
+  return answer;
 }
 
 /** Whether an effect cuts the cable, silently or by reset. */

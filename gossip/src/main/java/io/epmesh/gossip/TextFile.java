@@ -28,7 +28,15 @@ public final class TextFile {
     /// @throws NotTextException if it is neither; the message says what to do
     /// @throws IOException if it cannot be read
     public static String read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+        return text(Files.readAllBytes(file));
+    }
+
+    /// Decodes the content of a file, as [#read] does.
+    ///
+    /// @param bytes the whole content
+    /// @return its text in [#plain] characters
+    /// @throws NotTextException if it is not text; the message says what to do
+    public static String text(byte[] bytes) throws NotTextException {
         Charset charset = UTF_8;
         if (bytes.length >= 2 && bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe) {
             charset = UTF_16LE;

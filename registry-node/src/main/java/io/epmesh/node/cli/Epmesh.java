@@ -82,7 +82,7 @@ public final class Epmesh {
 
     /// Finds the command of a command line; empty if it names none.
     Optional<Call> call(List<String> words) {
-        for (int length = 1; length <= Math.min(2, words.size()); length++) {
+        for (int length = Math.min(2, words.size()); length > 0; length--) {
             String name = String.join(" ", words.subList(0, length));
             Function<Terminal, Command> command = commands.get(name);
             if (command != null) {
@@ -160,6 +160,7 @@ public final class Epmesh {
         commands.put("add-node", AddNodeCommand::new);
         commands.put("remove-node", RemoveNodeCommand::new);
         commands.put("mappings", MappingsCommand::new);
+        commands.put("mappings import", MappingsImportCommand::new);
         commands.put("status", StatusCommand::new);
         commands.put("events", EventsCommand::new);
         commands.put("cut", CutCommand::new);

@@ -79,12 +79,16 @@ final class PeerOptions {
             return ExitCode.USAGE;
         } catch (MeshClientException e) {
             terminal.error(String.valueOf(e.getMessage()));
-            return switch (e) {
-                case MeshClientException.Refused _ -> ExitCode.NO;
-                case MeshClientException.Unreachable _, MeshClientException.NotEpmesh _ ->
-                        ExitCode.NO_PEER;
-            };
+            return exitCode(e);
         }
+    }
+
+    static int exitCode(MeshClientException e) {
+        return switch (e) {
+            case MeshClientException.Refused _ -> ExitCode.NO;
+            case MeshClientException.Unreachable _, MeshClientException.NotEpmesh _ ->
+                    ExitCode.NO_PEER;
+        };
     }
 
     /// Asks the peer to write, and prints the outcome.
@@ -198,7 +202,8 @@ final class PeerOptions {
         return connect(sources(), "");
     }
 
-    private MeshClient connectToWrite() throws ConfigurationException, MeshClientException {
+    /// Opens a session with the token, if there is one.
+    MeshClient connectToWrite() throws ConfigurationException, MeshClientException {
         Sources sources = sources();
         return connect(sources, token(sources));
     }

@@ -28,15 +28,17 @@ final class Api {
 
     private final Mesh mesh;
     private final CableOrders orders;
+    private final MappingWrites mappings;
     private final Health health;
 
     Api(Mesh mesh, Health health) {
         this.mesh = mesh;
         this.orders = new CableOrders(mesh);
+        this.mappings = new MappingWrites(mesh);
         this.health = health;
     }
 
-    /// @param body of a POST; otherwise empty
+    /// @param body of a POST or PUT; otherwise empty
     CompletionStage<Reply> answer(HttpMethod method, String uri, String body) {
         try {
             QueryStringDecoder query = new QueryStringDecoder(uri);
@@ -44,26 +46,40 @@ final class Api {
             if (!isResource(path)) {
                 return done(error(HttpResponseStatus.NOT_FOUND, path, "a known path"));
             }
-            HttpMethod expected = method(path);
-            if (!method.equals(expected)) {
+            List<String> allowed = methods(path);
+            if (!allowed.contains(method.name())) {
                 return done(
-                        error(HttpResponseStatus.METHOD_NOT_ALLOWED, method.name(), expected.name())
-                                .with(HttpHeaderNames.ALLOW, expected.name()));
+                        error(
+                                        HttpResponseStatus.METHOD_NOT_ALLOWED,
+                                        method.name(),
+                                        String.join(" or ", allowed))
+                                .with(HttpHeaderNames.ALLOW, String.join(", ", allowed)));
             }
-            if (expected.equals(HttpMethod.POST)) {
-                check(query.parameters());
-                return orders.post(path, body);
+            if (method.equals(HttpMethod.GET)) {
+                return get(path, query.parameters());
             }
-            return get(path, query.parameters());
+            check(query.parameters());
+            return switch (method.name()) {
+                case "PUT" -> mappings.put(path, body);
+                case "DELETE" -> mappings.delete(path);
+                default -> orders.post(path, body);
+            };
         } catch (IllegalArgumentException e) {
             return done(
                     Reply.error(HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage())));
         }
     }
 
-    /// The only method of a path.
-    static HttpMethod method(String path) {
-        return CableOrders.isResource(path) ? HttpMethod.POST : HttpMethod.GET;
+    /// Whether requests with this method may have a body.
+    static boolean takesBody(HttpMethod method) {
+        return method.equals(HttpMethod.POST) || method.equals(HttpMethod.PUT);
+    }
+
+    private static List<String> methods(String path) {
+        if (MappingWrites.isResource(path)) {
+            return List.of("PUT", "DELETE");
+        }
+        return List.of(CableOrders.isResource(path) ? "POST" : "GET");
     }
 
     private static boolean isResource(String path) {
@@ -80,6 +96,7 @@ final class Api {
                     true;
             default ->
                     CableOrders.isResource(path)
+                            || MappingWrites.isResource(path)
                             || Page.has(path)
                             || (path.startsWith(NODES) && path.length() > NODES.length());
         };

@@ -125,8 +125,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         knowsChunks = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
-        boolean isPost = request.method().equals(HttpMethod.POST);
-        if (request.content().isReadable() && !isPost) {
+        if (request.content().isReadable() && !Api.takesBody(request.method())) {
             refuseBody(ctx, "none");
             return;
         }

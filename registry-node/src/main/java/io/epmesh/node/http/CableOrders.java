@@ -86,10 +86,7 @@ record CableOrders(Mesh mesh) {
             case CutResult.Done(var remarks) -> Reply.ok(out -> CableJson.done(out, remarks));
             case CutResult.Refused(String reason) ->
                     Reply.error(HttpResponseStatus.CONFLICT, reason);
-            case CutResult.Unknown(String reason) ->
-                    Reply.error(
-                            HttpResponseStatus.GATEWAY_TIMEOUT,
-                            "outcome unknown; the change may have taken effect: " + reason);
+            case CutResult.Unknown(String reason) -> Reply.unknown(reason);
         };
     }
 }

@@ -20,7 +20,6 @@ import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpMessage;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -177,10 +176,10 @@ public final class HttpInterface implements AutoCloseable {
 
         @Override
         protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
-            boolean isPost =
-                    oversized instanceof HttpRequest request
-                            && request.method().equals(HttpMethod.POST);
-            handler.refuseBody(ctx, isPost ? "at most %d bytes".formatted(MAX_BODY_BYTES) : "none");
+            boolean mayHaveOne =
+                    oversized instanceof HttpRequest request && Api.takesBody(request.method());
+            handler.refuseBody(
+                    ctx, mayHaveOne ? "at most %d bytes".formatted(MAX_BODY_BYTES) : "none");
         }
     }
 }

@@ -81,6 +81,17 @@ public final class MeshJson {
         }
     }
 
+    /// Writes an object of numbers, such as the outcome of an import.
+    public static void counts(OutputStream out, Map<String, Integer> counts) throws IOException {
+        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+            json.writeStartObject();
+            for (Map.Entry<String, Integer> count : counts.entrySet()) {
+                json.writeNumberField(count.getKey(), count.getValue());
+            }
+            json.writeEndObject();
+        }
+    }
+
     static void flag(OutputStream out, String name, boolean value) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
             json.writeStartObject();

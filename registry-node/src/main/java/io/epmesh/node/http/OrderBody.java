@@ -11,13 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The JSON object in the body of an order for cables: strings, lists of strings and flags by name.
+/// The JSON object in the body of a write: strings, lists of strings, numbers and flags by name.
 final class OrderBody {
     private static final JsonFactory FACTORY = JsonFactory.builder().build();
 
     private final Map<String, List<String>> lists = new HashMap<>();
     private final Map<String, String> texts = new HashMap<>();
     private final Map<String, Boolean> flags = new HashMap<>();
+    private final Map<String, Number> numbers = new HashMap<>();
 
     private OrderBody() {}
 
@@ -67,11 +68,12 @@ final class OrderBody {
                 lists.put(field, list);
             }
             case VALUE_STRING -> texts.put(field, json.getText());
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> numbers.put(field, json.getNumberValue());
             case VALUE_TRUE -> flags.put(field, true);
             case VALUE_FALSE -> flags.put(field, false);
             default ->
                     throw new IllegalArgumentException(
-                            "%s (expected: a string, a list of strings, or a boolean)"
+                            "%s (expected: a string, a list of strings, a number, or a boolean)"
                                     .formatted(field));
         }
     }
@@ -84,8 +86,19 @@ final class OrderBody {
                                 "%s (expected: a list of strings)".formatted(field)));
     }
 
+    /// A required port, whose range the caller checks.
+    int port(String field) {
+        if (numbers.get(field) instanceof Integer port) {
+            return port;
+        }
+        throw new IllegalArgumentException("%s (expected: a number, 1..65535)".formatted(field));
+    }
+
     boolean has(String field) {
-        return lists.containsKey(field) || texts.containsKey(field) || flags.containsKey(field);
+        return lists.containsKey(field)
+                || texts.containsKey(field)
+                || flags.containsKey(field)
+                || numbers.containsKey(field);
     }
 
     String text(String field, String otherwise) {

@@ -32,6 +32,8 @@ final class Page {
                     Map.entry("/layout.js", SCRIPT),
                     Map.entry("/cables.js", SCRIPT),
                     Map.entry("/names.js", SCRIPT),
+                    Map.entry("/mappings.js", SCRIPT),
+                    Map.entry("/write.js", SCRIPT),
                     Map.entry("/rows.js", SCRIPT),
                     Map.entry("/peers.js", SCRIPT),
                     Map.entry("/events.js", SCRIPT),

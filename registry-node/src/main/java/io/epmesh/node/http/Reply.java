@@ -87,6 +87,13 @@ record Reply(HttpResponseStatus status, Content content, Map<String, String> hea
         return of(status, out -> MeshJson.texts(out, Map.of("error", text)));
     }
 
+    /// The answer to a write that may have happened.
+    static Reply unknown(String reason) {
+        return error(
+                HttpResponseStatus.GATEWAY_TIMEOUT,
+                "outcome unknown; the change may have taken effect: " + reason);
+    }
+
     /// The same with one more header, or with a new value for it.
     Reply with(CharSequence header, String value) {
         Map<String, String> more = new HashMap<>(headers);

@@ -6,6 +6,7 @@ import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.cuts.CutSides;
 import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.MappingEntry;
+import io.epmesh.node.naming.MappingRequest;
 import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.PeerEntry;
@@ -66,16 +67,12 @@ public interface Mesh {
     /// @return the answer within about 1 s, with at least the neighbours
     CompletionStage<Status> statusNearby();
 
-    /// Adds a mapping, or replaces the one of that name.
+    /// Adds a mapping, or replaces the one of that name. A request with neither host nor address
+    /// gets the advertised address of the peer on the name's host, or else what that host resolves
+    /// to now.
     ///
-    /// @param node a valid full node name
-    /// @param host host name or address literal where the node listens; empty: the advertised
-    ///   address of the peer on the name's host, or else that host's name resolved once
-    /// @param port distribution port, 1..65535
-    /// @param override whether other hosts prefer it to the node's registration
     /// @return the outcome
-    CompletionStage<WriteResult> addMapping(
-            String node, Optional<String> host, int port, boolean override);
+    CompletionStage<WriteResult> addMapping(MappingRequest request);
 
     /// Removes a mapping. If there is none, that is [WriteResult.Done] too.
     ///

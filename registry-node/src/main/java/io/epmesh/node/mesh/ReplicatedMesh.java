@@ -16,6 +16,7 @@ import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.MappingChanges;
 import io.epmesh.node.naming.MappingEntry;
+import io.epmesh.node.naming.MappingRequest;
 import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.NameLookup;
 import io.epmesh.node.naming.NameTable;
@@ -156,11 +157,11 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<WriteResult> addMapping(
-            String node, Optional<String> host, int port, boolean override) {
-        FullName name = FullName.parse(node);
-        return CompletableFuture.supplyAsync(() -> address(name, host), resolver)
-                .thenCompose(address -> put(name, host, address, port, override));
+    public CompletionStage<WriteResult> addMapping(MappingRequest request) {
+        return CompletableFuture.supplyAsync(
+                        () -> request.address().or(() -> address(request.node(), request.host())),
+                        resolver)
+                .thenCompose(address -> put(request, address));
     }
 
     @Override
@@ -299,12 +300,9 @@ public final class ReplicatedMesh implements Mesh {
         }
     }
 
-    private CompletionStage<WriteResult> put(
-            FullName name,
-            Optional<String> host,
-            Optional<String> address,
-            int port,
-            boolean override) {
+    private CompletionStage<WriteResult> put(MappingRequest request, Optional<String> address) {
+        FullName name = request.node();
+        Optional<String> host = request.host();
         if (address.isEmpty()) {
             return CompletableFuture.completedFuture(
                     new WriteResult.Refused(
@@ -313,7 +311,12 @@ public final class ReplicatedMesh implements Mesh {
         }
         NodeMapping mapping =
                 new NodeMapping(
-                        name, port, address.get(), host, table().hostsHere().getFirst(), override);
+                        name,
+                        request.port(),
+                        address.get(),
+                        host,
+                        table().hostsHere().getFirst(),
+                        request.override());
         return write(MappingChanges.put(mapping, table()));
     }
 

@@ -9,6 +9,7 @@ import io.epmesh.node.cuts.Effect;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.naming.Event;
 import io.epmesh.node.naming.MappingEntry;
+import io.epmesh.node.naming.MappingRequest;
 import io.epmesh.node.naming.NameUpdate;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.NodePattern;
@@ -225,7 +226,15 @@ public final class MeshClient implements AutoCloseable {
 
     /// Adds a mapping that other hosts prefer to the node's registration, as [#addMapping].
     public WriteResult overrideMapping(String node, Optional<String> host, int port) {
-        return write(new Request.AddMapping(node, host, port, true));
+        return write(new Request.AddMapping(node, host, port, true, Optional.empty()));
+    }
+
+    /// Adds one mapping of many. The deadline begins again, with [#TIMEOUT].
+    public WriteResult importMapping(MappingRequest it) {
+        deadline = Optional.of(System.nanoTime() + TIMEOUT.toNanos());
+        String node = it.node().toString();
+        return write(
+                new Request.AddMapping(node, it.host(), it.port(), it.override(), it.address()));
     }
 
     /// Removes a mapping.

@@ -95,8 +95,10 @@ final class MeshCodec {
             case Request.Names(Scope scope, Optional<String> glob) ->
                     body.choice(scope, SCOPES).optional(glob, FieldWriter::string);
             case Request.Lookup(String node) -> body.string(node);
-            case Request.AddMapping(String node, Optional<String> host, int port, _) ->
-                    body.string(node).optional(host, FieldWriter::string).u16(port);
+            case Request.AddMapping(String node, var host, int port, _, var address) -> {
+                body.string(node).optional(host, FieldWriter::string).u16(port);
+                address.ifPresent(body::string);
+            }
             case Request.RemoveMapping(String node) -> body.string(node);
             case Request.Forget(String peer) -> body.string(peer);
             case Request.Watch(var glob, var since) ->
@@ -145,7 +147,10 @@ final class MeshCodec {
                                     fields.string("node"),
                                     fields.optional("host", f -> f.string("host")),
                                     fields.u16("port"),
-                                    frame.type() == MessageType.OVERRIDE_MAPPING);
+                                    frame.type() == MessageType.OVERRIDE_MAPPING,
+                                    fields.hasMore()
+                                            ? Optional.of(fields.string("address"))
+                                            : Optional.empty());
                     case MessageType.REMOVE_MAPPING ->
                             new Request.RemoveMapping(fields.string("node"));
                     case MessageType.STATUS -> new Request.AskStatus();

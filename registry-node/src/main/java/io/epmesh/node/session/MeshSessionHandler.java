@@ -11,6 +11,7 @@ import io.epmesh.node.cuts.Effect;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.Glob;
+import io.epmesh.node.naming.MappingRequest;
 import io.epmesh.node.naming.NameWatch;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.WriteResult;
@@ -158,19 +159,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             ctx,
                             frame,
                             parts(settings.iterator(), OTHERS_PER_PART, Answer.Settings::new));
-            case Request.AddMapping(String node, var host, int port, boolean override) -> {
-                FullName name = FullName.parse(node);
-                // A host to connect to must be valid as a host part.
-                Optional<String> dialled = host.map(h -> new FullName("x", h).host());
-                if (port == 0) {
-                    throw new IllegalArgumentException("port: 0 (expected: 1..65535)");
-                }
-                await(
-                        ctx,
-                        frame,
-                        mesh.addMapping(name.toString(), dialled, port, override),
-                        MeshSessionHandler::answer);
-            }
+            case Request.AddMapping add -> await(ctx, frame, add(add), MeshSessionHandler::answer);
             case Request.RemoveMapping(String node) ->
                     await(
                             ctx,
@@ -365,6 +354,16 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     private void answered(ChannelHandlerContext ctx) {
         working--;
         resume(ctx);
+    }
+
+    private CompletionStage<WriteResult> add(Request.AddMapping add) {
+        return mesh.addMapping(
+                new MappingRequest(
+                        FullName.parse(add.node()),
+                        add.host(),
+                        add.address(),
+                        add.port(),
+                        add.override()));
     }
 
     private void register(Frame frame, Request.Register request, ChannelHandlerContext ctx) {

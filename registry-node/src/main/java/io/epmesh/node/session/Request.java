@@ -18,10 +18,17 @@ sealed interface Request {
     record Mappings() implements Request {}
 
     /// An override has its own message type, so that older peers refuse it.
-    record AddMapping(String node, Optional<String> host, int port, boolean override)
+    ///
+    /// @param address what the host resolved to; empty: the peer resolves it
+    record AddMapping(
+            String node,
+            Optional<String> host,
+            int port,
+            boolean override,
+            Optional<String> address)
             implements Request {
         AddMapping(String node, Optional<String> host, int port) {
-            this(node, host, port, false);
+            this(node, host, port, false, Optional.empty());
         }
     }
 

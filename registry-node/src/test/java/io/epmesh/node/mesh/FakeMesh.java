@@ -8,6 +8,7 @@ import io.epmesh.node.naming.Event;
 import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.MappingEntry;
+import io.epmesh.node.naming.MappingRequest;
 import io.epmesh.node.naming.MeshState;
 import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.NameTable;
@@ -131,11 +132,9 @@ public final class FakeMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<WriteResult> addMapping(
-            String node, Optional<String> host, int port, boolean override) {
-        return write(
-                "%s %s %s %d"
-                        .formatted(override ? "override" : "add", node, host.orElse("-"), port));
+    public CompletionStage<WriteResult> addMapping(MappingRequest it) {
+        String verb = it.override() ? "override" : "add";
+        return write("%s %s %s %d".formatted(verb, it.node(), it.host().orElse("-"), it.port()));
     }
 
     @Override

@@ -11,8 +11,10 @@ import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.config.StaticPort;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.naming.EventHistory;
+import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.Glob;
 import io.epmesh.node.naming.MappingEntry;
+import io.epmesh.node.naming.MappingRequest;
 import io.epmesh.node.naming.MeshState;
 import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.NameLookup;
@@ -247,10 +249,10 @@ class ReplicatedMeshTest {
         replication.start();
 
         assertRefused(
-                view.addMapping("d@elsewhere", Optional.of("no..host"), 8001, false),
+                view.addMapping(request("d@elsewhere", Optional.of("no..host"), 8001)),
                 "nxdomain: host 'no..host' does not resolve here");
         assertRefused(
-                view.addMapping("d@no..host", Optional.empty(), 8001, false),
+                view.addMapping(request("d@no..host", Optional.empty(), 8001)),
                 "nxdomain: host 'no..host' does not resolve here");
     }
 
@@ -258,9 +260,9 @@ class ReplicatedMeshTest {
     void addMapping_leadsWhereItIsTold_elseToThePeerOfItsHost() throws Exception {
         replication.start();
 
-        assertDone(view.addMapping("a@h2", Optional.empty(), 8001, false));
-        assertDone(view.addMapping("b@h2", Optional.of("10.0.0.9"), 8002, false));
-        assertDone(view.addMapping("c@10.0.0.7", Optional.empty(), 8003, false));
+        assertDone(view.addMapping(request("a@h2", Optional.empty(), 8001)));
+        assertDone(view.addMapping(request("b@h2", Optional.of("10.0.0.9"), 8002)));
+        assertDone(view.addMapping(request("c@10.0.0.7", Optional.empty(), 8003)));
 
         ReplicatedMesh written =
                 new ReplicatedMesh(
@@ -344,5 +346,9 @@ class ReplicatedMeshTest {
         List<T> all = new ArrayList<>();
         elements.forEachRemaining(all::add);
         return all;
+    }
+
+    private static MappingRequest request(String node, Optional<String> host, int port) {
+        return new MappingRequest(FullName.parse(node), host, Optional.empty(), port, false);
     }
 }

@@ -1,0 +1,125 @@
+package io.epmesh.node.cli;
+
+import io.epmesh.node.cli.MappingFile.Mistake;
+import io.epmesh.node.cli.MappingFile.Row;
+import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.MappingEntry;
+import io.epmesh.node.naming.MappingRequest;
+import io.epmesh.node.naming.PeerEntry;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Compares the rows of a file with the mesh, and resolves their hosts, before anything is written.
+/// For one thread.
+final class ImportPlan {
+    /// What an import does with a row.
+    enum Action {
+        ADDED,
+        REPLACED,
+        UNCHANGED,
+        /// A `localhost` name of another host, which would mean a different node here.
+        SKIPPED
+    }
+
+    private final List<String> hostsHere = new ArrayList<>();
+    private final Map<String, String> peerAddresses = new HashMap<>();
+    private final Map<String, List<String>> resolved = new HashMap<>();
+    private final Map<FullName, MappingEntry> existing = new HashMap<>();
+    private final Map<FullName, Row> seen = new HashMap<>();
+    private final Map<Action, List<Row>> rows = new EnumMap<>(Action.class);
+    private final List<Mistake> mistakes = new ArrayList<>();
+
+    ImportPlan(List<Row> file, List<PeerEntry> peers, List<MappingEntry> mappings) {
+        for (PeerEntry peer : peers) {
+            if (peer.self()) {
+                hostsHere.addAll(peer.hosts());
+            }
+            if (peer.state() == PeerEntry.State.UP) {
+                peer.hosts().forEach(it -> peerAddresses.put(it, peer.advertise().getFirst()));
+            }
+        }
+        mappings.stream()
+                .filter(it -> countsHere(it.node(), it.writer()))
+                .forEach(it -> existing.put(it.node(), it));
+        file.forEach(this::take);
+    }
+
+    /// The rows with this action. Those to be written have an address.
+    List<Row> rows(Action action) {
+        return rows.computeIfAbsent(action, _ -> new ArrayList<>());
+    }
+
+    List<Mistake> mistakes() {
+        return mistakes;
+    }
+
+    private boolean countsHere(FullName node, Optional<String> writer) {
+        return !node.isOfSpeaker() || writer.map(hostsHere::contains).orElse(true);
+    }
+
+    private void take(Row row) {
+        FullName node = row.request().node();
+        if (!countsHere(node, row.writer())) {
+            rows(Action.SKIPPED).add(row);
+            return;
+        }
+        Row first = seen.putIfAbsent(node, row);
+        if (first == null) {
+            compare(row);
+        } else if (!first.request().equals(row.request())) {
+            String text =
+                    "%s differs from line %s (expected: one mapping for a node)"
+                            .formatted(node, first.place());
+            mistakes.add(new Mistake(row.place(), text));
+        }
+    }
+
+    private void compare(Row row) {
+        MappingRequest request = row.request();
+        String host = request.host().orElse(request.node().host());
+        List<String> addresses =
+                request.address()
+                        .or(() ->
+                                Optional.ofNullable(
+                                        request.host().isEmpty() ? peerAddresses.get(host) : null))
+                        .map(List::of)
+                        .orElseGet(() -> resolved.computeIfAbsent(host, ImportPlan::resolve));
+        MappingEntry old = existing.get(request.node());
+        if (addresses.isEmpty()) {
+            String text =
+                    "host '%s' does not resolve here (expected: a known host, or ADDRESS:PORT)"
+                            .formatted(host);
+            mistakes.add(new Mistake(row.place(), text));
+        } else if (old != null && addresses.contains(old.address()) && agree(old, request)) {
+            rows(Action.UNCHANGED).add(row);
+        } else {
+            rows(old == null ? Action.ADDED : Action.REPLACED)
+                    .add(new Row(row.place(), request.at(addresses.getFirst()), row.writer()));
+        }
+    }
+
+    /// A mapping in conflict is written again, which settles it.
+    private static boolean agree(MappingEntry old, MappingRequest request) {
+        return old.host().equals(request.host())
+                && old.port() == request.port()
+                && old.override() == request.override()
+                && old.conflicts().isEmpty();
+    }
+
+    private static List<String> resolve(String host) {
+        try {
+            return Stream.of(InetAddress.getAllByName(host))
+                    .map(InetAddress::getHostAddress)
+                    .toList();
+        } catch (UnknownHostException _) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.epmesh.node.cli;
+
+import io.epmesh.node.cli.MappingFile.Row;
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.naming.WriteResult;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.MeshClientException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/// Writes many mappings through several sessions, a thread each. The peer syncs writes that arrive
+/// together at once; a single session would wait for the disk after each. Used once.
+final class ImportWriter {
+    private static final int SESSIONS = 32;
+
+    private final PeerOptions peer;
+    private final Queue<Row> waiting;
+    private final AtomicInteger written = new AtomicInteger();
+    private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
+
+    /// Why the import stopped.
+    record Failure(int exitCode, String text) {}
+
+    ImportWriter(PeerOptions peer, List<Row> rows) {
+        this.peer = peer;
+        this.waiting = new ConcurrentLinkedQueue<>(rows);
+    }
+
+    /// Writes until all are written, or one fails.
+    Optional<Failure> run() {
+        Executor threads = Thread.ofPlatform().name("import").daemon()::start;
+        Stream.generate(() -> CompletableFuture.runAsync(this::session, threads))
+                .limit(Math.min(SESSIONS, waiting.size()))
+                .toList()
+                .forEach(CompletableFuture::join);
+        return Optional.ofNullable(failures.peek());
+    }
+
+    /// How many the peer has acknowledged.
+    int written() {
+        return written.get();
+    }
+
+    private void session() {
+        try (MeshClient client = peer.connectToWrite()) {
+            for (Row row = waiting.poll(); row != null; row = waiting.poll()) {
+                switch (client.importMapping(row.request())) {
+                    case WriteResult.Done _ -> written.incrementAndGet();
+                    case WriteResult.Refused(String reason) ->
+                            stop(
+                                    ExitCode.NO,
+                                    "line %s: refused: %s".formatted(row.place(), reason));
+                    case WriteResult.Unknown(String reason) ->
+                            stop(
+                                    ExitCode.NO_PEER,
+                                    "line %s: outcome unknown: %s".formatted(row.place(), reason));
+                }
+            }
+        } catch (ConfigurationException e) {
+            stop(ExitCode.USAGE, String.valueOf(e.getMessage()));
+        } catch (MeshClientException e) {
+            stop(PeerOptions.exitCode(e), String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void stop(int exitCode, String text) {
+        failures.add(new Failure(exitCode, text));
+        waiting.clear();
+    }
+}

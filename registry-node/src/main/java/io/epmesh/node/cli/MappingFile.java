@@ -1,0 +1,177 @@
+package io.epmesh.node.cli;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.MappingRequest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/// The mappings and the mistakes in a file: the JSON of `mappings --format json`, or lines of `NODE
+/// [HOST:]PORT [--override]`.
+record MappingFile(List<Row> rows, List<Mistake> mistakes) {
+    private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*");
+
+    /// Spreadsheets save commas or semicolons. They and Erlang put names into quotes.
+    private static final Pattern WORD = Pattern.compile("[^\\s,;\"'\u2018-\u201f]+");
+
+    private static final Set<String> USED =
+            Set.of("node", "host", "given", "address", "port", "override", "writer");
+    private static final Set<String> IGNORED = Set.of("name", "when", "conflicts");
+
+    /// @param place where it is in the file
+    /// @param writer the host on which an exported mapping was added
+    record Row(String place, MappingRequest request, Optional<String> writer) {}
+
+    /// @param place `LINE`, or `LINE:COLUMN` in JSON, which may be one long line
+    record Mistake(String place, String text) {}
+
+    static MappingFile parse(String text) throws IOException {
+        MappingFile file = new MappingFile(new ArrayList<>(), new ArrayList<>());
+        if (text.stripLeading().startsWith("{") || text.stripLeading().startsWith("[")) {
+            file.readJson(text);
+        } else {
+            file.readLines(text.lines().toList());
+        }
+        return file;
+    }
+
+    private void add(String place, Function<String, Row> row) {
+        try {
+            rows.add(row.apply(place));
+        } catch (IllegalArgumentException | UsageException e) {
+            mistakes.add(new Mistake(place, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private void readLines(List<String> lines) {
+        for (int i = 0; i < lines.size(); i++) {
+            String line = COMMENT.matcher(lines.get(i)).replaceFirst("");
+            List<String> words = WORD.matcher(line).results().map(MatchResult::group).toList();
+            if (!words.isEmpty()) {
+                add(Integer.toString(i + 1), place -> ofWords(place, words));
+            }
+        }
+    }
+
+    private static Row ofWords(String place, List<String> words) {
+        boolean override = words.getLast().equals("--override");
+        if (words.size() != (override ? 3 : 2)) {
+            throw new IllegalArgumentException(
+                    "'%.80s' (expected: NODE [HOST:]PORT [--override])"
+                            .formatted(String.join(" ", words)));
+        }
+        FullName node = FullName.parse(words.getFirst());
+        PeerLocation at = Arguments.endpoint(words.get(1));
+        int port = at.port().orElseThrow();
+        return new Row(
+                place,
+                new MappingRequest(node, at.host(), Optional.empty(), port, override),
+                Optional.empty());
+    }
+
+    /// Also takes the bare list, as `jq` leaves it.
+    private void readJson(String text) throws IOException {
+        JsonFactory factory =
+                JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+        JsonParser json = factory.createParser(text);
+        try (json) {
+            boolean isWrapped = json.nextToken() == JsonToken.START_OBJECT;
+            if (isWrapped) {
+                expect(json, "mappings".equals(json.nextFieldName()));
+                expect(json, json.nextToken() == JsonToken.START_ARRAY);
+            }
+            while (json.nextToken() != JsonToken.END_ARRAY) {
+                readObject(json);
+            }
+            expect(json, !isWrapped || json.nextToken() == JsonToken.END_OBJECT);
+            expect(json, json.nextToken() == null);
+        } catch (JsonProcessingException e) {
+            // The parser's remarks in brackets are about itself.
+            String reason = e.getOriginalMessage().replaceFirst("(?s) \\(.*", "");
+            mistakes.add(
+                    new Mistake(
+                            place(
+                                    Objects.requireNonNullElse(
+                                            e.getLocation(), json.currentLocation())),
+                            reason + " (expected: JSON as from 'epmesh mappings --format json')"));
+        }
+    }
+
+    private void readObject(JsonParser json) throws IOException {
+        expect(json, json.hasToken(JsonToken.START_OBJECT));
+        String start = place(json.currentTokenLocation());
+        Map<String, String> fields = new HashMap<>();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            if (json.nextToken() != JsonToken.VALUE_NULL && !IGNORED.contains(name)) {
+                fields.put(name, json.getValueAsString(""));
+            }
+            json.skipChildren();
+        }
+        add(start, place -> ofFields(place, fields));
+    }
+
+    private static Row ofFields(String place, Map<String, String> fields) {
+        for (String name : fields.keySet()) {
+            if (!USED.contains(name)) {
+                throw new IllegalArgumentException(
+                        "field: '%s' (expected: one of %s)".formatted(name, new TreeSet<>(USED)));
+            }
+        }
+        FullName node = FullName.parse(fields.getOrDefault("node", ""));
+        Optional<String> address = Optional.ofNullable(fields.get("address"));
+        // In an export, `host` only repeats a part of the name. Without an address it is meant as
+        // in a PUT.
+        String host = fields.getOrDefault("given", address.isEmpty() ? fields.get("host") : null);
+        String port = checked("port", fields.getOrDefault("port", ""), "[0-9]{1,9}", "1..65535");
+        String override =
+                checked(
+                        "override",
+                        fields.getOrDefault("override", "false"),
+                        "true|false",
+                        "true or false");
+        return new Row(
+                place,
+                new MappingRequest(
+                        node,
+                        Optional.ofNullable(host),
+                        address,
+                        Integer.parseInt(port),
+                        Boolean.parseBoolean(override)),
+                Optional.ofNullable(fields.get("writer")));
+    }
+
+    private static String checked(String field, String value, String pattern, String expected) {
+        if (!value.matches(pattern)) {
+            throw new IllegalArgumentException(
+                    "%s: '%s' (expected: %s)".formatted(field, value, expected));
+        }
+        return value;
+    }
+
+    private static void expect(JsonParser json, boolean holds) throws IOException {
+        if (!holds) {
+            throw new JsonParseException(json, "unexpected '%s'".formatted(json.getText()));
+        }
+    }
+
+    private static String place(JsonLocation location) {
+        return location.getLineNr() + ":" + location.getColumnNr();
+    }
+}

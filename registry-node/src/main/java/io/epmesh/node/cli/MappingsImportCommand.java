@@ -1,0 +1,134 @@
+package io.epmesh.node.cli;
+
+import io.epmesh.gossip.TextFile;
+import io.epmesh.node.cli.ImportPlan.Action;
+import io.epmesh.node.cli.MappingFile.Mistake;
+import io.epmesh.node.cli.MappingFile.Row;
+import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.naming.MappingRequest;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Adds the mappings of a file, if all of it is valid.
+final class MappingsImportCommand implements Command {
+    /// Holds the export of as many mappings as a mesh takes.
+    private static final int MAX_MEBIBYTES = 32;
+
+    private final PeerOptions peer;
+    private String file = "";
+    private boolean dryRun;
+
+    MappingsImportCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Adds or replaces the mappings of a file. Other mappings stay.")
+                .flag(
+                        List.of("--dry-run"),
+                        "only check the file, and list what would change",
+                        () -> dryRun = true)
+                .operand(
+                        "FILE",
+                        "output of 'mappings --format json', or lines of NODE [HOST:]PORT;"
+                                + " - is standard input",
+                        text -> file = text);
+    }
+
+    @Override
+    public int run() throws IOException {
+        MappingFile parsed = MappingFile.parse(read());
+        if (!parsed.mistakes().isEmpty()) {
+            return reject(parsed.mistakes());
+        }
+        return peer.ask(client -> {
+            ImportPlan plan = new ImportPlan(parsed.rows(), client.peers(), client.mappings());
+            return plan.mistakes().isEmpty() ? carryOut(plan) : reject(plan.mistakes());
+        });
+    }
+
+    private String read() {
+        try (InputStream in = file.equals("-") ? System.in : new FileInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_MEBIBYTES << 20);
+            if (in.read() >= 0) {
+                throw new UsageException(
+                        "%s: too large (expected: at most %d MiB; split it)"
+                                .formatted(file, MAX_MEBIBYTES));
+            }
+            return TextFile.text(bytes);
+        } catch (FileNotFoundException e) {
+            throw new UsageException("cannot read " + e.getMessage());
+        } catch (IOException e) {
+            throw new UsageException("%s: %s".formatted(file, e.getMessage()));
+        }
+    }
+
+    private int reject(List<Mistake> mistakes) {
+        mistakes.forEach(it -> complain(it.place(), it.text()));
+        peer.terminal().error("nothing was imported");
+        return ExitCode.USAGE;
+    }
+
+    private void complain(String place, String text) {
+        peer.terminal().error("%s:%s: %s".formatted(file, place, text));
+    }
+
+    private int carryOut(ImportPlan plan) throws IOException {
+        for (Row row : plan.rows(Action.SKIPPED)) {
+            complain(
+                    row.place(),
+                    "skipped %s, which belongs to %s: import the file there too"
+                            .formatted(row.request().node(), row.writer().orElseThrow()));
+        }
+        if (!dryRun) {
+            List<Row> rows = new ArrayList<>(plan.rows(Action.REPLACED));
+            rows.addAll(plan.rows(Action.ADDED));
+            ImportWriter writer = new ImportWriter(peer, rows);
+            Optional<ImportWriter.Failure> failure = writer.run();
+            if (failure.isPresent()) {
+                peer.terminal().error(failure.get().text());
+                peer.terminal()
+                        .error(
+                                "stopped after %d of %d changes; another import makes the rest"
+                                        .formatted(writer.written(), rows.size()));
+                return failure.get().exitCode();
+            }
+        } else if (peer.format == Format.TABLE) {
+            plan.rows(Action.ADDED).forEach(row -> announce("add", row.request()));
+            plan.rows(Action.REPLACED).forEach(row -> announce("replace", row.request()));
+        }
+        summarize(plan);
+        return ExitCode.OK;
+    }
+
+    private void announce(String verb, MappingRequest request) {
+        String endpoint = NodeTable.endpoint(request.address().orElseThrow(), request.port());
+        peer.terminal()
+                .out()
+                .println(
+                        Table.printable(
+                                "would %s %s at %s".formatted(verb, request.node(), endpoint)));
+    }
+
+    private void summarize(ImportPlan plan) throws IOException {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        for (Action action : Action.values()) {
+            counts.put(action.name().toLowerCase(Locale.ROOT), plan.rows(action).size());
+        }
+        String text =
+                counts.entrySet().stream()
+                        .map(it -> it.getValue() + " " + it.getKey())
+                        .collect(Collectors.joining(", "));
+        peer.line(dryRun ? text + " (dry run)" : text, out -> MeshJson.counts(out, counts));
+    }
+}

@@ -1,0 +1,121 @@
+// The table of mappings, with a form to add one and a button to remove each.
+
+import {h, nodeLink, show} from '/dom.js';
+import {address, age, count, plural} from '/format.js';
+import {mesh} from '/mesh.js';
+import {rows} from '/rows.js';
+import {ask, write} from '/write.js';
+
+const TITLES = ['Node', 'Address', 'Notes', 'Added on', 'Age', 'Action'];
+
+const notes = (it) => [
+  it.override && 'overrides', it.given !== it.address && it.given,
+  it.conflicts.length > 0 && '◆ ' + plural(it.conflicts.length, 'conflict'),
+].filter(Boolean).join(', ');
+
+export function mappingsView(argument, {search}) {
+  const input = (id, label, more) => h('input', {
+    id, type: 'text', 'aria-label': label, placeholder: label, spellcheck: 'false', ...more});
+  const node = input('node', 'name@host', {required: true});
+  const host = input('host', 'Address (optional)');
+  const port = input('port', 'Port', {required: true, size: '6', inputmode: 'numeric'});
+  const override = h('input', {id: 'override', type: 'checkbox'});
+  const total = h('span', {class: 'soft'}, 'Asking the peer…');
+  const said = h('span', {id: 'said', class: 'clip', role: 'status'});
+  const table = rows({
+    label: 'Mappings', columns: TITLES.length,
+    head: h('thead', {}, h('tr', {}, TITLES.map((title) => h('th', {scope: 'col'}, title)))),
+    make: () => TITLES.map((_, i) => h('td', {class: ['node clip', 'mono clip'][i] ?? 'clip'})),
+    fill,
+  });
+  table.element.classList.add('mappings');
+  const top = h('div', {},
+    h('div', {class: 'bar'}, h('h1', {}, 'Mappings'), total),
+    h('form', {class: 'bar', onsubmit: add}, node, host, port,
+      h('label', {title: 'Other hosts prefer the mapping to the node’s registration'},
+        override, ' override'),
+      h('button', {id: 'add', class: 'main'}, 'Add'), said));
+  let mappings = [];
+  let isStale = false;
+  let isLoading = false;
+
+  function fill(cells, it) {
+    cells[4].textContent = age(it.when);
+    // A row that is filled again would lose the focus.
+    const key = JSON.stringify(it);
+    if (cells[0].dataset.key === key) return;
+    cells[0].dataset.key = key;
+    [nodeLink(it.node), address(it.address, it.port), notes(it), it.writer]
+      .forEach((content, i) => show(cells[i], content));
+    show(cells[5], h('button', {
+      class: 'plain', 'aria-label': `Remove ${it.node}`, onclick: () => remove(it)}, 'remove'));
+  }
+
+  function filter() {
+    const text = search.value.trim().toLowerCase();
+    const shown = mappings.filter((it) =>
+      `${it.node} ${address(it.address, it.port)}`.toLowerCase().includes(text));
+    total.textContent = (text ? `${count(shown.length)} of ` : '') + plural(mappings.length, 'mapping');
+    table.show(shown);
+  }
+
+  async function load() {
+    try {
+      const response = await fetch('/api/v1/mappings', {signal: AbortSignal.timeout(30000)});
+      mappings = (await response.json()).mappings;
+      filter();
+    } catch {
+      total.textContent = 'No answer from the peer, trying again…';
+      isStale = true;
+    }
+  }
+
+  /** Returns whether the peer has made the change. */
+  async function change(method, name, body) {
+    show(said);
+    const answer = await write(method, 'mappings/' + encodeURIComponent(name), body);
+    if (answer?.ok) await load();
+    else show(said, answer ? h('span', {class: 'alarm'}, 'Error: ' + answer.body.error) : 'Nothing was changed.');
+    return answer?.ok;
+  }
+
+  async function add(event) {
+    event.preventDefault();
+    const name = node.value.trim();
+    const old = mappings.find((it) => it.node === name);
+    if (old && !await ask('Replace the mapping?',
+      `${name} is mapped to ${address(old.address, old.port)}.`, 'Replace')) return;
+    // The peer explains what is wrong with a port that is not a number.
+    const body = {host: host.value.trim() || undefined, port: Number(port.value) || port.value,
+      override: override.checked};
+    if (await change('PUT', name, body)) {
+      show(said, `Added ${name}.`);
+      node.form.reset();
+      node.focus();
+    }
+  }
+
+  async function remove({node: name, writer}) {
+    // Each host has its own localhost names: the peer would remove this host's instead.
+    const isForeign = /@(localhost$|localhost\.|127\.|::1$)/.test(name)
+      && mesh.peers.some((it) => !it.self && it.state !== 'left' && it.hosts.includes(writer));
+    if (isForeign) {
+      show(said, `${name} belongs to ${writer}: remove it there.`);
+    } else if (await ask('Remove the mapping?', `All peers forget the mapping of ${name}.`, 'Remove')
+        && await change('DELETE', name)) {
+      show(said, `Removed ${name}.`);
+    }
+  }
+
+  /** The list may be long, so it is loaded at most once a second. */
+  function update(parts) {
+    isStale ||= ['all', 'names', 'events'].some((it) => parts.has(it));
+    if (isStale && !isLoading && (parts.has('all') || parts.has('time'))) {
+      isStale = false;
+      isLoading = true;
+      load().then(() => { isLoading = false; });
+    }
+  }
+
+  return {element: [top, table.element], full: true, search: filter, update, close: table.close};
+}

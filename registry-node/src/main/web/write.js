@@ -1,0 +1,56 @@
+// Sends changes to the peer, and asks the user for what they need: a confirmation, or the token.
+
+import {h} from '/dom.js';
+
+/** Kept only in this page's memory. */
+let token = '';
+
+/** Sends a change. Returns {ok, status, body}, or null if the user gives no token. */
+export async function write(method, path, body) {
+  const answer = await send(method, path, body);
+  if (answer.status !== 403 || !/operator/.test(answer.body.error ?? '')) return answer;
+  const given = await askToken();
+  if (given === null) return null;
+  token = given;
+  return send(method, path, body);
+}
+
+async function send(method, path, body) {
+  const headers = {'X-Epmesh': '1', 'Content-Type': 'application/json'};
+  if (token) headers.Authorization = 'Bearer ' + token;
+  try {
+    const response = await fetch('/api/v1/' + path, {
+      method, headers, body: JSON.stringify(body), signal: AbortSignal.timeout(8000),
+    });
+    return {ok: response.ok, status: response.status, body: await response.json()};
+  } catch {
+    return {ok: false, status: 0, body: {error: 'no answer from the peer; the change may have taken effect'}};
+  }
+}
+
+/** Shows a dialog. Resolves to whether the user chose `yes`. */
+export function ask(title, text, yes, ...fields) {
+  return new Promise((resolve) => {
+    const close = (answer) => {
+      dialog.close();
+      dialog.remove();
+      resolve(answer);
+    };
+    const dialog = h('dialog', {'aria-labelledby': 'asked', oncancel: () => close(false)},
+      h('h2', {id: 'asked'}, title), h('p', {}, text), fields,
+      h('div', {class: 'bar'},
+        h('button', {onclick: () => close(false)}, 'Cancel'),
+        h('button', {class: 'main', id: 'yes', onclick: () => close(true)}, yes)));
+    document.body.append(dialog);
+    dialog.showModal();
+    dialog.querySelector('input')?.focus();
+  });
+}
+
+async function askToken() {
+  const input = h('input', {type: 'password', id: 'token', 'aria-label': 'Token', autocomplete: 'off',
+    onkeydown: (event) => event.key === 'Enter' && document.getElementById('yes').click()});
+  const yes = await ask('Operator token', 'Enter the token from this peer’s operator-file. '
+    + 'This page forgets it when you close it.', 'Continue', input);
+  return yes ? input.value.trim() : null;
+}

@@ -1,0 +1,87 @@
+package io.epmesh.node.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.epmesh.node.RunningPeer;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.session.MeshClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Adds and removes mappings in a real browser, at a peer that wants the operator's token.
+class MappingsPageTest {
+    private static final String TOKEN = "0123456789abcdef";
+    private static final String NODE = "<b>a/?#%@h9";
+
+    @TempDir private Path temp;
+
+    @Test
+    void mapping_isAddedReplacedAndRemoved() throws Exception {
+        Optional<Path> program = Browser.find();
+        assumeTrue(program.isPresent(), "chromium is not installed");
+        Path token = Files.writeString(Files.createTempFile(temp, "operator", ""), TOKEN);
+        try (RunningPeer peer =
+                        RunningPeer.start(
+                                temp.resolve("data"),
+                                Map.of(ConfigurationKey.OPERATOR_FILE, token.toString()));
+                Browser browser =
+                        new Browser(
+                                program.get(), Files.createDirectory(temp.resolve("chromium")))) {
+            browser.open("http://127.0.0.1:%d/#/mappings".formatted(peer.httpPort()));
+            awaitText(browser, "0 mappings");
+            add(browser, "70000");
+            browser.until("document.activeElement.id === 'token'");
+            browser.type(TOKEN);
+            click(browser, "#yes");
+            awaitText(browser, "Error: port: 70000");
+            browser.forgive(); // the browser logs the answers 403 and 400
+
+            add(browser, "9001");
+            awaitText(browser, NODE + "\t127.0.0.9:9001");
+            click(browser, "#override");
+            add(browser, "9002");
+            click(browser, "#yes");
+            awaitText(browser, "127.0.0.9:9002\toverrides");
+            assertThat(peer.get("/api/v1/mappings")).contains(NODE, "\"port\":9002");
+
+            click(browser, "td button");
+            click(browser, "#yes");
+            awaitText(browser, "0 mappings");
+            assertThat(peer.get("/api/v1/mappings")).doesNotContain(NODE);
+
+            try (MeshClient other =
+                    MeshClient.connect(
+                            "127.0.0.1", peer.epmdPort(), Duration.ofMinutes(1), TOKEN)) {
+                other.addMapping("b@here", Optional.empty(), 9003);
+            }
+            awaitText(browser, "b@here");
+            assertThat(browser.complaints()).isEmpty();
+        }
+    }
+
+    private static void add(Browser browser, String port) throws Exception {
+        for (var field : Map.of("node", NODE, "host", "127.0.0.9", "port", port).entrySet()) {
+            browser.eval("document.getElementById('%s').select()".formatted(field.getKey()));
+            browser.type(field.getValue());
+        }
+        click(browser, "#add");
+    }
+
+    private static void click(Browser browser, String selector) throws Exception {
+        String element = "document.querySelector(%s)".formatted(Json.quote(selector));
+        browser.until(element);
+        browser.eval(element + ".click()");
+    }
+
+    private static void awaitText(Browser browser, String text) {
+        browser.until(
+                "document.querySelector('main')?.innerText.includes(%s)"
+                        .formatted(Json.quote(text)));
+    }
+}
