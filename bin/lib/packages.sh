@@ -31,6 +31,8 @@ packages_tests() {
     packages_try units "${debs[0]}" underSystemd
     packages_try cluster "${debs[0]}" beneathRabbitmqCluster
     packages_try docker "$kept" asImage
+    packages_try contents "${debs[0]}" fitToHandOut
+    packages_try kubernetes "$kept" inKubernetes
     rm -rf "$kept"
 }
 

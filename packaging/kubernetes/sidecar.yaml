@@ -33,8 +33,6 @@ spec:
       labels: {app.kubernetes.io/name: app}
     spec:
       automountServiceAccountToken: false
-      # The variables of services that are called epmesh would be read as unknown keys.
-      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         # Lets the peer read its key.
@@ -46,6 +44,10 @@ spec:
           restartPolicy: Always
           args: [start]
           env:
+            - name: POD_IP
+              valueFrom:
+                fieldRef: {fieldPath: status.podIP}
+            - {name: EPMESH_METRICS, value: "[$(POD_IP)]:4374"}
             - {name: EPMESH_KEY_FILE, value: /etc/epmesh/mesh.pem}
             - {name: EPMESH_JOIN, value: "dns:app"}
             - {name: EPMESH_DATA_DIR, value: /var/lib/epmesh}
@@ -53,19 +55,18 @@ spec:
           ports:
             - {name: epmd, containerPort: 4369}
             - {name: gossip, containerPort: 4370}
-          # HTTP is only on the pod's loopback, so the probes run in the container. They ask for the
-          # names, like a node would.
+            - {name: metrics, containerPort: 4374}
           startupProbe:
-            exec: {command: [epmd, -started]}
+            httpGet: {port: metrics, path: /readyz}
             periodSeconds: 1
-            failureThreshold: 60
+            failureThreshold: 120
             timeoutSeconds: 2
           readinessProbe:
-            exec: {command: [epmd, -started]}
+            httpGet: {port: metrics, path: /readyz}
             periodSeconds: 5
             timeoutSeconds: 2
           livenessProbe:
-            exec: {command: [epmd, -started]}
+            httpGet: {port: metrics, path: /livez}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 3

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that a peer, the monitoring guide and the alerts name the same metrics.
 class MetricsTest {
@@ -72,20 +74,21 @@ class MetricsTest {
         assertThat(names(section)).isEqualTo(told());
     }
 
-    @Test
-    void alerts_askForMetricsThatThereAre() throws IOException {
-        assertThat(
-                        names(Files.readString(RULES)).stream()
-                                .map(name -> name.replaceFirst("_bucket$", ""))
-                                .filter(name -> !told().contains(name)))
-                .isEmpty();
-        assertThat(names(Files.readString(RULES))).isNotEmpty();
+    @ParameterizedTest
+    @ValueSource(strings = {"prometheus/epmesh.rules.yml", "grafana/epmesh.json"})
+    void alertsAndDashboard_askForMetricsThatThereAre(String file) throws IOException {
+        Set<String> asked = names(Files.readString(ROOT.resolve("packaging/" + file)));
+        assertThat(asked)
+                .isNotEmpty()
+                .map(name -> name.replaceFirst("_bucket$", ""))
+                .isSubsetOf(told());
     }
 
     @Test
     void alertsAndMetrics_passPromtool() throws Exception {
         assumeTrue(promtool("--version") == 0, "promtool is not installed (prometheus)");
         assertThat(promtool("check", "rules", RULES.toString())).isZero();
+        assertThat(promtool("test", "rules", ROOT + "/packaging/test/alerts.yml")).isZero();
         Path metrics = Files.writeString(temp.resolve("metrics.txt"), text);
         assertThat(run(List.of(promtool(), "check", "metrics"), metrics)).isZero();
     }

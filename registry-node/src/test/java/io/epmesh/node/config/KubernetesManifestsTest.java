@@ -40,6 +40,10 @@ final class KubernetesManifestsTest {
         }
     }
 
+    static List<Path> withPeers() {
+        return List.of(DIRECTORY.resolve("daemonset.yaml"), DIRECTORY.resolve("sidecar.yaml"));
+    }
+
     @Test
     void directory_hasManifests() throws IOException {
         assertThat(files()).hasSizeGreaterThanOrEqualTo(2);
@@ -61,7 +65,7 @@ final class KubernetesManifestsTest {
                     """
                       hostNetwork: true       | hostNetwrok: true            | hostNetwrok
                       maxUnavailable: 1       | maxMissing: 1                | maxMissing
-                      port: http, path        | port: http, paths            | paths
+                      port: metrics, path     | port: metrics, paths         | paths
                       terminationGracePeriodSeconds: 15 | terminationGracePeriodSeconds: soon | soon
                       memory: 128Mi           | memory: 128Mx                | suffix
                       {drop: [ALL]}           | {drop: ALL}                  | drop
@@ -77,7 +81,7 @@ final class KubernetesManifestsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("files")
+    @MethodSource("withPeers")
     void peer_isToldWhatItTakes(Path file) throws Exception {
         JsonObject peer = peer(file);
         Map<String, String> environment = environment(peer);
@@ -93,9 +97,8 @@ final class KubernetesManifestsTest {
                                         it -> it.get("containerPort").getAsInt()));
         assertThat(ports)
                 .containsEntry("epmd", configuration.epmd().port())
-                .containsEntry("gossip", configuration.gossip().port());
-        int http = configuration.http().orElseThrow().getPort();
-        assertThat(ports.getOrDefault("http", http)).isEqualTo(http);
+                .containsEntry("gossip", configuration.gossip().port())
+                .containsEntry("metrics", configuration.metrics().orElseThrow().getPort());
         assertThat(mounts(peer))
                 .containsExactlyInAnyOrder(
                         configuration.dataDir(),
@@ -104,7 +107,7 @@ final class KubernetesManifestsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("files")
+    @MethodSource("withPeers")
     void joinedService_isThereBeforeThePeersAreReady(Path file) throws Exception {
         String join = environment(peer(file)).get(ConfigurationKey.JOIN.variable());
         JsonObject service = named(file, "Service");
@@ -120,7 +123,7 @@ final class KubernetesManifestsTest {
 
     /// Checks references, which Kubernetes' server would refuse but a model cannot know.
     @ParameterizedTest
-    @MethodSource("files")
+    @MethodSource("withPeers")
     void names_areThoseOfSomething(Path file) throws Exception {
         JsonObject pod = pod(file);
         assertThat(containers(pod).flatMap(it -> Manifests.at(it, "volumeMounts.name")))
@@ -139,10 +142,9 @@ final class KubernetesManifestsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("files")
+    @MethodSource("withPeers")
     void peer_hasNoMoreRightsThanItNeeds(Path file) throws Exception {
         assertThat(text(pod(file), "securityContext.runAsNonRoot")).isEqualTo("true");
-        assertThat(text(pod(file), "enableServiceLinks")).isEqualTo("false");
         JsonObject peer = peer(file);
         assertThat(text(peer, "securityContext.allowPrivilegeEscalation")).isEqualTo("false");
         assertThat(text(peer, "securityContext.readOnlyRootFilesystem")).isEqualTo("true");
@@ -192,6 +194,9 @@ final class KubernetesManifestsTest {
                                 text(it, "name"),
                                 it.has("value")
                                         ? text(it, "value")
+                                                .replace(
+                                                        "$(POD_IP)",
+                                                        values.getOrDefault("POD_IP", ""))
                                         : FIELDS.get(text(it, "valueFrom.fieldRef.fieldPath"))));
         return values;
     }

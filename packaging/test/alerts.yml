@@ -1,0 +1,39 @@
+# For promtool: which alert a silent peer b causes on the peer a.
+rule_files: [../prometheus/epmesh.rules.yml]
+tests:
+  - name: b was scaled away
+    interval: 1m
+    input_series:
+      - {series: 'epmesh_build_info{instance="a"}', values: 1x10}
+      - {series: 'epmesh_peers{instance="a", state="up"}', values: 1x10}
+      - {series: 'epmesh_peers{instance="a", state="orphaned"}', values: 1x10}
+      - {series: 'epmesh_names{instance="a", source="live", state="orphaned"}', values: 0x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+
+  - name: b is gone, but its nodes run
+    interval: 1m
+    input_series:
+      - {series: 'epmesh_build_info{instance="a"}', values: 1x10}
+      - {series: 'epmesh_peers{instance="a", state="up"}', values: 1x10}
+      - {series: 'epmesh_peers{instance="a", state="orphaned"}', values: 1x10}
+      - {series: 'epmesh_names{instance="a", source="live", state="orphaned"}', values: 2x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="EpmeshPeersOrphaned"}', value: 1}]
+
+  - name: b runs behind a partition
+    interval: 1m
+    input_series:
+      - {series: 'epmesh_build_info{instance="a"}', values: 1x10}
+      - {series: 'epmesh_build_info{instance="b"}', values: 1x10}
+      - {series: 'epmesh_peers{instance="a", state="up"}', values: 1x10}
+      - {series: 'epmesh_peers{instance="a", state="orphaned"}', values: 1x10}
+      - {series: 'epmesh_names{instance="a", source="live", state="orphaned"}', values: 0x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="EpmeshPartitioned"}', value: 1}]
