@@ -6,13 +6,8 @@ JDK_OLDEST=25
 
 # Prints the feature version of the JDK in directory $1, such as 25; nothing if there is none.
 jdk_feature() {
-    [ -x "$1/bin/java" ] && [ -x "$1/bin/javac" ] || return 0
-    if [ -r "$1/release" ]; then
-        sed -n 's/^JAVA_VERSION="\(1\.\)\{0,1\}\([0-9]*\).*/\2/p' "$1/release"
-    else
-        "$1/bin/java" -version 2>&1 |
-            sed -n 's/.* version "\(1\.\)\{0,1\}\([0-9]*\).*/\2/p' | head -n 1
-    fi
+    [ -x "$1/bin/java" ] && [ -x "$1/bin/javac" ] && [ -r "$1/release" ] || return 0
+    sed -n 's/^JAVA_VERSION="\(1\.\)\{0,1\}\([0-9]*\).*/\2/p' "$1/release"
 }
 
 # Whether directory $1 holds a JDK that is new enough.
@@ -21,12 +16,19 @@ jdk_is_new_enough() {
     [ -n "$jdk_found" ] && [ "$jdk_found" -ge "$JDK_OLDEST" ]
 }
 
-# Prints the home of the `java` on the PATH, nothing if there is none.
-jdk_on_path() {
-    jdk_java=$(command -v java) || return 0
-    jdk_java=$(readlink -f "$jdk_java" 2>/dev/null) || return 0
-    dirname "$(dirname "$jdk_java")"
-}
+# Prints the home of the `java` on the PATH, nothing if there is none. A shim, as of asdf, mise or
+# macOS, does not lie in its JDK and has to be asked.
+jdk_on_path() (
+    jdk_java=$(command -v java) || exit 0
+    jdk_file=$(readlink -f "$jdk_java" 2>/dev/null) || jdk_file=$jdk_java
+    if [ -r "${jdk_file%/bin/java}/release" ]; then
+        printf '%s\n' "${jdk_file%/bin/java}"
+    else
+        unset JAVA_HOME JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+        LC_ALL=C.UTF-8 "$jdk_java" -XshowSettings:properties -version 2>&1 </dev/null |
+            sed -n 's/^ *java\.home = //p'
+    fi
+)
 
 # Prints the JDKs in the places where systems install them, "feature directory", newest first.
 jdk_installed() {

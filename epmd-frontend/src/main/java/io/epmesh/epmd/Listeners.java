@@ -16,6 +16,10 @@ import java.util.Optional;
 final class Listeners {
     private static final System.Logger LOG = System.getLogger(Listeners.class.getName());
 
+    private static final String NATIVE_LIBRARY =
+            "Netty's native library, which did not load. If /tmp is mounted noexec, set"
+                    + " EPMESH_JAVA_OPTIONS=-Dio.netty.native.workdir=DIRECTORY";
+
     /// The outcome of binding a plan.
     sealed interface Bound {
         /// All required sockets are open.
@@ -90,8 +94,12 @@ final class Listeners {
                 return failed(
                         channels,
                         unusable(
-                                "descriptor %d: not usable (expected: a listening TCP socket)"
-                                        .formatted(descriptor),
+                                "descriptor %d: not usable (expected: %s)"
+                                        .formatted(
+                                                descriptor,
+                                                transport == Transport.NIO
+                                                        ? NATIVE_LIBRARY
+                                                        : "a listening TCP socket"),
                                 settings));
             }
             ChannelFuture registered =

@@ -1,5 +1,8 @@
 package io.epmesh.node.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.epmesh.node.kernel.HostName;
 import io.epmesh.node.kernel.OwnAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +29,8 @@ public record HostFacts(
         List<InetAddress> addresses,
         Map<String, List<InetAddress>> hostsFile,
         Path stateDir) {
+    private static final int MOST_ALIASES = 16;
+
     static final Path ETC_HOSTS = Path.of("/etc/hosts");
     private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
 
@@ -54,7 +59,7 @@ public record HostFacts(
     /// @param environment environment variables
     /// @return the facts
     public static HostFacts read(Map<String, String> environment) {
-        String host = hostName(environment);
+        String host = HostName.read();
         return new HostFacts(
                 names(host, lines(ETC_HOSTS), lines(RESOLV_CONF)),
                 OwnAddresses.beyondThisHost(),
@@ -79,7 +84,9 @@ public record HostFacts(
                     .ifPresent(words -> names.add(host + "." + words[1]));
             words(hostsFile)
                     .flatMap(words -> Stream.of(words).skip(1))
-                    .filter(name -> name.startsWith(host + "."))
+                    .filter(name -> name.startsWith(host + ".") && name.matches("[\\w.-]{1,200}"))
+                    .distinct()
+                    .limit(MOST_ALIASES)
                     .forEach(names::add);
         }
         return List.copyOf(names);
@@ -107,16 +114,6 @@ public record HostFacts(
         return byName;
     }
 
-    private static String hostName(Map<String, String> environment) {
-        return lines(Path.of("/proc/sys/kernel/hostname")).stream()
-                .map(String::strip)
-                .filter(name -> !name.isEmpty())
-                .findFirst()
-                .or(() -> Optional.ofNullable(environment.get("HOSTNAME")))
-                .or(() -> Optional.ofNullable(environment.get("COMPUTERNAME")))
-                .orElse("localhost");
-    }
-
     private static Optional<InetAddress> literal(String text) {
         try {
             return Syntax.literal(text);
@@ -132,10 +129,11 @@ public record HostFacts(
                 .map(line -> line.split("\\s+"));
     }
 
-    /// These files only help with defaults, so one may be missing or unreadable.
-    private static List<String> lines(Path path) {
+    /// These files only help with defaults, so one may be missing or unreadable. Their comments may
+    /// be in any encoding.
+    static List<String> lines(Path path) {
         try {
-            return Files.readAllLines(path);
+            return new String(Files.readAllBytes(path), UTF_8).lines().toList();
         } catch (IOException noHint) {
             return List.of();
         }

@@ -65,14 +65,16 @@ record Namespaces(Path proc) {
     private static String name(Path process) {
         try {
             List<String> arguments =
-                    List.of(Files.readString(process.resolve("cmdline"), UTF_8).split("\0"));
+                    List.of(
+                            new String(Files.readAllBytes(process.resolve("cmdline")), UTF_8)
+                                    .split("\0"));
             for (int i = 0; i < arguments.size() - 1; i++) {
                 if (arguments.get(i).equals("-sname") || arguments.get(i).equals("-name")) {
                     return arguments.get(i + 1);
                 }
             }
         } catch (IOException notTold) {
-            // it has ended, or its arguments are not text
+            // it has ended
         }
         return "";
     }

@@ -1,5 +1,7 @@
 package io.epmesh.node.kernel;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.epmesh.gossip.Vitals;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -9,8 +11,7 @@ import java.util.OptionalLong;
 
 /// This process as the system sees it: its uptime and memory.
 public final class ProcessFacts {
-    private static final Path STATM = Path.of("/proc/self/statm");
-    private static final long PAGE_BYTES = 4_096;
+    private static final Path STATUS = Path.of("/proc/self/status");
 
     private ProcessFacts() {}
 
@@ -25,9 +26,11 @@ public final class ProcessFacts {
     /// Resident memory in bytes; empty unless this is Linux.
     public static OptionalLong residentBytes() {
         try {
-            String[] pages = Files.readString(STATM).split(" ", -1);
-            return OptionalLong.of(Long.parseLong(pages[1]) * PAGE_BYTES);
-        } catch (IOException | NumberFormatException | ArrayIndexOutOfBoundsException notTold) {
+            return Files.readAllLines(STATUS, ISO_8859_1).stream()
+                    .filter(line -> line.startsWith("VmRSS:"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1_024)
+                    .findFirst();
+        } catch (IOException notLinux) {
             return OptionalLong.empty();
         }
     }

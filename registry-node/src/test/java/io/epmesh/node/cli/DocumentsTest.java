@@ -93,6 +93,7 @@ class DocumentsTest {
     void pages_nameNoKeyOrVariableThatIsNot() throws IOException {
         // Kubernetes sets the latter itself, and a recipe warns of it.
         Set<String> variables = new TreeSet<>(Set.of("EPMESH_PEER", "EPMESH_SERVICE_HOST"));
+        variables.add("EPMESH_JAVA_OPTIONS"); // read by the launcher
         for (ConfigurationKey key : ConfigurationKey.values()) {
             variables.add(key.variable());
             key.alias().ifPresent(variables::add);

@@ -1,13 +1,17 @@
 package io.epmesh.node.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class HostFactsTest {
     @Test
@@ -75,5 +79,13 @@ class HostFactsTest {
                                 .host()
                                 .names())
                 .startsWith(facts.names().getFirst());
+    }
+
+    @Test
+    void lines_commentInLatin1_keepsTheFile(@TempDir Path directory) throws IOException {
+        Path file =
+                Files.writeString(
+                        directory.resolve("hosts"), "127.77.0.1 mesh # Büro\n", ISO_8859_1);
+        assertThat(HostFacts.addressesByName(HostFacts.lines(file))).containsOnlyKeys("mesh");
     }
 }

@@ -1,0 +1,42 @@
+# shellcheck shell=sh
+# Starts the virtual machine, for bin/epmesh and the launcher of the packages. Sourced; POSIX sh.
+# docs/internals/decisions/0007-compilers.md says what each step gains.
+
+# launch JAVA LIB ARCHIVES JAR ARGUMENT...: becomes the program. LIB is the directory of this file,
+# ARCHIVES that of the class archives.
+launch() {
+    launch_java=$1 launch_lib=$2 launch_archives=$3 launch_jar=$4
+    shift 4
+    launch_command=${1:-}
+
+    # The usual variables are meant for other programs, and may contradict java.options.
+    set -f
+    # shellcheck disable=SC2086 # split on purpose
+    set -- ${EPMESH_JAVA_OPTIONS:-} -jar "$launch_jar" "$@"
+    unset EPMESH_JAVA_OPTIONS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+
+    # In the C locale, or one that is not installed, Java cannot open a path with an accent.
+    case $(locale charmap 2>&1) in
+    *ANSI_X3* | *locale:*) export LC_ALL=C.UTF-8 ;;
+    esac
+
+    # Netty unpacks native libraries that the runtime lacks, and /tmp may be mounted noexec.
+    [ ! -w "${launch_jar%/*}" ] || set -- "-Dio.netty.native.workdir=${launch_jar%/*}" "$@"
+
+    launch_archive=$launch_archives/commands.jsa
+    case $launch_command in
+    start | takeover)
+        launch_archive=$launch_archives/peer.jsa
+        set -- "@$launch_lib/peer.options" "$@"
+        ;;
+    esac
+    [ ! -r "$launch_archive" ] || set -- "-XX:SharedArchiveFile=$launch_archive" "$@"
+    set -- "$launch_java" "@$launch_lib/java.options" "$@"
+
+    # With Perl, clients are not refused while the virtual machine starts.
+    if [ "$launch_command" = start ] && command -v perl >/dev/null; then
+        unset PERL5OPT PERL_UNICODE
+        set -- perl "$launch_lib/hold-port.pl" "$@"
+    fi
+    exec "$@"
+}
