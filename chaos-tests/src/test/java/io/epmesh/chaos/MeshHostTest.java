@@ -182,7 +182,12 @@ final class MeshHostTest {
             Finished cut = h1.epmesh("cut", "t1@mesh", "t2@mesh", "--reset");
             assertThat(cut.exit()).as("%s", cut).isEqualTo(1);
             assertThat(cut.out().lines())
-                    .containsExactly("cut 1 pair for 10m", "not attributed: unknown@h1 -> t2@mesh");
+                    .containsExactly(
+                            "cut 1 pair for 10m",
+                            "not attributed: unknown@h1 -> t2@mesh",
+                            "Name unknown@h1 as a side to include such connections. A peer can tell"
+                                    + " nodes with TLS apart if each has its own user or systemd"
+                                    + " unit.");
         } finally {
             stranger.destroyForcibly();
         }

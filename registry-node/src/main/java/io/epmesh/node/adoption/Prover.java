@@ -22,7 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Checks whether remembered nodes are still the ones that registered. There are two proofs: the
 /// node's socket still listens, on any address; or the node gives the same full name and creation
@@ -34,7 +34,7 @@ public final class Prover {
     private static final int MOST_ADDRESSES = 4;
 
     private final DistributionHandshake handshake;
-    private final Supplier<Optional<ListeningSockets>> sockets;
+    private final ListeningSockets.Source sockets;
     private final Predicate<InetAddress> isOwn;
 
     /// Uses what the system reports at the time of each check.
@@ -44,7 +44,7 @@ public final class Prover {
     /// @param isOwn whether an address is this host's
     public Prover(
             DistributionHandshake handshake,
-            Supplier<Optional<ListeningSockets>> sockets,
+            ListeningSockets.Source sockets,
             Predicate<InetAddress> isOwn) {
         this.handshake = handshake;
         this.sockets = sockets;
@@ -63,7 +63,9 @@ public final class Prover {
             return Map.of();
         }
         long end = System.nanoTime() + most.toNanos();
-        Optional<ListeningSockets> now = sockets.get();
+        Optional<ListeningSockets> now =
+                sockets.read(
+                        nodes.stream().map(it -> it.info().port()).collect(Collectors.toSet()));
         Map<RecordedNode, Proof> proofs = new ConcurrentHashMap<>();
         Semaphore turn = new Semaphore(AT_ONCE);
         CountDownLatch open = new CountDownLatch(nodes.size());
@@ -94,7 +96,8 @@ public final class Prover {
     /// @return the proof of the remembered one, and whether the claim is its own
     public CompletableFuture<Contest> contest(
             RecordedNode node, PortInfo claim, InetAddress source) {
-        Optional<ListeningSockets> now = sockets.get();
+        Optional<ListeningSockets> now =
+                sockets.read(Set.copyOf(List.of(node.info().port(), claim.port())));
         boolean sameHost =
                 source.equals(node.source()) || (isOwn.test(source) && isOwn.test(node.source()));
         boolean samePlace = sameHost && claim.port() == node.info().port();

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Keeps the registration log up to date, in the background: nothing waits for it. A new change of
 /// a name replaces a waiting one, so a slow disk delays the log but does not pile up changes.
@@ -41,7 +41,7 @@ public final class Recorder implements AutoCloseable {
     private static final Duration END = Duration.ofMillis(100);
 
     private final RegistrationLog log;
-    private final Supplier<Optional<ListeningSockets>> sockets;
+    private final ListeningSockets.Source sockets;
     private final Predicate<InetAddress> isOwn;
     private final Function<Registration, Optional<SelfDescription>> said;
     private final TaskThread thread;
@@ -75,7 +75,7 @@ public final class Recorder implements AutoCloseable {
     /// @param onBug called when a broken invariant has stopped it: the peer must stop too
     public Recorder(
             RegistrationLog log,
-            Supplier<Optional<ListeningSockets>> sockets,
+            ListeningSockets.Source sockets,
             Predicate<InetAddress> isOwn,
             Function<Registration, Optional<SelfDescription>> said,
             Consumer<Throwable> onBug) {
@@ -85,7 +85,7 @@ public final class Recorder implements AutoCloseable {
     /// @param end delay for the end of a registration
     Recorder(
             RegistrationLog log,
-            Supplier<Optional<ListeningSockets>> sockets,
+            ListeningSockets.Source sockets,
             Predicate<InetAddress> isOwn,
             Function<Registration, Optional<SelfDescription>> said,
             Consumer<Throwable> onBug,
@@ -213,7 +213,11 @@ public final class Recorder implements AutoCloseable {
         }
         if (!registered.isEmpty()) {
             registered.sort(Comparator.comparingLong(Registration::id));
-            Optional<ListeningSockets> now = sockets.get();
+            Optional<ListeningSockets> now =
+                    sockets.read(
+                            registered.stream()
+                                    .map(it -> it.info().port())
+                                    .collect(Collectors.toSet()));
             for (Registration registration : registered) {
                 RecordedNode node = RecordedNode.of(registration);
                 if (now.isPresent() && isOwn.test(node.source())) {

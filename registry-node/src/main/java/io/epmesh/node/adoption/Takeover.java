@@ -28,7 +28,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Takes the place of another epmd on this host: reads its names while it runs and can vouch for
@@ -50,7 +49,7 @@ public final class Takeover {
     private final int port;
     private final Duration patience;
     private final EpmdClient epmd;
-    private final Supplier<Optional<ListeningSockets>> sockets;
+    private final ListeningSockets.Source sockets;
     private final DistributionHandshake handshake;
     private Optional<CopiedSockets> copied = Optional.empty();
 
@@ -59,16 +58,13 @@ public final class Takeover {
     /// @param port where the other epmd listens, 1..65535
     /// @param sockets what listens now; empty if the system does not say
     /// @param handshake asks nodes
-    public Takeover(
-            int port,
-            Supplier<Optional<ListeningSockets>> sockets,
-            DistributionHandshake handshake) {
+    public Takeover(int port, ListeningSockets.Source sockets, DistributionHandshake handshake) {
         this(port, sockets, handshake, PATIENCE);
     }
 
     Takeover(
             int port,
-            Supplier<Optional<ListeningSockets>> sockets,
+            ListeningSockets.Source sockets,
             DistributionHandshake handshake,
             Duration patience) {
         this.port = port;
@@ -109,7 +105,7 @@ public final class Takeover {
             case EpmdResult.Ignored() ->
                     new Found.Foreign("the program using the port is not an epmd");
             case EpmdResult.Unavailable(String reason) ->
-                    sockets.get().map(now -> now.at(port).isEmpty()).orElse(true)
+                    listeners().isEmpty()
                             ? new Found.Nothing()
                             : new Found.Foreign(
                                     "the program using the port is not an epmd: " + reason);
@@ -126,7 +122,8 @@ public final class Takeover {
     }
 
     private List<RecordedNode> registrations(List<NamedPort> names) {
-        Optional<ListeningSockets> now = sockets.get();
+        Optional<ListeningSockets> now =
+                sockets.read(names.stream().map(NamedPort::port).collect(Collectors.toSet()));
         Instant since = Instant.now();
         List<RecordedNode> nodes = new ArrayList<>();
         for (NamedPort each : names.reversed()) {
@@ -263,14 +260,14 @@ public final class Takeover {
     }
 
     private List<Listener> listeners() {
-        return sockets.get().map(now -> now.at(port)).orElse(List.of());
+        return sockets.read(Set.of(port)).map(now -> now.at(port)).orElse(List.of());
     }
 
     /// Waits for the end of the socket, not of the process, which may remain as a zombie.
     private boolean isFreeSoon() throws InterruptedException {
         long end = System.nanoTime() + patience.toNanos();
         while (true) {
-            if (sockets.get().map(now -> now.at(port).isEmpty()).orElse(true)) {
+            if (listeners().isEmpty()) {
                 return true;
             }
             if (System.nanoTime() > end) {

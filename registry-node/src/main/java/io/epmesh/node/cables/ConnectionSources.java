@@ -20,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Finds the node that opened a connection if the handshake does not tell, as with TLS. A node of
 /// this host is found by the connecting process, which also listens on the node's distribution
@@ -77,11 +78,15 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
     }
 
     private Optional<String> look(InetSocketAddress client, InetSocketAddress server) {
-        Set<Integer> ports = ClientProcess.listensAt(client, server);
+        List<LocalNode> here =
+                nodes.get().stream().filter(node -> node.source().isEmpty()).toList();
+        Set<Integer> ports =
+                ClientProcess.listensAt(
+                        client,
+                        server,
+                        here.stream().map(LocalNode::port).collect(Collectors.toSet()));
         List<LocalNode> listening =
-                nodes.get().stream()
-                        .filter(node -> node.source().isEmpty() && ports.contains(node.port()))
-                        .toList();
+                here.stream().filter(node -> ports.contains(node.port())).toList();
         return listening.size() == 1
                 ? Optional.of(name(listening.getFirst(), server.getAddress()))
                 : Optional.empty();

@@ -21,7 +21,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The options of all commands that ask a peer: which one, and how to write its answer.
@@ -144,13 +147,33 @@ final class PeerOptions {
                                         case SILENT -> "silent: " + one;
                                     });
                 }
-                remarks.stream()
-                        .filter(remark -> remark.kind() == Remark.Kind.NO_CABLE)
-                        .findFirst()
-                        .map(PeerOptions::reconnect)
-                        .ifPresent(terminal.out()::println);
+                advice(remarks).forEach(terminal.out()::println);
             }
         }
+    }
+
+    /// A pair may only seem to have no cable because its source is unknown. Reconnecting does not
+    /// help then.
+    private static Stream<String> advice(List<Remark> remarks) {
+        List<Remark> unknown =
+                remarks.stream()
+                        .filter(it -> it.kind() == Remark.Kind.UNATTRIBUTED)
+                        .filter(it -> it.one().startsWith("unknown@"))
+                        .toList();
+        Set<String> targets = unknown.stream().map(Remark::other).collect(Collectors.toSet());
+        return Stream.concat(
+                remarks.stream()
+                        .filter(it -> it.kind() == Remark.Kind.NO_CABLE)
+                        .filter(it -> !targets.contains(it.one()) && !targets.contains(it.other()))
+                        .limit(1)
+                        .map(PeerOptions::reconnect),
+                unknown.stream().limit(1).map(PeerOptions::attribute));
+    }
+
+    private static String attribute(Remark remark) {
+        return "Name %s as a side to include such connections."
+                        .formatted(Table.printable(remark.one()))
+                + " A peer can tell nodes with TLS apart if each has its own user or systemd unit.";
     }
 
     /// No command does this. Only the nodes can end their connection without harming others, and

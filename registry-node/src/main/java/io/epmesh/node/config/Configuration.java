@@ -154,7 +154,10 @@ public record Configuration(
             List<String> names =
                     Stream.concat(
                                     host.names().stream().filter(name -> !isLiteral(name)),
-                                    all.stream().map(Configuration::text))
+                                    Stream.concat(all.stream(), Stream.of(address))
+                                            .filter(it -> !it.isLoopbackAddress())
+                                            .distinct()
+                                            .map(Configuration::text))
                             .toList();
             there = new Host(names, there.advertise());
             moved.put(ConfigurationKey.HOST_NAME.key(), String.join(",", names));

@@ -1,5 +1,7 @@
 package io.epmesh.node.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.kernel.OwnAddresses;
 import java.net.InetAddress;
@@ -15,6 +17,9 @@ import java.util.stream.Stream;
 
 /// Reads a configuration from its sources, and keeps what `config show` prints. Used once.
 final class ConfigurationReader {
+    /// With the rest of a peer's description they must fit into one gossiped value.
+    private static final int HOST_NAME_BYTES = 7_900;
+
     private final Sources sources;
     private final HostFacts facts;
     private final InetAddress loopback = OwnAddresses.loopback();
@@ -41,7 +46,7 @@ final class ConfigurationReader {
                         value(ConfigurationKey.PACKET_TIMEOUT, "60s", Syntax.TIME),
                         value(ConfigurationKey.REPLY_DELAY, Syntax.NONE, Syntax.DELAY),
                         value(ConfigurationKey.RELAXED_COMMAND_CHECK, "false", Syntax.BOOLEAN));
-        List<String> names = value(ConfigurationKey.HOST_NAME, ownNames(), Syntax.HOST_NAMES);
+        List<String> names = hostNames();
         Configuration.Gossip gossip = gossip();
         List<InetAddress> advertise =
                 value(
@@ -169,6 +174,21 @@ final class ConfigurationReader {
             throws ConfigurationException {
         String address = AddressText.text(new InetSocketAddress(loopback, byDefault));
         return value(key, address, Syntax.LOOPBACK_PORT).stream().findFirst();
+    }
+
+    private List<String> hostNames() throws ConfigurationException {
+        List<String> names = value(ConfigurationKey.HOST_NAME, ownNames(), Syntax.HOST_NAMES);
+        int bytes = String.join(", ", names).getBytes(UTF_8).length;
+        if (bytes > HOST_NAME_BYTES) {
+            throw new ConfigurationException(
+                    "host-name: %d names of %d bytes (expected: at most %d bytes; from %s)"
+                            .formatted(
+                                    names.size(),
+                                    bytes,
+                                    HOST_NAME_BYTES,
+                                    sources.setting(ConfigurationKey.HOST_NAME, "").origin()));
+        }
+        return names;
     }
 
     private String ownNames() {

@@ -88,7 +88,8 @@ final class PeerExamination {
                 step,
                 "port %d of %s cannot be reached"
                         .formatted(gossip.getPort(), gossip.getAddress().getHostAddress()),
-                "start the peer there, or open its gossip port to this host");
+                "start the peer there, or open its gossip port to this host; if that host has"
+                        + " several addresses, give it the same join, or set its gossip-address");
     }
 
     /// @param peer of this host

@@ -1,54 +1,73 @@
 package io.epmesh.node.kernel;
 
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
-/// The process at the other end of a connection within this host, from Linux's `/proc`.
+/// Finds out which of some servers on this host has opened a connection. Linux only.
+///
+/// The exact answer is the process that holds both the connection and a listening socket. But only
+/// root may see the descriptors of other users, and a broker has hundreds of thousands. So if a
+/// glance at each process does not find the connection, it is attributed to the only server with
+/// the same user and control group. If there are several, all descriptors are searched.
 public final class ClientProcess {
-    private static final String CONNECTED = "01";
+    /// Descriptors of each process in the first search.
+    private static final int GLANCE = 1_024;
 
     private ClientProcess() {}
 
-    /// The ports on which a client's process listens. Reads the table of all connections and the
-    /// descriptors of all processes.
+    /// The ports on which a client's process listens.
     ///
     /// @param client the client's end of the connection
-    /// @param server this process' end
-    /// @return empty also if the client is on another host or its process may not be inspected
-    public static Set<Integer> listensAt(InetSocketAddress client, InetSocketAddress server) {
-        List<Long> inodes = inodes(client.getPort(), server.getPort());
-        if (inodes.size() != 1) {
+    /// @param server the other end
+    /// @param ports those in question
+    /// @return empty also if the client is on another host or cannot be identified
+    public static Set<Integer> listensAt(
+            InetSocketAddress client, InetSocketAddress server, Set<Integer> ports) {
+        if (!OwnAddresses.contains(client.getAddress())) {
             return Set.of();
         }
-        List<SocketHolders.Holder> holders = SocketHolders.of(Set.copyOf(inodes));
-        if (holders.size() != 1) {
-            return Set.of();
-        }
-        Set<Long> sockets = SocketHolders.descriptors(holders.getFirst()).keySet();
-        return ListeningSockets.read()
-                .map(listening -> listening.portsOf(sockets))
+        return ListeningSockets.read(ports)
+                .flatMap(servers -> among(servers, client, server))
                 .orElse(Set.of());
     }
 
-    /// The inodes of the sockets connected from one port to another.
-    private static List<Long> inodes(int from, int to) {
-        List<Long> inodes = new ArrayList<>();
-        String local = ":%04X".formatted(from);
-        String remote = ":%04X".formatted(to);
-        try {
-            for (String[] columns : TcpTable.rows()) {
-                if (columns[1].endsWith(local)
-                        && columns[2].endsWith(remote)
-                        && columns[3].equals(CONNECTED)) {
-                    inodes.add(Long.parseLong(columns[9]));
-                }
-            }
-        } catch (IOException e) {
-            return List.of(); // the table cannot be read
+    private static Optional<Set<Integer>> among(
+            ListeningSockets servers, InetSocketAddress client, InetSocketAddress server) {
+        Optional<SocketDiagnostics.Entry> socket = SocketDiagnostics.connected(client, server);
+        if (socket.isEmpty()) {
+            return TcpTable.inode(client.getPort(), server.getPort())
+                    .flatMap(inode -> byProcess(servers, inode, SocketHolders.ALL));
         }
-        return inodes;
+        long inode = socket.get().inode();
+        return byProcess(servers, inode, GLANCE)
+                .or(() -> byCreator(servers, socket.get()))
+                .or(() -> byProcess(servers, inode, SocketHolders.ALL));
+    }
+
+    private static Optional<Set<Integer>> byProcess(
+            ListeningSockets servers, long inode, int descriptors) {
+        List<SocketHolders.Holder> holders = SocketHolders.of(Set.of(inode), descriptors);
+        if (holders.size() != 1) {
+            return Optional.empty();
+        }
+        Set<Long> held = SocketHolders.held(holders.getFirst(), servers.inodes(), descriptors);
+        Set<Long> all =
+                held.isEmpty() && descriptors == GLANCE
+                        ? SocketHolders.held(
+                                holders.getFirst(), servers.inodes(), SocketHolders.ALL)
+                        : held;
+        return Optional.of(servers.ports((_, listener) -> all.contains(listener.inode())));
+    }
+
+    private static Optional<Set<Integer>> byCreator(
+            ListeningSockets servers, SocketDiagnostics.Entry client) {
+        Set<Integer> ports =
+                servers.ports((port, listener) ->
+                        SocketDiagnostics.listening(new InetSocketAddress(listener.dialled(), port))
+                                .filter(client::hasCreatorOf)
+                                .isPresent());
+        return ports.size() == 1 ? Optional.of(ports) : Optional.empty();
     }
 }

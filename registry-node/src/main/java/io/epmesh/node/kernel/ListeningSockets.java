@@ -17,12 +17,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/// The listening TCP sockets of this network namespace, on any address, from Linux's
+/// The TCP sockets that listen on some ports of this network namespace, from Linux's
 /// `/proc/net/tcp` and `tcp6`. Immutable.
 public final class ListeningSockets {
     private static final Path TABLES = Path.of("/proc/self/net");
     private static final String LISTENING = "0A";
+    private static final Pattern SPACES = Pattern.compile("\\s+");
 
     private final Map<Integer, List<Listener>> byPort;
 
@@ -47,22 +51,31 @@ public final class ListeningSockets {
         }
     }
 
-    /// Reads the kernel's tables. The cost depends on the number of listening sockets, not of
-    /// connections, because the kernel lists the former first.
-    ///
-    /// @return the sockets; empty if the system does not list them
-    public static Optional<ListeningSockets> read() {
-        return read(TABLES);
+    /// Says what listens now.
+    public interface Source {
+        /// {@return the sockets; empty if the system does not list them}
+        ///
+        /// @param ports those of interest
+        Optional<ListeningSockets> read(Set<Integer> ports);
     }
 
-    static Optional<ListeningSockets> read(Path directory) {
+    /// Reads the kernel's tables. The time depends on the number of listening sockets, not of
+    /// connections, because the kernel lists the former first.
+    ///
+    /// @param ports those of interest; others take no memory
+    /// @return the sockets; empty if the system does not list them
+    public static Optional<ListeningSockets> read(Set<Integer> ports) {
+        return read(TABLES, ports);
+    }
+
+    static Optional<ListeningSockets> read(Path directory, Set<Integer> ports) {
         Map<Integer, List<Listener>> byPort = new HashMap<>();
         boolean any = false;
         for (String table : List.of("tcp", "tcp6")) {
             Path file = directory.resolve(table);
             if (Files.exists(file)) { // a kernel without IPv6 has no tcp6
                 try (BufferedReader lines = Files.newBufferedReader(file)) {
-                    add(lines, byPort);
+                    add(lines, ports, byPort);
                     any = true;
                 } catch (IOException e) {
                     return Optional.empty();
@@ -74,21 +87,25 @@ public final class ListeningSockets {
 
     /// Columns: number, local address, remote address, state, queues, timer, retransmits, user,
     /// timeout, inode.
-    private static void add(BufferedReader lines, Map<Integer, List<Listener>> byPort)
+    private static void add(
+            BufferedReader lines, Set<Integer> ports, Map<Integer, List<Listener>> byPort)
             throws IOException {
         String heading = lines.readLine();
         String line = heading == null ? null : lines.readLine();
         while (line != null) {
-            String[] columns = line.strip().split("\\s+", 11);
+            String[] columns = SPACES.split(line.strip(), 11);
             if (columns.length < 10 || !columns[3].equals(LISTENING)) {
                 return;
             }
             int colon = columns[1].indexOf(':');
             int port = Integer.parseInt(columns[1].substring(colon + 1), 16);
-            Listener listener =
-                    new Listener(
-                            address(columns[1].substring(0, colon)), Long.parseLong(columns[9]));
-            byPort.computeIfAbsent(port, _ -> new ArrayList<>()).add(listener);
+            if (ports.contains(port)) {
+                Listener listener =
+                        new Listener(
+                                address(columns[1].substring(0, colon)),
+                                Long.parseLong(columns[9]));
+                byPort.computeIfAbsent(port, _ -> new ArrayList<>()).add(listener);
+            }
             line = lines.readLine();
         }
     }
@@ -120,13 +137,18 @@ public final class ListeningSockets {
                 : OptionalLong.empty();
     }
 
-    /// {@return the ports on which the given sockets listen}
-    ///
-    /// @param inodes of sockets, listening or not
-    Set<Integer> portsOf(Set<Long> inodes) {
+    Set<Long> inodes() {
+        return byPort.values().stream()
+                .flatMap(List::stream)
+                .map(Listener::inode)
+                .collect(Collectors.toSet());
+    }
+
+    /// The ports that have a listener which meets a condition.
+    Set<Integer> ports(BiPredicate<Integer, Listener> condition) {
         Set<Integer> ports = new HashSet<>();
         byPort.forEach((port, listeners) -> {
-            if (listeners.stream().anyMatch(listener -> inodes.contains(listener.inode()))) {
+            if (listeners.stream().anyMatch(listener -> condition.test(port, listener))) {
                 ports.add(port);
             }
         });

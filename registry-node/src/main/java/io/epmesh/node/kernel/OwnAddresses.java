@@ -1,20 +1,26 @@
 package io.epmesh.node.kernel;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The addresses of this host.
 public final class OwnAddresses {
     /// In a network that does not exist, so only the default route leads there.
     private static final InetAddress ANYWHERE = InetAddress.ofLiteral("192.0.2.1");
+
+    /// Most addresses that count as names of this host. They must fit into one gossiped value.
+    private static final int MOST = 64;
 
     private static final int DISCARD_PORT = 9;
 
@@ -46,11 +52,27 @@ public final class OwnAddresses {
     /// The interface that has an address; empty if the address is not this host's or the system
     /// does not say.
     static Optional<String> interfaceOf(InetAddress address) {
+        if (!canBind(address)) {
+            return Optional.empty();
+        }
         try {
             return Optional.ofNullable(NetworkInterface.getByInetAddress(address))
                     .map(NetworkInterface::getName);
         } catch (SocketException e) {
             return Optional.empty();
+        }
+    }
+
+    /// Rules out an address without listing all of them. It proves nothing the other way, since a
+    /// host may allow binding to any address.
+    private static boolean canBind(InetAddress address) {
+        try (DatagramChannel channel = DatagramChannel.open()) {
+            channel.bind(new InetSocketAddress(address, 0));
+            return true;
+        } catch (BindException | UnsupportedAddressTypeException notOurs) {
+            return false;
+        } catch (IOException unclear) {
+            return true;
         }
     }
 
@@ -61,13 +83,13 @@ public final class OwnAddresses {
             channel.connect(new InetSocketAddress(remote, DISCARD_PORT));
             return Optional.of(((InetSocketAddress) channel.getLocalAddress()).getAddress())
                     .filter(address -> !address.isAnyLocalAddress());
-        } catch (IOException noRoute) {
+        } catch (IOException | UnsupportedAddressTypeException noRoute) {
             return Optional.empty();
         }
     }
 
     /// This host's addresses without loopback and link-local ones: first that of the default route,
-    /// then IPv4 before IPv6, each in the order of the interfaces.
+    /// then IPv4 before IPv6, each in the order of the interfaces. At most 64.
     public static List<InetAddress> beyondThisHost() {
         List<InetAddress> addresses = new ArrayList<>();
         sourceTo(ANYWHERE).filter(a -> !a.isLoopbackAddress()).ifPresent(addresses::add);
@@ -75,15 +97,25 @@ public final class OwnAddresses {
             // Written out, since Comparator.comparing would generate classes at each start.
             NetworkInterface.networkInterfaces()
                     .sorted((a, b) -> Integer.compare(a.getIndex(), b.getIndex()))
-                    .flatMap(NetworkInterface::inetAddresses)
-                    .filter(a -> !a.isLoopbackAddress() && !a.isLinkLocalAddress())
+                    .flatMap(OwnAddresses::ofHost)
                     .sorted((a, b) -> Integer.compare(rank(a), rank(b)))
                     .filter(a -> !addresses.contains(a))
+                    .limit(MOST - addresses.size())
                     .forEach(addresses::add);
         } catch (SocketException e) {
             // the system lists no interfaces
         }
         return List.copyOf(addresses);
+    }
+
+    /// An interface with very many addresses holds those of services, as with IPVS. Only its oldest
+    /// may be the host's, and Java lists that last.
+    private static Stream<InetAddress> ofHost(NetworkInterface network) {
+        List<InetAddress> all =
+                network.inetAddresses()
+                        .filter(a -> !a.isLoopbackAddress() && !a.isLinkLocalAddress())
+                        .toList();
+        return all.size() > MOST ? Stream.of(all.getLast()) : all.stream();
     }
 
     private static int rank(InetAddress address) {

@@ -1,16 +1,21 @@
 package io.epmesh.node.kernel;
 
+import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// The address at which other hosts reach this one: the one from which it reaches them. Call
 /// [#find] regularly, since a network may come up late or change.
 ///
-/// An address is kept while this host has it and reaches the others through its interface. A second
-/// address there, or a VPN that takes over the default route, changes nothing. One thread at a time
-/// may call [#find]; any thread may call [#current()].
+/// If the seeds name an address on the interface that leads to the others, they connect there, so
+/// that one is used. A VPN that takes over the default route changes nothing, and neither does a
+/// new temporary IPv6 address. One thread at a time may call [#find]; any thread may call
+/// [#current()].
 public final class ReachableAddress {
     /// What the kernel knows about this host's networks.
     interface Routes {
@@ -41,6 +46,8 @@ public final class ReachableAddress {
         }
     }
 
+    private static final int IPV6_NETWORK_BYTES = 8;
+
     private final Supplier<List<InetAddress>> others;
     private final Routes routes;
     private volatile InetAddress current;
@@ -64,32 +71,57 @@ public final class ReachableAddress {
 
     /// Finds the current address. Keeps the last one while no other host can be reached.
     public InetAddress find() {
-        List<InetAddress> found = candidates();
-        Optional<String> used = routes.interfaceOf(current);
-        boolean isStillGood =
-                !current.isLoopbackAddress()
-                        && used.isPresent()
-                        && found.stream().map(routes::interfaceOf).anyMatch(used::equals);
-        if (!isStillGood && !found.isEmpty()) {
-            current = found.getFirst();
+        Map<Boolean, List<InetAddress>> byOwn =
+                others.get().stream()
+                        .filter(address -> !address.isLoopbackAddress())
+                        .collect(Collectors.partitioningBy(this::isOwn));
+        List<InetAddress> named = byOwn.getOrDefault(true, List.of());
+        List<InetAddress> elsewhere = byOwn.getOrDefault(false, List.of());
+        if (!elsewhere.isEmpty()) {
+            choose(towards(elsewhere, named));
+        } else if (!named.isEmpty()) {
+            choose(named);
+        } else if (current.isLoopbackAddress() || !isOwn(current)) {
+            choose(routes.own());
         }
         return current;
     }
 
-    /// If the seeds name only this host, the others use that address. Without seeds, all of its own
-    /// addresses count.
-    private List<InetAddress> candidates() {
-        List<InetAddress> known =
-                others.get().stream().filter(address -> !address.isLoopbackAddress()).toList();
-        List<InetAddress> elsewhere =
-                known.stream().filter(address -> routes.interfaceOf(address).isEmpty()).toList();
-        if (!elsewhere.isEmpty()) {
-            return elsewhere.stream()
-                    .flatMap(address -> routes.sourceTo(address).stream())
-                    .filter(address -> !address.isLoopbackAddress())
-                    .distinct()
-                    .toList();
+    private void choose(List<InetAddress> candidates) {
+        if (!candidates.isEmpty() && !candidates.contains(current)) {
+            current = candidates.getFirst();
         }
-        return known.isEmpty() ? routes.own() : known;
+    }
+
+    private List<InetAddress> towards(List<InetAddress> elsewhere, List<InetAddress> named) {
+        List<InetAddress> sources =
+                elsewhere.stream()
+                        .flatMap(address -> routes.sourceTo(address).stream())
+                        .filter(address -> !address.isLoopbackAddress())
+                        .distinct()
+                        .toList();
+        List<InetAddress> dialled =
+                named.stream()
+                        .filter(it ->
+                                sources.stream().anyMatch(source -> shareInterface(it, source)))
+                        .toList();
+        if (!dialled.isEmpty()) {
+            return dialled;
+        }
+        return sources.stream().anyMatch(this::isInCurrentIpv6Network) ? List.of(current) : sources;
+    }
+
+    private boolean isInCurrentIpv6Network(InetAddress source) {
+        return source instanceof Inet6Address
+                && Arrays.mismatch(source.getAddress(), current.getAddress()) >= IPV6_NETWORK_BYTES
+                && shareInterface(source, current);
+    }
+
+    private boolean shareInterface(InetAddress one, InetAddress other) {
+        return one.equals(other) || routes.interfaceOf(one).equals(routes.interfaceOf(other));
+    }
+
+    private boolean isOwn(InetAddress address) {
+        return routes.interfaceOf(address).isPresent();
     }
 }

@@ -1,6 +1,7 @@
 package io.epmesh.node.kernel;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -13,12 +14,16 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Finds the processes that hold a socket, from Linux's `/proc`.
 public final class SocketHolders {
     private static final Path PROCESSES = Path.of("/proc");
 
     private static final Pattern SOCKET = Pattern.compile("socket:\\[(\\d+)]");
+
+    /// No limit on the descriptors to look at.
+    static final int ALL = Integer.MAX_VALUE;
 
     private SocketHolders() {}
 
@@ -40,30 +45,27 @@ public final class SocketHolders {
 
     /// Whether this process holds one of the sockets, such as one passed to it.
     public static boolean isOneOfThem(Set<Long> inodes) {
-        return holdsAny(PROCESSES.resolve("self/fd"), links(inodes));
-    }
-
-    private static Set<String> links(Set<Long> inodes) {
-        return inodes.stream().map(inode -> "socket:[" + inode + "]").collect(Collectors.toSet());
+        return !held(PROCESSES.resolve("self"), inodes, ALL).isEmpty();
     }
 
     /// The processes that listen on a port of this host, on any address.
     public static List<Holder> listeningAt(int port) {
         Set<Long> inodes =
-                ListeningSockets.read().stream()
-                        .flatMap(sockets -> sockets.at(port).stream())
-                        .map(ListeningSockets.Listener::inode)
-                        .collect(Collectors.toSet());
+                ListeningSockets.read(Set.of(port)).map(ListeningSockets::inodes).orElse(Set.of());
         return inodes.isEmpty() ? List.of() : of(inodes);
     }
 
     /// The processes that hold one of the sockets, if we may see them.
     public static List<Holder> of(Set<Long> inodes) {
-        Set<String> links = links(inodes);
+        return of(inodes, ALL);
+    }
+
+    /// The same, by the lowest descriptors of each process.
+    static List<Holder> of(Set<Long> inodes, int descriptors) {
         List<Holder> holders = new ArrayList<>();
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[1-9]*")) {
             for (Path process : processes) {
-                if (holdsAny(process.resolve("fd"), links)) {
+                if (!held(process, inodes, descriptors).isEmpty()) {
                     long pid = Long.parseLong(process.getFileName().toString());
                     holders.add(new Holder(pid, program(process)));
                 }
@@ -94,17 +96,24 @@ public final class SocketHolders {
         return found;
     }
 
-    private static boolean holdsAny(Path descriptors, Set<String> links) {
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(descriptors)) {
-            for (Path descriptor : all) {
-                if (links.contains(link(descriptor))) {
-                    return true;
-                }
-            }
-        } catch (IOException | DirectoryIteratorException e) {
-            // another user's, or it has ended
+    /// Those of the sockets that a process holds, by its lowest descriptors.
+    static Set<Long> held(Holder holder, Set<Long> inodes, int descriptors) {
+        return held(PROCESSES.resolve(Long.toString(holder.pid())), inodes, descriptors);
+    }
+
+    private static Set<Long> held(Path process, Set<Long> inodes, int descriptors) {
+        try (Stream<Path> all = Files.list(process.resolve("fd"))) {
+            return all.limit(descriptors)
+                    .map(descriptor -> SOCKET.matcher(link(descriptor)))
+                    .filter(Matcher::matches)
+                    .map(socket -> Long.valueOf(socket.group(1)))
+                    .filter(inodes::contains)
+                    .distinct()
+                    .limit(inodes.size())
+                    .collect(Collectors.toSet());
+        } catch (IOException | UncheckedIOException e) {
+            return Set.of(); // another user's, or it has ended
         }
-        return false;
     }
 
     /// If a package is upgraded while its program runs, " (deleted)" follows the name.

@@ -1,33 +1,36 @@
 package io.epmesh.node.kernel;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/// The TCP sockets of this network namespace, as Linux lists them in `/proc/net/tcp` and `tcp6`.
-public final class TcpTable {
-    private static final int COLUMNS = 11;
+/// Searches Linux's `/proc/net/tcp` and `tcp6` line by line, for kernels and sandboxes without
+/// [SocketDiagnostics].
+final class TcpTable {
+    private static final int INODE_COLUMN = 9;
 
     private TcpTable() {}
 
-    /// {@return the columns of each socket: number, local address, remote address, state, queues
-    /// (send:receive), and more; the tenth is its inode}
-    ///
-    /// @throws IOException if a table cannot be read
-    public static List<String[]> rows() throws IOException {
-        List<String[]> rows = new ArrayList<>();
+    /// The inode of the only socket that is connected from one port to another.
+    static Optional<Long> inode(int from, int to) {
+        Pattern connected = Pattern.compile(":%04X \\w+:%04X 01 ".formatted(from, to));
+        List<Long> inodes = new ArrayList<>();
         for (String table : List.of("tcp", "tcp6")) {
-            Path file = Path.of("/proc/self/net", table);
-            if (Files.exists(file)) {
-                Files.readAllLines(file).stream()
-                        .skip(1)
-                        .map(line -> line.strip().split(" +", COLUMNS))
-                        .filter(columns -> columns.length == COLUMNS)
-                        .forEach(rows::add);
+            try (Stream<String> lines = Files.lines(Path.of("/proc/self/net", table))) {
+                lines.filter(connected.asPredicate())
+                        .limit(2)
+                        .map(line -> Long.valueOf(line.strip().split(" +", -1)[INODE_COLUMN]))
+                        .forEach(inodes::add);
+            } catch (IOException | UncheckedIOException _) {
+                // a kernel without IPv6 has no tcp6
             }
         }
-        return rows;
+        return inodes.size() == 1 ? Optional.of(inodes.getFirst()) : Optional.empty();
     }
 }

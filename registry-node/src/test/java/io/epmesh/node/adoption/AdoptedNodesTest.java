@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -54,7 +55,10 @@ class AdoptedNodesTest {
 
     private static RecordedNode bySocket(ListeningNode node) {
         return node.remembered()
-                .listeningOn(ListeningSockets.read().orElseThrow().onlyOneAt(node.port()));
+                .listeningOn(
+                        ListeningSockets.read(Set.of(node.port()))
+                                .orElseThrow()
+                                .onlyOneAt(node.port()));
     }
 
     private static Holder contest(AdoptedNodes adopted, int port) throws Exception {

@@ -42,10 +42,10 @@ class LateNodesTest {
         Prover prover =
                 new Prover(
                         handshake,
-                        () -> {
+                        ports -> {
                             rounds++;
                             beforeRound.run();
-                            return ListeningSockets.read();
+                            return ListeningSockets.read(ports);
                         },
                         InetAddress::isLoopbackAddress);
         LateNodes late =

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -30,7 +31,7 @@ class ProverTest {
     private final Prover prover =
             new Prover(handshake, ListeningSockets::read, InetAddress::isLoopbackAddress);
     private final Prover blind =
-            new Prover(handshake, Optional::empty, InetAddress::isLoopbackAddress);
+            new Prover(handshake, _ -> Optional.empty(), InetAddress::isLoopbackAddress);
 
     @AfterEach
     void close() {
@@ -42,7 +43,7 @@ class ProverTest {
     }
 
     private static OptionalLong socket(int port) {
-        return ListeningSockets.read().orElseThrow().onlyOneAt(port);
+        return ListeningSockets.read(Set.of(port)).orElseThrow().onlyOneAt(port);
     }
 
     @Test

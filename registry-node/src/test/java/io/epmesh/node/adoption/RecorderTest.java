@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -84,7 +85,7 @@ class RecorderTest {
     }
 
     private static OptionalLong socket(ListeningNode node) {
-        return ListeningSockets.read().orElseThrow().onlyOneAt(node.port());
+        return ListeningSockets.read(Set.of(node.port())).orElseThrow().onlyOneAt(node.port());
     }
 
     @Test

@@ -190,7 +190,8 @@ class TakeoverTest {
     void look_whatIsNoEpmd_isNotTakenForOne() throws Exception {
         try (ListeningNode node = ListeningNode.saying(new SelfDescription("a", "h", 1))) {
             Takeover takeover = // cannot see that the port is ours
-                    new Takeover(node.port(), Optional::empty, handshake, Duration.ofMillis(300));
+                    new Takeover(
+                            node.port(), _ -> Optional.empty(), handshake, Duration.ofMillis(300));
             assertThat(takeover.look()).isNotInstanceOf(Takeover.Found.Epmd.class);
         }
     }

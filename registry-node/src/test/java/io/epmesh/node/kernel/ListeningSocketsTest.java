@@ -8,10 +8,14 @@ import io.epmesh.node.local.SelfDescription;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -28,7 +32,9 @@ class ListeningSocketsTest {
     private ListeningSockets read(String tcp, String tcp6) throws IOException {
         Files.writeString(directory.resolve("tcp"), HEADING + tcp);
         Files.writeString(directory.resolve("tcp6"), HEADING + tcp6);
-        return ListeningSockets.read(directory).orElseThrow();
+        return ListeningSockets.read(
+                        directory, IntStream.range(0, 65_536).boxed().collect(Collectors.toSet()))
+                .orElseThrow();
     }
 
     @Test
@@ -64,7 +70,11 @@ class ListeningSocketsTest {
 
     @Test
     void read_noTables_tellsNothing() {
-        assertThat(ListeningSockets.read(directory)).isEmpty();
+        assertThat(
+                        ListeningSockets.read(
+                                directory,
+                                IntStream.range(0, 65_536).boxed().collect(Collectors.toSet())))
+                .isEmpty();
     }
 
     @Test
@@ -76,15 +86,28 @@ class ListeningSocketsTest {
             address = node.address();
             first = inode(address.getPort());
         }
-        assertThat(ListeningSockets.read().orElseThrow().at(address.getPort())).isEmpty();
+        assertThat(
+                        ListeningSockets.read(Set.of(address.getPort()))
+                                .orElseThrow()
+                                .at(address.getPort()))
+                .isEmpty();
         try (ListeningNode _ = ListeningNode.at(address, new SelfDescription("b", "h", 1))) {
             assertThat(inode(address.getPort())).isNotEqualTo(first);
         }
     }
 
     private static long inode(int port) {
-        List<Listener> listeners = ListeningSockets.read().orElseThrow().at(port);
+        List<Listener> listeners = ListeningSockets.read(Set.of(port)).orElseThrow().at(port);
         assertThat(listeners).hasSize(1);
         return listeners.getFirst().inode();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void read_otherPorts_areNotKept() throws IOException {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(ListeningSockets.read(Set.of(1)).orElseThrow().at(other.getLocalPort()))
+                    .isEmpty();
+        }
     }
 }

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests a host with a bridge, whose address all hosts have, and a network with the other hosts.
 class ReachableAddressTest {
@@ -86,13 +88,30 @@ class ReachableAddressTest {
 
     /// IPv6 hosts get a new address for outgoing connections every day.
     @Test
-    void find_secondAddressOfTheSameInterface_changesNothing() {
+    void find_newAddressInTheSameIpv6Network_changesNothing() {
         known.add(ELSEWHERE);
-        connect(HERE);
-        assertThat(address.find()).isEqualTo(HERE);
+        connect(address("fd00::1"));
+        assertThat(address.find()).isEqualTo(address("fd00::1"));
+        connect(address("fd00::9:9"));
+        assertThat(address.find()).isEqualTo(address("fd00::1"));
+    }
 
-        connect(address("10.0.0.9"));
-        assertThat(address.find()).isEqualTo(HERE);
+    @ParameterizedTest
+    @CsvSource({"192.0.2.1, 10.0.0.1", "192.0.2.1, fd00::1", "2001:db8::1, fd00::1"})
+    void find_othersAreReachedFromASecondAddress_isThatOne(String main, String second) {
+        known.add(ELSEWHERE);
+        connect(address(main));
+        assertThat(address.find()).isEqualTo(address(main));
+        connect(address(second));
+        assertThat(address.find()).isEqualTo(address(second));
+    }
+
+    @Test
+    void find_seedsNameASecondAddressInTheSameNetwork_isThatOne() {
+        connect(HERE);
+        interfaces.put(address("10.0.0.101"), "eth0");
+        known.addAll(List.of(BRIDGE, ELSEWHERE, address("10.0.0.101")));
+        assertThat(address.find()).isEqualTo(address("10.0.0.101"));
     }
 
     @Test
