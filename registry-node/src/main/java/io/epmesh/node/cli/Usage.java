@@ -1,5 +1,6 @@
 package io.epmesh.node.cli;
 
+import io.epmesh.node.config.Spelling;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -134,7 +135,12 @@ final class Usage {
         String name = equals < 0 ? word : word.substring(0, equals);
         Option option = options.get(name);
         if (option == null) {
-            throw new UsageException("unknown option '%s'".formatted(name));
+            String hint =
+                    Spelling.nearest(name, options.keySet())
+                            .filter(_ -> name.startsWith("--"))
+                            .map(it -> "; the nearest is '" + it + "'")
+                            .orElse("");
+            throw new UsageException("unknown option '%s'%s".formatted(name, hint));
         }
         if (!given.add(option.names().getFirst())) {
             throw new UsageException("%s: given twice (expected: once)".formatted(name));

@@ -40,7 +40,7 @@ final class ConfigurationFile {
                 ConfigurationKey.of(name)
                         .orElseThrow(() ->
                                 Sources.unknown(
-                                        "key '" + name + "'", ConfigurationKey::key, origin));
+                                        "key '" + name + "'", name, ConfigurationKey::key, origin));
         Setting setting = Sources.given(key, line.substring(equals + 1), origin);
         Setting first = settings.putIfAbsent(key, setting);
         if (first != null) {

@@ -7,13 +7,13 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /// Unparsed values from flags, environment and file: the winner for each key, with its origin.
 public final class Sources {
@@ -88,6 +88,16 @@ public final class Sources {
                                                 setting.origin())));
     }
 
+    /// {@return these values, and one more}
+    ///
+    /// @param setting of a known key
+    public Sources with(Setting setting) {
+        Sources more = new Sources();
+        more.given.putAll(given);
+        more.given.put(ConfigurationKey.of(setting.key()).orElseThrow(), setting);
+        return more;
+    }
+
     boolean has(ConfigurationKey key) {
         return given.containsKey(key);
     }
@@ -115,6 +125,7 @@ public final class Sources {
         if (unknown.isPresent()) {
             throw unknown(
                     "variable '" + unknown.get() + "'",
+                    unknown.get().substring(PREFIX.length()),
                     ConfigurationKey::variable,
                     "the environment");
         }
@@ -168,13 +179,16 @@ public final class Sources {
         return new Setting(key.key(), meant, origin);
     }
 
+    /// @param typed the unknown name without a prefix
     static ConfigurationException unknown(
-            String what, Function<ConfigurationKey, String> spelling, String origin) {
-        String keys =
-                Arrays.stream(ConfigurationKey.values())
-                        .map(spelling)
-                        .collect(Collectors.joining(", "));
-        return new ConfigurationException(
-                "unknown %s (expected: one of %s; from %s)".formatted(what, keys, origin));
+            String what, String typed, Function<ConfigurationKey, String> spelling, String origin) {
+        List<String> keys =
+                Arrays.stream(ConfigurationKey.values()).map(ConfigurationKey::key).toList();
+        String hint =
+                Spelling.nearest(typed, keys)
+                        .flatMap(ConfigurationKey::of)
+                        .map(key -> "Did you mean '%s'?".formatted(spelling.apply(key)))
+                        .orElse("'epmesh start --help' lists the keys");
+        return new ConfigurationException("unknown %s (from %s). %s".formatted(what, origin, hint));
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -35,9 +36,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     public static final Syntax<Integer> LISTEN_PORT =
             new Syntax<>("a port, 1..65535, or 0 for any free one", text -> port(text, 0));
 
-    static final Syntax<Boolean> BOOLEAN =
-            new Syntax<>(
-                    "true or false", text -> oneOf(Stream.of(true, false), String::valueOf, text));
+    static final Syntax<Boolean> BOOLEAN = new Syntax<>("true or false", Syntax::truth);
 
     static final Syntax<InetAddress> ADDRESS =
             new Syntax<>(
@@ -161,11 +160,19 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                                     Stream.of(Level.values())
                                             .filter(l -> l != Level.ALL && l != Level.OFF),
                                     Level::getName,
-                                    text));
+                                    text.equalsIgnoreCase("warn") ? "warning" : text));
 
     private static final Pattern TIME_TEXT = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
     private static final Pattern HOST_PORT =
             Pattern.compile("(?:\\[([^\\]]*)\\]|([^:\\[\\]]+))(?::([0-9]+))?");
+
+    private static Optional<Boolean> truth(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on" -> Optional.of(true);
+            case "false", "no", "off" -> Optional.of(false);
+            default -> Optional.empty();
+        };
+    }
 
     /// Ignores case, as people write words either way.
     private static <T> Optional<T> oneOf(Stream<T> all, Function<T, String> word, String text) {

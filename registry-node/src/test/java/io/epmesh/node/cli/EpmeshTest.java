@@ -187,6 +187,8 @@ class EpmeshTest {
                         Ordinary nodes need relay = all on both hosts. If they connected before \
                         that, they have no cable until they reconnect: restart one of the two, or \
                         type in the shell of a@h1: erlang:disconnect_node('b@h2').
+                        Name unknown@h1 as a side to include such connections. A peer can tell \
+                        nodes with TLS apart if each has its own user or systemd unit.
                         """);
         mesh.ordered = CompletableFuture.completedFuture(new CutResult.Done(List.of()));
         assertThat(run("cut", "a@h1", "b@h2", "--one-way", "--for", "ever")).isZero();
@@ -340,7 +342,7 @@ class EpmeshTest {
                 "remove-node @h | name part of node name: '' (expected: 1..255 characters, got 0)",
                 "config | missing command; see 'epmesh config --help'",
                 "keys old | unknown command 'keys old'; see 'epmesh keys --help'",
-                "start --relays module | unknown option '--relays'; ",
+                "start --relays module | unknown option '--relays'; the nearest is '--relay'; ",
                 "start stray | unexpected argument 'stray'; ",
                 "start --http | --http: no value (expected: ADDRESS:PORT); ",
                 "start --epmd-port 1 --epmd-port 2 | --epmd-port: given twice (expected: once); ",

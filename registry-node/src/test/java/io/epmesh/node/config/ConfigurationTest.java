@@ -328,7 +328,7 @@ class ConfigurationTest {
                 "packet-timeout | 60 | a time from 1s to 1h, with the unit ms, s, m or h",
                 "packet-timeout | 999ms | a time from 1s to 1h, with the unit ms, s, m or h",
                 "packet-timeout | 61m | a time from 1s to 1h, with the unit ms, s, m or h",
-                "relaxed-command-check | yes | true or false",
+                "relaxed-command-check | maybe | true or false",
                 "host-name | a@b | host names separated by commas, each as after the @ of a node"
                         + " name",
                 "advertise | 0.0.0.0 | at most one IPv4 and one IPv6 address, separated by a comma",
@@ -352,7 +352,7 @@ class ConfigurationTest {
                         + " separated by commas",
                 "join | [h2]:1 | none, or HOST[:PORT], dns:NAME[:PORT] or multicast[:PORT],"
                         + " separated by commas",
-                "insecure-gossip | yes | true or false",
+                "insecure-gossip | 2 | true or false",
                 "http | 10.0.0.1:80 | off, or ADDRESS:PORT with a loopback address",
                 "dns | 0.0.0.0:53 | off, or ADDRESS:PORT with a loopback address",
                 "http | 127.0.0.1 | off, or ADDRESS:PORT with a loopback address",
@@ -429,20 +429,21 @@ class ConfigurationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"relays", "mesh_host", "epmd_port", "EPMD-PORT"})
-    void read_unknownKeyInFile_isRefusedWithItsLine(String key) {
+    @CsvSource({"relays, relay", "mesh_host, mesh-host", "jion, join", "EPMD-PORT, epmd-port"})
+    void read_unknownKeyInFile_isRefusedWithItsLine(String key, String meant) {
         assertThatExceptionOfType(ConfigurationException.class)
                 .isThrownBy(() -> of(Map.of(), Map.of(), "\n" + key + " = module\n"))
-                .withMessageStartingWith("unknown key '" + key + "' (expected: one of epmd-port, ")
-                .withMessageEndingWith("; from file " + file() + ":2)");
+                .withMessage(
+                        "unknown key '%s' (from file %s:2). Did you mean '%s'?",
+                        key, file(), meant);
     }
 
     @Test
     void read_unknownVariable_isRefused() {
         assertThatExceptionOfType(ConfigurationException.class)
                 .isThrownBy(() -> of(Map.of(), Map.of("EPMESH_RELAYS", "all", "OTHER", "x")))
-                .withMessageStartingWith("unknown variable 'EPMESH_RELAYS' (expected: one of ")
-                .withMessageEndingWith("; from the environment)");
+                .withMessageStartingWith("unknown variable 'EPMESH_RELAYS' (from the environment)")
+                .withMessageEndingWith("Did you mean 'EPMESH_RELAY'?");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.epmesh.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -9,9 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests files and variables as people, their editors and other programs write them.
@@ -71,5 +75,33 @@ class HandwrittenValuesTest {
     private Configuration read(Map<String, String> environment, String text) throws Exception {
         Path file = Files.writeString(directory.resolve("epmesh.conf"), text);
         return Configuration.of(Sources.read(Map.of(), Optional.of(file), environment), FACTS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"yes, true", "ON, true", "True, true", "No, false", "off, false"})
+    void truthValue_inOtherWords_isReadAsMeant(String text, boolean meant) {
+        assertThat(Syntax.BOOLEAN.read(text)).contains(meant);
+    }
+
+    @Test
+    void level_warn_isWarning() {
+        assertThat(Syntax.LEVEL.read("WARN")).contains(System.Logger.Level.WARNING);
+    }
+
+    @Test
+    void nearest_nothingIsSimilar_guessesNothing() {
+        assertThat(Spelling.nearest("cookie", List.of("relay", "join"))).isEmpty();
+    }
+
+    @Test
+    void hostNames_tooManyToGossip_areRefused() throws ConfigurationException {
+        String names =
+                IntStream.range(0, 800)
+                        .mapToObj(i -> "host-number-" + i)
+                        .collect(Collectors.joining(","));
+        Sources sources =
+                Sources.read(Map.of(ConfigurationKey.HOST_NAME, names), Optional.empty(), Map.of());
+        assertThatThrownBy(() -> Configuration.of(sources, HostFacts.read(Map.of())))
+                .hasMessageStartingWith("host-name: 800 names of ");
     }
 }
