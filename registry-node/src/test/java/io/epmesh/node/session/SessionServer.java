@@ -79,7 +79,8 @@ public final class SessionServer implements AutoCloseable {
         Runnable end =
                 () -> {
                     var _ = listener.close();
-                    var _ = channels.close();
+                    // In a later turn of the loop: NIO frees the port only at its next select.
+                    var _ = group.schedule(() -> channels.close(), 10, TimeUnit.MILLISECONDS);
                 };
         var _ = group.schedule(end, 300, TimeUnit.MILLISECONDS);
     }
