@@ -39,7 +39,7 @@ deb_make() {
     rm -rf "$stage/usr/lib/epmesh/share"
     ln -s ../lib/epmesh/bin/epmesh "$stage/usr/bin/epmesh"
     ln -s ../lib/epmesh/bin/epmd "$stage/usr/bin/epmd"
-    install -m 755 "$root/packaging/debian/divert" "$stage/usr/lib/epmesh/divert"
+    install -m 755 "$root/packaging/debian/"{divert,restrict} "$stage/usr/lib/epmesh/"
     install -m 755 "$root/packaging/debian/init" "$stage/etc/init.d/epmesh"
     install -m 644 "$root/packaging/debian/epmesh.conf" "$stage/etc/epmesh.conf"
     cp -R "$root/packaging/systemd/." "$units/"
