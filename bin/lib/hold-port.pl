@@ -58,6 +58,18 @@ sub value {
     return $options->{$key} // $ENV{$variable} // $ENV{$second // ''} // $settings->{$key};
 }
 
+# The restriction that the peer has kept in its data directory, as in KeptPort and HostFacts.
+sub kept_addresses {
+    my ($directory) = @_;
+    my $state = $ENV{XDG_STATE_HOME} // '';
+    $directory //= $< == 0         ? '/var/lib/epmesh'
+                 : $state =~ m{^/} ? "$state/epmesh"
+                 :                   (getpwuid($<))[7] . '/.local/state/epmesh';
+    give_up() if $directory =~ /^$|^["'\s]/;
+    open(my $file, '<', "$directory/epmd-address") or return 'all';
+    return <$file> =~ s/\s+$//r;
+}
+
 # The addresses in a list, as bytes.
 sub addresses {
     my ($list) = @_;
@@ -95,10 +107,11 @@ sub listeners {
     my $options = options(@_);
     my $settings = exists $options->{config} ? settings($options->{config}) : {};
     my $port = value($options, $settings, 'epmd-port', 'ERL_EPMD_PORT') // 4369;
-    my $list = value($options, $settings, 'epmd-address', 'ERL_EPMD_ADDRESS') // 'all';
+    my $list = value($options, $settings, 'epmd-address', 'ERL_EPMD_ADDRESS')
+        // kept_addresses(value($options, $settings, 'data-dir'));
     $port =~ /^[1-9][0-9]{0,4}$/ && $port < 65536 or give_up();
     # A takeover looks for another epmd at the port, and would find this one.
-    give_up() if (value($options, $settings, 'takeover') // 'false') ne 'false';
+    give_up() if (value($options, $settings, 'takeover') // 'false') !~ /^(false|no|off)$/i;
     if ($list eq 'all') {
         my @both = listener("\0" x 16, $port);
         return @both ? @both : listener("\0" x 4, $port);

@@ -4,15 +4,23 @@ import io.epmesh.epmd.Access.Wish;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 
 /// Who may do what: this host everything, others what [Access] allows. Owned by the event loop.
 final class Admission {
     private final Locality locality;
+    private final List<InetAddress> addresses;
     private final Access access;
     private final RequestCounters counters;
 
-    Admission(Locality locality, Access access, RequestCounters counters) {
+    /// @param addresses where to serve besides loopback; none means everywhere
+    Admission(
+            Locality locality,
+            List<InetAddress> addresses,
+            Access access,
+            RequestCounters counters) {
         this.locality = locality;
+        this.addresses = addresses;
         this.access = access;
         this.counters = counters;
     }
@@ -24,7 +32,21 @@ final class Admission {
     /// Whether to serve a connection at all. Checked before anything is read from it or set up for
     /// it, so a refusal costs only an accept and a close.
     boolean mayAsk(Channel channel) {
+        if (!isServed(local(channel))) {
+            counters.count(RequestCounters.Event.NOT_ALLOWED);
+            return false;
+        }
         return may(Wish.ASK, channel);
+    }
+
+    /// An inherited socket may listen on more addresses than the settings name.
+    private boolean isServed(InetAddress local) {
+        return addresses.isEmpty()
+                || local.isLoopbackAddress()
+                || addresses.contains(local)
+                || addresses.stream()
+                        .anyMatch(
+                                it -> it.isAnyLocalAddress() && it.getClass() == local.getClass());
     }
 
     boolean mayRegister(Channel channel) {

@@ -75,9 +75,10 @@ public final class EpmdServer implements AutoCloseable {
     /// Starts a server. It listens when this returns [StartResult.Started].
     ///
     /// If a service manager such as systemd has opened sockets for this process (`LISTEN_FDS` and
-    /// `LISTEN_PID` in the environment), the server uses them instead of the port and addresses in
-    /// the settings, unless that port is 0. If the manager asks for it (`NOTIFY_SOCKET`), [#ready]
-    /// sends it `READY=1`, and [#close] `STOPPING=1`.
+    /// `LISTEN_PID` in the environment), the server uses them unless the port in the settings is 0.
+    /// It disconnects clients that came to other addresses than those in the settings. If the
+    /// manager asks for it (`NOTIFY_SOCKET`), [#ready] sends it `READY=1`, and [#close]
+    /// `STOPPING=1`.
     ///
     /// @param settings how to listen and what to allow
     /// @param directory answers lookups and keeps registrations
@@ -147,7 +148,8 @@ public final class EpmdServer implements AutoCloseable {
         ChannelGroup channels = new DefaultChannelGroup("epmd", loop, true);
         PendingConnections pending = new PendingConnections(limits, counters, nanoTime);
         Locality locality = new Locality(nanoTime);
-        Admission admission = new Admission(locality, settings.access(), counters);
+        Admission admission =
+                new Admission(locality, settings.addresses(), settings.access(), counters);
         Registrations registrations =
                 new Registrations(
                         InstantSource.system(),
@@ -225,6 +227,11 @@ public final class EpmdServer implements AutoCloseable {
                                 manager));
             }
         };
+    }
+
+    /// {@return whether this process was started with listening sockets}
+    public static boolean inheritsSockets() {
+        return !(ServiceManager.ofThisProcess().sockets() instanceof InheritedSockets.None);
     }
 
     /// Tells the service manager, if there is one, that the whole process is ready.

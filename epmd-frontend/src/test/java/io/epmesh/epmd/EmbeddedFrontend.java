@@ -69,7 +69,11 @@ final class EmbeddedFrontend implements AutoCloseable {
                         registrations,
                         claims,
                         directory,
-                        new Admission(new Locality(System::nanoTime), Access.AS_EPMD, counters),
+                        new Admission(
+                                new Locality(System::nanoTime),
+                                List.of(),
+                                Access.AS_EPMD,
+                                counters),
                         counters,
                         Map.of(),
                         true);

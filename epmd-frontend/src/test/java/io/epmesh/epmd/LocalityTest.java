@@ -35,7 +35,8 @@ class LocalityTest {
 
     private final RequestCounters counters = new RequestCounters();
     private final Locality locality = new Locality(() -> 0);
-    private final Admission admission = new Admission(locality, Access.AS_EPMD, counters);
+    private final Admission admission =
+            new Admission(locality, List.of(), Access.AS_EPMD, counters);
 
     /// A connection that reports a given remote address.
     private static final class FarChannel extends EmbeddedChannel {

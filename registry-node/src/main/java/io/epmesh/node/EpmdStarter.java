@@ -10,12 +10,15 @@ import io.epmesh.epmd.EpmdSettings;
 import io.epmesh.epmd.Extension;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.StartResult;
+import io.epmesh.node.adoption.KeptPort;
 import io.epmesh.node.adoption.RecordedNode;
 import io.epmesh.node.adoption.RestartRecovery;
+import io.epmesh.node.adoption.Takeover;
 import io.epmesh.node.adoption.TakeoverCheck;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.kernel.AddressText;
+import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.kernel.SocketHolders;
 import io.epmesh.node.local.AccessRules;
@@ -43,6 +46,9 @@ final class EpmdStarter {
     private static final Logger LOG = System.getLogger(EpmdStarter.class.getName());
     private static final Duration REHEARSAL = Duration.ofSeconds(10);
 
+    /// How many epmds may take the port and be ended during one start.
+    private static final int MOST_INTRUDERS = 5;
+
     private final Configuration configuration;
     private final DistributionHandshake handshake;
     private final LocalNodes nodes;
@@ -51,6 +57,7 @@ final class EpmdStarter {
     private final MeshSessions sessions;
     private final Runnable stopRequested;
     private final UnaryOperator<Directory> detours;
+    private final KeptPort kept;
 
     /// @param stopRequested run when an epmd client stops this peer
     /// @param detours adds the answers that mappings and the relay change
@@ -71,13 +78,64 @@ final class EpmdStarter {
         this.sessions = sessions;
         this.stopRequested = stopRequested;
         this.detours = detours;
+        this.kept = new KeptPort(configuration);
     }
 
     /// The running server; empty if it could not start, with a sentence in the log.
     Optional<EpmdServer> start() throws InterruptedException, IOException {
-        if (!configuration.takeover()) {
-            return listen(configuration.epmd().port(), adopt(List.of()), List.of());
+        Optional<EpmdServer> server =
+                configuration.takeover() || hasLostPort() ? takeOver() : bind(adopt(List.of()));
+        server.ifPresent(it -> kept.served(it.port()));
+        return server;
+    }
+
+    /// Any `erl` starts an epmd if it finds the port free while the peer restarts.
+    private boolean hasLostPort() {
+        int port = configuration.epmd().port();
+        if (!kept.mayReclaim()
+                || EpmdServer.inheritsSockets()
+                || SocketHolders.listeningAt(port).stream()
+                        .noneMatch(SocketHolders.Holder::isEpmd)) {
+            return false;
         }
+        LOG.log(
+                Level.INFO,
+                "an epmd took port {0} while this peer was down: taking it back",
+                Integer.toString(port));
+        return true;
+    }
+
+    /// Opens the port. An epmd that has just taken it is ended, and its nodes register again.
+    private Optional<EpmdServer> bind(Adoptions adoptions) throws InterruptedException {
+        int port = configuration.epmd().port();
+        StartResult result = listen(port, adoptions, List.of());
+        for (int i = 0;
+                i < MOST_INTRUDERS
+                        && result instanceof StartResult.AddressInUse
+                        && endIntruder(port);
+                i++) {
+            result = listen(port, adoptions, List.of());
+        }
+        return started(result);
+    }
+
+    private boolean endIntruder(int port) throws InterruptedException {
+        if (!configuration.takeover() && !kept.mayReclaim()) {
+            return false;
+        }
+        Takeover takeover = new Takeover(port, ListeningSockets::read, handshake);
+        return switch (takeover.look()) {
+            case Takeover.Found.Nothing _ -> true;
+            case Takeover.Found.Foreign _ -> false;
+            case Takeover.Found.Epmd _ -> {
+                Optional<String> refusal = takeover.end();
+                LOG.log(Level.INFO, "an epmd has taken the port: {0}", refusal.orElse("ended it"));
+                yield refusal.isEmpty();
+            }
+        };
+    }
+
+    private Optional<EpmdServer> takeOver() throws InterruptedException, IOException {
         return switch (TakeoverCheck.prepare(configuration, handshake)) {
             case TakeoverCheck.Refused(String sentence) -> {
                 LOG.log(Level.ERROR, sentence);
@@ -96,23 +154,24 @@ final class EpmdStarter {
         int port = configuration.epmd().port();
         List<Integer> sockets = ready.sockets(addresses());
         Optional<EpmdServer> beside =
-                sockets.isEmpty() ? Optional.empty() : listen(port, adoptions, sockets);
+                sockets.isEmpty() ? Optional.empty() : started(listen(port, adoptions, sockets));
         if (!sockets.isEmpty() && beside.isEmpty()) {
             return Optional.empty();
         }
+        kept.keepAddresses();
         Optional<String> refusal = ready.end();
         if (refusal.isPresent()) {
             LOG.log(Level.ERROR, refusal.get());
             beside.ifPresent(EpmdServer::close);
             return Optional.empty();
         }
-        return beside.or(() -> listen(port, adoptions, List.of()));
+        return beside.isPresent() ? beside : bind(adoptions);
     }
 
     /// Serves on a free port for a moment. Problems show before the other epmd is ended, and all
     /// classes are loaded, so the port is without an epmd for only milliseconds.
     private boolean rehearse() {
-        Optional<EpmdServer> started = listen(0, Adoptions.NONE, List.of());
+        Optional<EpmdServer> started = started(listen(0, Adoptions.NONE, List.of()));
         if (started.isEmpty()) {
             return false;
         }
@@ -145,7 +204,7 @@ final class EpmdStarter {
         return List.copyOf(all);
     }
 
-    private Optional<EpmdServer> listen(int port, Adoptions adoptions, List<Integer> sockets) {
+    private StartResult listen(int port, Adoptions adoptions, List<Integer> sockets) {
         Map<Integer, Extension> extensions = Map.of(MeshSessions.OPCODE, sessions::accepted);
         Configuration.Epmd wanted = configuration.epmd();
         PeerAddresses peers = new PeerAddresses(replication::table);
@@ -174,7 +233,11 @@ final class EpmdStarter {
                                 source -> peers.contains(source) || access.mayRegister(source),
                                 stopRequested));
         Directory relayed = detours.apply(directory);
-        return switch (EpmdServer.start(settings, relayed, extensions, adoptions, sockets)) {
+        return EpmdServer.start(settings, relayed, extensions, adoptions, sockets);
+    }
+
+    private static Optional<EpmdServer> started(StartResult result) {
+        return switch (result) {
             case StartResult.Started(EpmdServer server) -> Optional.of(server);
             case StartResult.AddressInUse(InetSocketAddress address) -> {
                 LOG.log(

@@ -47,6 +47,9 @@ public final class EpmdImport {
                 case Takeover.Found.Foreign(String reason) -> refuse(reason);
                 case Takeover.Found.Epmd(List<RecordedNode> nodes) -> {
                     int code = write(configuration.dataDir(), nodes);
+                    if (code == 0) {
+                        new KeptPort(configuration).keepAddresses();
+                    }
                     yield code == 0 && configuration.takeover() ? end(takeover) : code;
                 }
             };

@@ -61,6 +61,10 @@ public final class PeerRelay implements AutoCloseable {
                         key,
                         target -> FullName.read(target).flatMap(places::here));
         Relay relay = Relay.start(Optional.of(tunnel), RelayLimits.DEFAULTS, sources);
+        System.getLogger(PeerRelay.class.getName())
+                .log(
+                        System.Logger.Level.INFO,
+                        "the relay is on: connections through it end when this peer stops");
         String host = configuration.host().names().getFirst();
         RelayRoutes routes = new RelayRoutes(relay, places, lookup, configuration.relay(), host);
         return new PeerRelay(relay, routes, new RelayCables(relay, lookup.table()));

@@ -1,10 +1,12 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.node.Daemon;
+import io.epmesh.node.adoption.KeptPort;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.log.DaemonLog;
 import java.io.IOException;
@@ -21,6 +23,7 @@ final class StartCommand implements Command {
     private final Starter starter;
     private final Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
     private @Nullable Path config;
+    private boolean imports;
 
     private StartCommand(String meaning, Terminal terminal, Starter starter) {
         this.meaning = meaning;
@@ -47,11 +50,14 @@ final class StartCommand implements Command {
 
     /// The command `import`, which records the names for the next start to adopt.
     static Command importing(Terminal terminal, Starter starter) {
-        return new StartCommand(
-                "Saves the names of the epmd on this host in data-dir, for the next start to"
-                        + " adopt. With --takeover, it also stops that epmd.",
-                terminal,
-                starter);
+        StartCommand command =
+                new StartCommand(
+                        "Saves the names of the epmd on this host in data-dir, for the next start"
+                                + " to adopt. With --takeover, it also stops that epmd.",
+                        terminal,
+                        starter);
+        command.imports = true;
+        return command;
     }
 
     @Override
@@ -78,11 +84,7 @@ final class StartCommand implements Command {
         Daemon.load();
         Configuration configuration;
         try {
-            configuration =
-                    Configuration.of(
-                            Sources.read(
-                                    flags, Optional.ofNullable(config), terminal.environment()),
-                            HostFacts.read(terminal.environment()));
+            configuration = configuration();
             DaemonLog.setUp(
                     configuration.logLevel(), configuration.logFormat(), configuration.logFile());
         } catch (ConfigurationException | IOException e) {
@@ -94,5 +96,18 @@ final class StartCommand implements Command {
         } finally {
             DaemonLog.flush();
         }
+    }
+
+    /// A peer keeps the restriction of the epmd that it replaces, unless the operator gives
+    /// another.
+    private Configuration configuration() throws ConfigurationException {
+        Sources sources = Sources.read(flags, Optional.ofNullable(config), terminal.environment());
+        HostFacts facts = HostFacts.read(terminal.environment());
+        Configuration given = Configuration.of(sources, facts);
+        KeptPort kept = new KeptPort(given);
+        Optional<Setting> running =
+                imports || given.takeover() ? kept.addressesOfRunningEpmd() : Optional.empty();
+        Optional<Setting> addresses = running.isPresent() ? running : kept.keptAddresses();
+        return addresses.isEmpty() ? given : Configuration.of(sources.with(addresses.get()), facts);
     }
 }

@@ -40,7 +40,7 @@ public enum ConfigurationKey {
     METRICS("ADDRESS:PORT", null, "address of metrics and health checks for other hosts, or off"),
     DNS("ADDRESS:PORT", null, "loopback address of the name server for nodes, or off"),
     STATIC_PORT("RULES", null, "port of unregistered nodes, PORT or GLOB=PORT,…"),
-    RELAY("MODE", null, "lookups that go through cables: off, module or all"),
+    RELAY("MODE", null, "connections to relay, which end with the peer: off, module or all"),
     MESH_HOST("SHORT[,DOTTED]", null, "host part of nodes that are found on any host"),
     RELAY_PORT("PORT", null, "port for connections between relays"),
     CABLE_PORTS(

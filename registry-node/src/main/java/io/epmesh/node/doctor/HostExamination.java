@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /// Examines this host: its peer's configuration, whether the peer runs, and how it reaches the
@@ -37,6 +38,7 @@ final class HostExamination {
         if (answer instanceof PortOccupant.Peer peer) {
             exposure(peer);
             new CablePorts(configuration, network, findings).run();
+            relay();
             company.run(peer);
             namespaces();
         }
@@ -156,16 +158,8 @@ final class HostExamination {
     }
 
     private void exposure(PortOccupant.Peer peer) {
-        boolean everywhere = peer.value("epmd-address").equals("all");
-        if (everywhere && peer.value("epmd-allow").equals("any")) {
-            findings.improvable(
-                    "epmd-allow",
-                    "any host that can reach this one can list its nodes",
-                    "epmd-allow = peers, once all hosts of the cluster have a peer; until then"
-                            + " their network, such as 10.0.0.0/8");
-        } else {
-            well("epmd-allow", "only allowed hosts can list this host's nodes");
-        }
+        new EpmdExposure(configuration.epmd(), network.bound(configuration.epmd().port()), findings)
+                .run(peer);
         Configuration.Gossip gossip = configuration.gossip();
         if (gossip.keyFile().isEmpty() && !gossip.address().isLoopbackAddress()) {
             findings.improvable(
@@ -184,6 +178,21 @@ final class HostExamination {
                                             + " library for 64-bit Linux with glibc did not load: "
                                             + reason));
         }
+    }
+
+    private void relay() {
+        if (!configuration.relay().isOn()) {
+            return;
+        }
+        OptionalLong cables =
+                network.cables(
+                        configuration.epmd().port(), configuration.host().names().getFirst());
+        findings.improvable(
+                "relay",
+                "connections between nodes that end if this peer stops: "
+                        + (cables.isPresent() ? cables.getAsLong() : "it did not say how many"),
+                "Mnesia, RabbitMQ and ejabberd take that for a partition: stop this host's nodes"
+                        + " before you restart or upgrade the peer");
     }
 
     /// A node with its own network does not find the peer on its loopback.

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// The questions of an examination to its surroundings. Each takes a few seconds at most. Reasons
 /// are the system's messages, without the address.
@@ -30,6 +31,12 @@ interface Surroundings {
     /// The program that listens at a port of this host, unless it is the one that has the peer's.
     /// Empty if there is none, or if the system does not say.
     Optional<String> otherHolder(int port, int peersPort);
+
+    /// The addresses that listen at a port of this host; none if the system does not say.
+    List<InetAddress> bound(int port);
+
+    /// Asks the peer at a port of this host how many cables the relay of a host has.
+    OptionalLong cables(int port, String host);
 
     /// Greets the gossip port of a peer with a key, or as a stranger without one.
     KeyCheck greet(InetSocketAddress gossip, Optional<Path> keyFile);

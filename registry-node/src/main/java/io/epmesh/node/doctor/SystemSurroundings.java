@@ -5,6 +5,7 @@ import io.epmesh.epmd.EpmdResult;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.kernel.SocketHolders;
 import io.epmesh.node.naming.NodeEntry;
@@ -23,6 +24,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -120,6 +123,25 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
         return all.stream().anyMatch(peers::contains)
                 ? Optional.empty()
                 : all.stream().map(SocketHolders.Holder::toString).findFirst();
+    }
+
+    @Override
+    public List<InetAddress> bound(int port) {
+        return ListeningSockets.read(Set.of(port)).stream()
+                .flatMap(sockets -> sockets.at(port).stream())
+                .map(ListeningSockets.Listener::address)
+                .toList();
+    }
+
+    @Override
+    public OptionalLong cables(int port, String host) {
+        try (MeshClient client =
+                MeshClient.connect(LOOPBACK.getHostAddress(), port, MeshClient.TIMEOUT)) {
+            return OptionalLong.of(
+                    client.cables().cables().stream().filter(it -> it.peer().equals(host)).count());
+        } catch (MeshClientException e) {
+            return OptionalLong.empty();
+        }
     }
 
     @Override

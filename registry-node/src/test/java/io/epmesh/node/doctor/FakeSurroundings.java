@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /// Surroundings that a test sets up. All else is unknown and cannot be reached.
@@ -101,5 +102,15 @@ final class FakeSurroundings implements Surroundings {
     @Override
     public HandshakeResult ask(InetSocketAddress node) {
         return greetings.getOrDefault(node, new HandshakeResult.Refused("Connection refused"));
+    }
+
+    @Override
+    public List<InetAddress> bound(int port) {
+        return List.of();
+    }
+
+    @Override
+    public OptionalLong cables(int port, String host) {
+        return OptionalLong.of(0);
     }
 }

@@ -1,0 +1,186 @@
+package io.epmesh.node.adoption;
+
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.config.Setting;
+import io.epmesh.node.kernel.AddressText;
+import io.epmesh.node.kernel.ListeningSockets;
+import io.epmesh.node.kernel.ListeningSockets.Listener;
+import io.epmesh.node.kernel.OwnAddresses;
+import io.epmesh.node.kernel.SocketHolders;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// What the data directory keeps about the EPMD port, in two files of one line.
+///
+/// - `epmd-port`: the port that the peer has served. It may take that port back from an epmd.
+/// - `epmd-address`: the addresses to which a replaced epmd was restricted. They are the default of
+///   that key until the operator sets it. The launcher and the Debian package read this file too.
+public final class KeptPort {
+    private static final Logger LOG = System.getLogger(KeptPort.class.getName());
+    private static final InetAddress ANY_V4 = InetAddress.ofLiteral("0.0.0.0");
+    private static final InetAddress ANY_V6 = InetAddress.ofLiteral("::");
+    private static final int PROBE_MILLIS = 1_000;
+
+    private final Configuration configuration;
+    private final Path portFile;
+    private final Path addressFile;
+
+    public KeptPort(Configuration configuration) {
+        this.configuration = configuration;
+        this.portFile = configuration.dataDir().resolve("epmd-port");
+        this.addressFile = configuration.dataDir().resolve("epmd-address");
+    }
+
+    /// The kept value of `epmd-address`, if the operator has given none.
+    ///
+    /// @throws ConfigurationException if it cannot be read: the port must not open by accident
+    public Optional<Setting> keptAddresses() throws ConfigurationException {
+        if (!configuration.isDefault(ConfigurationKey.EPMD_ADDRESS)) {
+            return Optional.empty();
+        }
+        try {
+            return read(addressFile).map(this::setting);
+        } catch (IOException e) {
+            throw new ConfigurationException(
+                    "epmd-address: cannot read %s. Make it readable, or set epmd-address"
+                            .formatted(addressFile));
+        }
+    }
+
+    /// The value of `epmd-address` that matches the running epmd, if that is restricted and the
+    /// operator has given none.
+    public Optional<Setting> addressesOfRunningEpmd() {
+        if (!configuration.isDefault(ConfigurationKey.EPMD_ADDRESS)) {
+            return Optional.empty();
+        }
+        int port = configuration.epmd().port();
+        return restriction(
+                        ListeningSockets.read(Set.of(port))
+                                .map(all -> ofOthers(all.at(port)))
+                                .orElseGet(() -> probed(port)))
+                .map(this::setting);
+    }
+
+    private static List<InetAddress> ofOthers(List<Listener> listeners) {
+        Set<Long> inodes = listeners.stream().map(Listener::inode).collect(Collectors.toSet());
+        return SocketHolders.isOneOfThem(inodes)
+                ? List.of()
+                : listeners.stream().map(Listener::address).toList();
+    }
+
+    /// For systems that do not list their sockets: tries the addresses of this host.
+    private static List<InetAddress> probed(int port) {
+        List<InetAddress> own = new ArrayList<>(OwnAddresses.beyondThisHost());
+        own.add(OwnAddresses.loopback());
+        List<InetAddress> open = own.stream().filter(it -> accepts(it, port)).toList();
+        return own.size() > 1 && open.equals(own) ? List.of(ANY_V6) : open;
+    }
+
+    private static boolean accepts(InetAddress address, int port) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address, port), PROBE_MILLIS);
+            return true;
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
+    /// The addresses as a list; empty if they cover everything. An epmd always answers on
+    /// 127.0.0.1, so `::` alone is a socket for both families.
+    static Optional<String> restriction(List<InetAddress> bound) {
+        if (bound.isEmpty()
+                || (bound.contains(ANY_V6) && (bound.size() == 1 || bound.contains(ANY_V4)))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                bound.stream()
+                        .map(it -> AddressText.brief(it.getHostAddress()))
+                        .sorted()
+                        .collect(Collectors.joining(",")));
+    }
+
+    /// Whether the peer has served this port before, and `takeover` is not set either way.
+    public boolean mayReclaim() {
+        try {
+            return configuration.isDefault(ConfigurationKey.TAKEOVER)
+                    && read(portFile).equals(Optional.of("" + configuration.epmd().port()));
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "cannot read {0}: {1}", portFile, e.toString());
+            return false;
+        }
+    }
+
+    /// Saves an inherited restriction. Call it before the other epmd is ended.
+    public void keepAddresses() {
+        inherited().ifPresent(it -> write(addressFile, Optional.of(it.value())));
+    }
+
+    /// Records that the peer serves a port.
+    public void served(int port) {
+        write(portFile, Optional.of("" + port));
+        inherited()
+                .ifPresentOrElse(
+                        it ->
+                                LOG.log(
+                                        Level.INFO,
+                                        "epmd-address: {0}, like the epmd that this peer replaced."
+                                                + " Set epmd-address to change that",
+                                        it.value()),
+                        () -> write(addressFile, Optional.empty()));
+    }
+
+    private Optional<Setting> inherited() {
+        String origin = origin();
+        return configuration.settings().stream().filter(it -> it.origin().equals(origin)).findAny();
+    }
+
+    private Setting setting(String addresses) {
+        return new Setting(ConfigurationKey.EPMD_ADDRESS.key(), addresses, origin());
+    }
+
+    private String origin() {
+        return "file " + addressFile + ":1";
+    }
+
+    private static Optional<String> read(Path file) throws IOException {
+        return Files.exists(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
+    }
+
+    /// Replaces or removes a file, unless it is right already. A peer also runs without a disk.
+    private static void write(Path file, Optional<String> line) {
+        try {
+            if (read(file).equals(line)) {
+                return;
+            }
+            if (line.isEmpty()) {
+                Files.delete(file);
+                return;
+            }
+            Path next = file.resolveSibling(file.getFileName() + ".new");
+            Files.deleteIfExists(next);
+            Files.writeString(
+                    next,
+                    line.get() + "\n",
+                    StandardOpenOption.CREATE_NEW,
+                    StandardOpenOption.DSYNC);
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "cannot update {0} for the next start: {1}", file, e.toString());
+        }
+    }
+}

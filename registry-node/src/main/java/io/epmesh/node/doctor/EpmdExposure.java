@@ -1,0 +1,42 @@
+package io.epmesh.node.doctor;
+
+import io.epmesh.node.config.Configuration;
+import java.net.InetAddress;
+import java.util.List;
+
+/// Checks who can list this host's nodes. It judges by the sockets that are bound, which a socket
+/// unit opens whatever `epmd-address` says.
+///
+/// @param epmd as the peer is configured
+/// @param bound addresses of the sockets; none if the system does not list them
+/// @param findings receives the results
+record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, Diagnoses findings) {
+    void run(PortOccupant.Peer peer) {
+        List<InetAddress> wanted = epmd.addresses();
+        if (!wanted.isEmpty()
+                && bound.stream().anyMatch(it -> !it.isLoopbackAddress() && !wanted.contains(it))) {
+            findings.improvable(
+                    "epmd-address",
+                    "port %d is open on more addresses than %s"
+                            .formatted(epmd.port(), peer.value("epmd-address")),
+                    "the peer disconnects clients there; to close the port, set ListenStream with"
+                            + " 'systemctl edit epmesh.socket'");
+        } else if (isLoopback(bound.isEmpty() ? wanted : bound)) {
+            findings.well("epmd-allow", "the port listens on loopback only");
+            return;
+        }
+        if (!peer.value("epmd-allow").equals("any")) {
+            findings.well("epmd-allow", "only allowed hosts can list this host's nodes");
+        } else if (!isLoopback(wanted)) {
+            findings.improvable(
+                    "epmd-allow",
+                    "any host that can reach this one can list its nodes",
+                    "epmd-allow = peers, once all hosts of the cluster have a peer; until then"
+                            + " their network, such as 10.0.0.0/8");
+        }
+    }
+
+    private static boolean isLoopback(List<InetAddress> addresses) {
+        return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);
+    }
+}
