@@ -39,14 +39,19 @@ public final class Limits {
     /// Dots that one write supersedes: concurrent writes of one key that its writer saw.
     public static final int SUPERSEDED = 4_096;
 
-    /// Bytes of one message before it is split into parts.
-    public static final int MESSAGE_BYTES = 64 << 20;
+    /// Bytes of one message before it is split into parts. The largest is the state of a writer of
+    /// an older peer: 32 MiB of mappings, and their framing.
+    public static final int MESSAGE_BYTES = 40 << 20;
 
     /// Bytes of a part's slice, and of the longest message that is not split.
     public static final int PART_BYTES = 32 << 10;
 
     /// Bytes of all messages that are being reassembled.
-    public static final int REASSEMBLY_BYTES = 128 << 20;
+    public static final int REASSEMBLY_BYTES = 64 << 20;
+
+    /// Bytes that wait to be sent, to all peers together: the largest message, and room for small
+    /// ones. With reassembly and the inbox, messages under way take half a heap of 256 MiB at most.
+    public static final int UNSENT_BYTES = 46 << 20;
 
     /// Deltas of its own entries that an owner keeps for peers that lag behind.
     public static final int DELTAS = 256;

@@ -15,7 +15,7 @@ final class LargeAnswers {
     private static final long NANOS_PER_BYTE = 1_000;
 
     /// Limit for all of them together. Beyond it, peers must ask again later.
-    static final long BYTES = 64 << 20;
+    static final long BYTES = Limits.MESSAGE_BYTES;
 
     /// @param incarnation of the asker, since a restarted one has lost what it was sent
     /// @param owner of the entries; empty for the mappings

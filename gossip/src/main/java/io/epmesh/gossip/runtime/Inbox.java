@@ -22,7 +22,7 @@ final class Inbox {
     private static final int SIZE = 16_384;
 
     /// Limit for messages, since a full queue of large ones would fill a peer's memory.
-    static final long BYTES = 64 << 20;
+    static final long BYTES = 18 << 20;
 
     /// Events that are taken at once, before their effects are carried out.
     private static final int HANDFUL = 1_000;

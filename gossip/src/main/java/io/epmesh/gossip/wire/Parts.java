@@ -4,6 +4,7 @@ import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.wire.Message.Part;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -102,13 +103,13 @@ public final class Parts {
             return Optional.empty();
         }
         drop(stream, collected);
-        WireWriter whole = new WireWriter();
+        ByteBuffer whole = ByteBuffer.allocate(collected.bytes);
         for (Bytes slice : collected.slices) {
             if (slice != null) {
-                whole.raw(slice.unsafeArray());
+                whole.put(slice.unsafeArray());
             }
         }
-        return Optional.of(whole.toArray());
+        return Optional.of(whole.array());
     }
 
     /// Drops messages whose next part is overdue.

@@ -70,7 +70,7 @@ class LargeAnswersTest {
 
     @Test
     void answers_beyondWhatMayBeOnItsWay_wait() {
-        assertThat(maySend(ASKER, "none", 40 * MIB, NOW)).isTrue();
+        assertThat(maySend(ASKER, "none", 16 * MIB, NOW)).isTrue();
         Header other = new Header(new PeerId(3, 3), new Beat(1, 1), 1);
         assertThat(maySend(other, "none", 30 * MIB, NOW)).isFalse();
         assertThat(maySend(other, "none", 20 * MIB, NOW)).isTrue();
