@@ -1,6 +1,7 @@
 /// Replicates opaque, typed values between peers. Independent of Erlang.
 module io.epmesh.gossip {
     requires static transitive org.jspecify;
+    requires com.github.benmanes.caffeine;
     requires transitive io.netty.buffer;
     requires io.netty.codec;
     requires transitive io.netty.common;

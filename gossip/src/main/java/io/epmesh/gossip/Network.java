@@ -1,5 +1,7 @@
 package io.epmesh.gossip;
 
+import java.util.Set;
+
 /// Carries messages between peers, best effort: they may be lost, duplicated or reordered. Callers
 /// repair what is missing.
 ///
@@ -12,17 +14,32 @@ public interface Network extends AutoCloseable {
     /// @throws IllegalStateException if already started
     void start(Listener listener);
 
-    /// Sends to one peer, at the last known address of its newest incarnation. Never blocks. A
-    /// message that cannot be sent is dropped and counted.
+    /// Sends to one peer, on a connection with its newest incarnation or at its last known address.
+    /// Never blocks. A message that cannot be sent is dropped and counted.
     ///
     /// @param to the receiver; messages to this peer itself are dropped
     /// @param message owned by the network from now on, must not be changed
     void send(PeerId to, byte[] message);
 
-    /// Sends to the next address where an unknown peer may be. Does nothing if there is none.
+    /// Sends to one run of a peer. After a host was cloned, that need not be the newest.
+    ///
+    /// @param to the receiver
+    /// @param incarnation its newest one, or one that has just spoken
+    /// @param message owned by the network from now on, must not be changed
+    default void send(PeerId to, long incarnation, byte[] message) {
+        send(to, message);
+    }
+
+    /// Sends to a few addresses where a peer may be that is not in the [#view]. Does nothing if
+    /// none is due.
     ///
     /// @param message owned by the network from now on, must not be changed
     void sendToStranger(byte[] message);
+
+    /// Tells the network which peers count as running, so that it looks for others elsewhere.
+    ///
+    /// @param living without this peer
+    default void view(Set<PeerId> living) {}
 
     /// Shuts down gracefully within 2 s, and frees everything. Idempotent.
     @Override

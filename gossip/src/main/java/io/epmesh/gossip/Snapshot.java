@@ -1,5 +1,7 @@
 package io.epmesh.gossip;
 
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.pcollections.PMap;
 
 /// All replicated state at one moment. Immutable and thread-safe.
@@ -8,6 +10,14 @@ import org.pcollections.PMap;
 /// @param owners by id, including this peer and those that have left
 /// @param mappings by key
 public record Snapshot(PeerId self, PMap<PeerId, OwnerView> owners, PMap<Key, Mapping> mappings) {
+    /// {@return the other peers that are running}
+    public Set<PeerId> livingOthers() {
+        return owners.values().stream()
+                .filter(it -> it.phase() == Phase.LIVING && !it.id().equals(self))
+                .map(OwnerView::id)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     /// Whether an owner is running.
     public enum Phase {
         /// It is running, and its entries are current.

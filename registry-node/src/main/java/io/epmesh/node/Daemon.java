@@ -20,7 +20,6 @@ import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.dns.PeerDns;
-import io.epmesh.node.doctor.Doctor;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.http.Health;
 import io.epmesh.node.http.HttpPorts;
@@ -35,7 +34,6 @@ import io.epmesh.node.mesh.DataDirectory;
 import io.epmesh.node.mesh.OrphanVerification;
 import io.epmesh.node.mesh.ReplicatedMesh;
 import io.epmesh.node.mesh.Replication;
-import io.epmesh.node.mesh.Seeds;
 import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.node.session.MeshSessions;
 import io.epmesh.node.tasks.TaskThread;
@@ -48,6 +46,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.security.Security;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -63,8 +62,6 @@ public final class Daemon {
     /// Time for a leaving peer's last messages to reach the others.
     private static final long FAREWELL_MILLIS = 300;
 
-    private static final long SOLITUDE_MILLIS = 10_000;
-
     static {
         // otherwise Netty tries three other libraries first
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
@@ -78,7 +75,6 @@ public final class Daemon {
     private final DistributionHandshake handshake =
             new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE);
     private final LocalNodes nodes;
-    private final Seeds seeds;
     private final ReachableAddress reachable;
     private final HostAliases aliases = new HostAliases();
     private final RestartRecovery adoption;
@@ -103,6 +99,9 @@ public final class Daemon {
     /// Loads what a peer needs first, on its own thread, mostly while the configuration is still
     /// being read.
     public static void load() {
+        // Read at the first lookup. By default a changed DNS record would stay hidden for 30 s.
+        Security.setProperty("networkaddress.cache.ttl", "2");
+        Security.setProperty("networkaddress.cache.negative.ttl", "2");
         Thread.ofPlatform()
                 .name("load")
                 .daemon()
@@ -155,14 +154,10 @@ public final class Daemon {
         this.operator = operator;
         this.key = TunnelKey.of(key);
         this.nodes = new LocalNodes(description());
-        this.seeds = new Seeds(configuration.gossip().join(), InetAddress::getAllByName);
         this.reachable =
                 new ReachableAddress(
                         configuration.gossip().address(),
-                        () ->
-                                seeds.addresses().stream()
-                                        .map(InetSocketAddress::getAddress)
-                                        .toList());
+                        () -> network.map(JGroupsNetwork::namedHosts).orElse(List.of()));
         this.replication =
                 new Replication(
                         configuration.dataDir(), nodes, this::network, lifetime::stopForBug);
@@ -195,7 +190,8 @@ public final class Daemon {
                         new Convergence(
                                 replication::table,
                                 replication::running,
-                                task -> later(task, Convergence.AGAIN_MILLIS)),
+                                task -> later(task, Convergence.AGAIN_MILLIS),
+                                () -> network.map(JGroupsNetwork::problems).orElse(List.of())),
                         cuts,
                         configuration.staticPorts(),
                         resolver,
@@ -272,26 +268,8 @@ public final class Daemon {
                 http.address().map(AddressText::text).orElse("off"),
                 relay.map(PeerRelay::address).map(AddressText::text).orElse("off"),
                 replication.identity().peer());
-        later(this::explainSolitude, SOLITUDE_MILLIS);
         up.accept(new Ports(epmd.get().port(), http.address()));
         return lifetime.await(() -> close(List.of(http, epmd.get())));
-    }
-
-    /// Logs why a peer that should join others has met none so far.
-    private void explainSolitude() {
-        if (replication.table().descriptions().size() < 2) {
-            Thread.ofVirtual()
-                    .name("join-check")
-                    .start(() ->
-                            Doctor.join(configuration)
-                                    .forEach(it ->
-                                            LOG.log(
-                                                    Level.WARNING,
-                                                    "{0}: {1}: {2}",
-                                                    it.step(),
-                                                    it.text(),
-                                                    it.advice())));
-        }
     }
 
     private Health health(EpmdServer epmd, MeshSessions sessions) {
@@ -362,9 +340,8 @@ public final class Daemon {
                                 identity.peer(),
                                 identity.incarnation(),
                                 this::place,
-                                new JGroupsSettings.Seeds(
-                                        seeds::addresses,
-                                        seeds.beaconPort(),
+                                new JGroupsSettings.Join(
+                                        gossip.join(),
                                         Optional.of(configuration.dataDir().resolve("peers"))),
                                 gossip.keyFile()),
                         this::gossipBound,

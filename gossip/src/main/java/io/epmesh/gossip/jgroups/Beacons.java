@@ -1,5 +1,8 @@
 package io.epmesh.gossip.jgroups;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -12,15 +15,17 @@ import java.net.MulticastSocket;
 import java.net.NetworkInterface;
 import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
-/// Finds the peers of this network by UDP multicast, without seeds. A peer asks when it starts and
-/// then every ten seconds or so, so that islands find each other. Peers that hear it send their
-/// address, at most once a second. Packets stay on the link.
+/// Finds the peers of this network by UDP multicast, without seeds. [BeaconTimer] says when a peer
+/// sends. Packets stay on the link.
 ///
 /// The thread `gossip-beacon` owns the sockets.
 final class Beacons implements AutoCloseable {
@@ -31,25 +36,32 @@ final class Beacons implements AutoCloseable {
 
     private static final InetAddress GROUP_IPV6 = InetAddress.ofLiteral("ff12::4550:4d42");
 
-    private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final int MAX_HEARD = 64;
 
-    /// The first beacons are sent in quick succession, since a datagram may be lost.
-    private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+    /// An island that is still there sends several beacons in this time.
+    private static final Duration HEARD_FOR = Duration.ofSeconds(30);
 
-    private static final int FIRST_ROUNDS = 3;
-    private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /// What beacons need of the mesh. Called on the thread `gossip-beacon`.
+    ///
+    /// @param isMember whether a peer is a living member
+    /// @param heard receives the addresses of recent beacons
+    record Mesh(Predicate<PeerId> isMember, Consumer<List<InetSocketAddress>> heard) {}
 
     private final Beacon own;
     private final InetSocketAddress group;
     private final InetAddress source;
     private final MulticastSocket receiver;
     private final DatagramSocket sender;
-    private final Consumer<InetSocketAddress> heard;
+    private final Mesh mesh;
     private final byte[] buffer = new byte[Beacon.MAX_LENGTH + 1];
+    private final BeaconTimer timer = new BeaconTimer(new SplittableRandom(), System.nanoTime());
+    private final Cache<InetSocketAddress, PeerId> heard =
+            Caffeine.newBuilder()
+                    .maximumSize(MAX_HEARD)
+                    .expireAfterWrite(HEARD_FOR)
+                    .executor(Runnable::run)
+                    .build();
     private volatile Optional<MeshKey> key;
-    private int rounds;
-    private long nextAsk;
-    private long lastTold;
     private boolean complained;
 
     private Beacons(
@@ -57,14 +69,14 @@ final class Beacons implements AutoCloseable {
             InetSocketAddress group,
             InetAddress source,
             Optional<MeshKey> key,
-            Consumer<InetSocketAddress> heard,
+            Mesh mesh,
             MulticastSocket receiver,
             DatagramSocket sender) {
         this.own = own;
         this.group = group;
         this.source = source;
         this.key = key;
-        this.heard = heard;
+        this.mesh = mesh;
         this.receiver = receiver;
         this.sender = sender;
     }
@@ -74,14 +86,8 @@ final class Beacons implements AutoCloseable {
     /// @param own where this peer listens
     /// @param source address that it listens on; its network is used
     /// @param port of the beacons
-    /// @param heard receives addresses on the thread `gossip-beacon`
     /// @throws IOException if multicast is not available
-    static Beacons start(
-            Beacon own,
-            InetAddress source,
-            int port,
-            Optional<MeshKey> key,
-            Consumer<InetSocketAddress> heard)
+    static Beacons start(Beacon own, InetAddress source, int port, Optional<MeshKey> key, Mesh mesh)
             throws IOException {
         InetAddress address = source instanceof Inet6Address ? GROUP_IPV6 : GROUP_IPV4;
         InetSocketAddress group = new InetSocketAddress(address, port);
@@ -98,7 +104,7 @@ final class Beacons implements AutoCloseable {
             DatagramSocket sender = new DatagramSocket(new InetSocketAddress(source, 0));
             sender.setOption(StandardSocketOptions.IP_MULTICAST_IF, network);
             sender.setOption(StandardSocketOptions.IP_MULTICAST_TTL, 1);
-            Beacons beacons = new Beacons(own, group, source, key, heard, receiver, sender);
+            Beacons beacons = new Beacons(own, group, source, key, mesh, receiver, sender);
             Thread.ofPlatform().daemon().name("gossip-beacon").start(beacons::run);
             return beacons;
         } catch (IOException e) {
@@ -120,36 +126,34 @@ final class Beacons implements AutoCloseable {
     }
 
     private void run() {
-        nextAsk = System.nanoTime();
-        lastTold = nextAsk - TELL_NANOS;
         DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
         while (!receiver.isClosed()) {
             try {
-                askWhenDue();
+                mesh.heard().accept(List.copyOf(heard.asMap().keySet()));
+                sendWhenDue();
                 packet.setLength(buffer.length);
                 receiver.receive(packet);
                 hear(packet);
             } catch (SocketTimeoutException _) {
-                // time to ask
+                // time to send
             } catch (IOException e) {
                 complain(e);
             }
         }
     }
 
-    private void askWhenDue() throws IOException {
+    private void sendWhenDue() throws IOException {
         long now = System.nanoTime();
-        if (now - nextAsk >= 0) {
-            long pause = rounds < FIRST_ROUNDS ? FIRST_NANOS : ASK_NANOS;
-            rounds++;
-            nextAsk = now + pause + ThreadLocalRandom.current().nextLong(pause / 2);
-            send(true);
+        if (timer.dueIn(now) <= 0) {
+            boolean asks = timer.asks();
+            timer.spoken(now);
+            send(asks);
         }
-        long wait = TimeUnit.NANOSECONDS.toMillis(nextAsk - System.nanoTime());
+        long wait = TimeUnit.NANOSECONDS.toMillis(timer.dueIn(now));
         receiver.setSoTimeout((int) Math.max(1, wait));
     }
 
-    private void hear(DatagramPacket packet) throws IOException {
+    private void hear(DatagramPacket packet) {
         InetAddress from = packet.getAddress();
         byte[] datagram = Arrays.copyOf(packet.getData(), packet.getLength());
         Optional<Beacon> read = Beacon.decode(datagram, from, key);
@@ -158,11 +162,12 @@ final class Beacons implements AutoCloseable {
                 || read.get().peer().equals(own.peer())) {
             return;
         }
-        heard.accept(new InetSocketAddress(from, read.get().port()));
-        long now = System.nanoTime();
-        if (read.get().asks() && now - lastTold >= TELL_NANOS) {
-            lastTold = now;
-            send(false);
+        Beacon beacon = read.get();
+        heard.put(new InetSocketAddress(from, beacon.port()), beacon.peer());
+        if (beacon.asks()) {
+            timer.asked(System.nanoTime());
+        } else if (mesh.isMember().test(beacon.peer())) {
+            timer.spoken(System.nanoTime());
         }
     }
 

@@ -1,37 +1,34 @@
 package io.epmesh.gossip.jgroups;
 
+import io.epmesh.gossip.JoinProblem;
+import io.epmesh.gossip.JoinTarget;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.Destination;
 import io.epmesh.gossip.transport.GossipPort;
 import io.epmesh.gossip.transport.Hello;
 import io.epmesh.gossip.transport.KeyFile;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Arrays;
-import java.util.HexFormat;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jgroups.Address;
-import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
-import org.jgroups.Message;
-import org.jgroups.Message.Flag;
-import org.jgroups.Message.TransientFlag;
-import org.jgroups.Receiver;
-import org.jgroups.conf.ClassConfigurator;
-import org.jgroups.protocols.TCPPING;
-import org.jgroups.stack.AddressGenerator;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 
-/// A [Network] over a JGroups channel, which has no protocol except its transport
-/// ([NettyTransport]). Callers find out themselves which peers are running.
+/// A [Network] over a JGroups channel: [NettyTransport] at the bottom, [MembershipProtocol] on top.
 ///
 /// The thread `gossip-join` owns the channel from the first attempt to listen until it is closed.
 /// This thread and the event loop of the [GossipPort] call the listener, which may only enqueue.
@@ -45,27 +42,28 @@ public final class JGroupsNetwork implements Network {
     private static final long RETRY_MILLIS = 1_000;
     private static final long FOLLOW_MILLIS = 3_000;
 
-    /// How often seeds are looked up at first, while names are being resolved.
-    private static final long FIRST_SEED_MILLIS = 50;
+    /// How often a peer checks its address at first, while names are being resolved.
+    private static final long FIRST_MILLIS = 250;
 
-    private static final int FIRST_SEED_ROUNDS = 20;
+    private static final int FIRST_ROUNDS = 4;
+
+    /// A peer that is alone for this long logs why. Hosts that start together need a moment.
+    private static final long SOLITUDE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final JGroupsSettings settings;
     private final Consumer<InetSocketAddress> bound;
     private final Consumer<MeshKey> keyed;
-    private final AddressBook book = new AddressBook();
-    private final Candidates candidates = new Candidates(System::nanoTime);
+    private final AddressBook book;
+    private final JoinProblems problems = new JoinProblems();
+    private final Seeds seeds;
     private final LongAdder dropped = new LongAdder();
     private final LongAdder failedJoins = new LongAdder();
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    /// The connected channel; null before and after.
-    private volatile @Nullable JChannel joined;
+    /// The top of the connected channel; null before and after.
+    private volatile @Nullable MembershipProtocol joined;
 
     private volatile @Nullable InetSocketAddress listening;
-
-    /// The address that others dial.
-    private volatile @Nullable InetSocketAddress dialled;
 
     /// Transport of the last attempt to join.
     private volatile @Nullable NettyTransport transport;
@@ -86,6 +84,8 @@ public final class JGroupsNetwork implements Network {
         this.settings = settings;
         this.bound = bound;
         this.keyed = keyed;
+        this.book = new AddressBook(settings.self(), System::nanoTime, new SplittableRandom());
+        this.seeds = new Seeds(settings.join().targets(), book, problems);
     }
 
     @Override
@@ -127,9 +127,29 @@ public final class JGroupsNetwork implements Network {
         return now == null ? 0 : now.refused();
     }
 
-    /// The number of addresses where this peer may look for others.
+    /// {@return the addresses of the hosts that `join` names, as far as they are resolved}
+    public List<InetAddress> namedHosts() {
+        return seeds
+                .of(it -> it instanceof JoinTarget.Peer || it instanceof JoinTarget.DnsName)
+                .stream()
+                .map(InetSocketAddress::getAddress)
+                .toList();
+    }
+
+    /// {@return the sources that fail and, while this peer is alone, why it meets no other}
+    public List<JoinProblem> problems() {
+        List<JoinProblem> all = new ArrayList<>(problems.ofSources());
+        if (book.living().isEmpty()) {
+            seeds.all()
+                    .forEach((target, addresses) ->
+                            all.addAll(problems.ofDials(target.label(), addresses)));
+        }
+        return all;
+    }
+
+    /// The number of addresses that the targets of `join` stand for.
     int candidates() {
-        return candidates.all().size();
+        return seeds.of(_ -> true).size();
     }
 
     /// Adds an address that the mesh knows, since most peers have never contacted this one.
@@ -139,47 +159,39 @@ public final class JGroupsNetwork implements Network {
     /// @param incarnation of the peer; the newest one counts
     /// @param listens where it is dialled, resolved
     public void learn(PeerId peer, long incarnation, InetSocketAddress listens) {
-        if (!peer.equals(settings.self())) {
-            book.learn(peer, incarnation, listens);
-            candidates.met(listens);
-        }
+        book.learn(peer, incarnation, listens);
+    }
+
+    @Override
+    public void view(Set<PeerId> living) {
+        book.view(living);
     }
 
     @Override
     public void send(PeerId to, byte[] message) {
-        Optional<InetSocketAddress> place =
-                to.equals(settings.self()) ? Optional.empty() : book.find(to);
-        if (place.isPresent()) {
-            carry(place.get(), message);
-        } else {
-            dropped.increment();
-        }
+        book.find(to).ifPresentOrElse(it -> carry(PeerAddress.of(it), message), dropped::increment);
+    }
+
+    @Override
+    public void send(PeerId to, long incarnation, byte[] message) {
+        book.find(to, incarnation)
+                .ifPresentOrElse(it -> carry(PeerAddress.of(it), message), dropped::increment);
     }
 
     @Override
     public void sendToStranger(byte[] message) {
         if (joined != null) {
-            InetSocketAddress own = dialled;
-            candidates
-                    .next(place -> place.equals(own) || !book.at(place).isEmpty())
-                    .ifPresent(place -> carry(place, message));
+            book.strangers().forEach(address -> carry(new IpAddress(address), message));
         }
     }
 
     /// Best effort: a message that cannot be sent is only counted.
-    private void carry(InetSocketAddress place, byte[] message) {
-        JChannel channel = joined;
-        if (channel == null || message.length > MAX_MESSAGE_BYTES) {
+    private void carry(Address to, byte[] message) {
+        MembershipProtocol top = joined;
+        if (top == null || message.length > MAX_MESSAGE_BYTES) {
             dropped.increment();
-            return;
-        }
-        try {
-            channel.send(
-                    new BytesMessage(new IpAddress(place.getAddress(), place.getPort()), message)
-                            .setFlag(Flag.NO_RELIABILITY)
-                            .setFlag(TransientFlag.DONT_LOOPBACK));
-        } catch (Exception _) {
-            dropped.increment(); // closed meanwhile
+        } else {
+            top.send(to, message);
         }
     }
 
@@ -197,9 +209,10 @@ public final class JGroupsNetwork implements Network {
 
     /// Joins, again after each failure or change of address, until [#close].
     private void member(Listener listener) {
-        Optional<RememberedPeers> memory = settings.seeds().remembered().map(RememberedPeers::new);
-        memory.ifPresent(it -> it.load().forEach(candidates::met));
-        try {
+        Optional<RememberedPeers> memory = settings.join().remembered().map(RememberedPeers::new);
+        memory.ifPresent(it -> book.remember(it.load()));
+        try (seeds) {
+            seeds.resolve();
             while (closing.getCount() > 0) {
                 if (attempt(listener, memory)) {
                     continue;
@@ -218,18 +231,25 @@ public final class JGroupsNetwork implements Network {
     private boolean attempt(Listener listener, Optional<RememberedPeers> memory)
             throws InterruptedException {
         JGroupsSettings.Place place = settings.place().get();
-        try (GossipPort port = bind(place);
-                Beacons beacons = beacons(port)) {
-            listening = port.address();
-            InetSocketAddress listens = place.listens(port.address());
-            dialled = listens;
-            bound.accept(listens);
-            try (JChannel channel = channel(port, listens, new Incoming(listener, listens))) {
+        try (NettyTransport bottom = bind(place, listener);
+                Beacons beacons = beacons(bottom.port())) {
+            transport = bottom;
+            listening = bottom.port().address();
+            book.listens(bottom.listens());
+            bound.accept(bottom.listens());
+            MembershipProtocol top = new MembershipProtocol(book, listener);
+            try (JChannel channel = new JChannel(bottom, top)) {
+                Address own =
+                        PeerAddress.of(
+                                new Destination(
+                                        settings.self(), settings.incarnation(), bottom.listens()));
+                channel.name(settings.self().toString()).addAddressGenerator(() -> own);
                 channel.connect(settings.meshName());
-                joined = channel;
+                joined = top;
                 listener.listens();
                 warnings.joined();
-                stay(place, port, beacons, memory);
+                stay(place, bottom.port(), beacons, memory);
+            } finally {
                 joined = null;
             }
             return true;
@@ -242,20 +262,25 @@ public final class JGroupsNetwork implements Network {
         }
     }
 
-    private GossipPort bind(JGroupsSettings.Place place) throws Exception {
+    private NettyTransport bind(JGroupsSettings.Place place, Listener listener) throws IOException {
         keyFile = settings.keyFile().isPresent() ? KeyFile.open(settings.keyFile().get()) : null;
         if (keyFile != null) {
             keyed.accept(keyFile.key());
         }
-        return GossipPort.bind(
-                hello(),
-                new InetSocketAddress(place.address(), place.port()),
-                Optional.ofNullable(keyFile).map(KeyFile::key));
+        Hello hello =
+                new Hello(Hello.mesh(settings.meshName()), settings.self(), settings.incarnation());
+        return new NettyTransport(
+                hello, place, Optional.ofNullable(keyFile).map(KeyFile::key), listener, problems);
     }
 
     /// Without multicast, only the seeds are left.
     private @Nullable Beacons beacons(GossipPort port) {
-        if (settings.seeds().beaconPort().isEmpty()) {
+        Optional<JoinTarget.Multicast> target =
+                settings.join().targets().stream()
+                        .filter(JoinTarget.Multicast.class::isInstance)
+                        .map(JoinTarget.Multicast.class::cast)
+                        .findFirst();
+        if (target.isEmpty()) {
             return null;
         }
         try {
@@ -266,17 +291,19 @@ public final class JGroupsNetwork implements Network {
                             Hello.mesh(settings.meshName()),
                             settings.self()),
                     port.address().getAddress(),
-                    settings.seeds().beaconPort().getAsInt(),
+                    target.get().port(),
                     Optional.ofNullable(keyFile).map(KeyFile::key),
-                    candidates::heard);
+                    new Beacons.Mesh(
+                            peer -> book.living().contains(peer),
+                            heard -> seeds.offer(target.get(), heard)));
         } catch (IOException e) {
             LOG.log(Level.WARNING, "join: multicast is not available: {0}", e.getMessage());
             return null;
         }
     }
 
-    /// Applies new keys and seeds while this peer is a member. Returns on [#close], or when its
-    /// address has changed.
+    /// Applies new keys while this peer is a member. Returns on [#close], or when its address has
+    /// changed.
     private void stay(
             JGroupsSettings.Place place,
             GossipPort port,
@@ -284,6 +311,7 @@ public final class JGroupsNetwork implements Network {
             Optional<RememberedPeers> memory)
             throws InterruptedException, IOException {
         int round = 0;
+        long inCompanyAt = System.nanoTime();
         do {
             if (keyFile != null && keyFile.isChanged()) {
                 port.use(keyFile.key());
@@ -293,87 +321,17 @@ public final class JGroupsNetwork implements Network {
                 }
                 LOG.log(Level.INFO, "gossip: the key file has changed; using the new key");
             }
-            candidates.configure(settings.seeds().configured().get());
-            memory.ifPresent(it -> it.store(candidates.met()));
+            if (!book.living().isEmpty()) {
+                inCompanyAt = System.nanoTime();
+                problems.joined();
+            } else if (System.nanoTime() - inCompanyAt > SOLITUDE_NANOS) {
+                seeds.all().forEach((target, found) -> problems.logDials(target.label(), found));
+            }
+            memory.ifPresent(it -> it.store(book.met()));
             round++;
         } while (!closing.await(
-                        round < FIRST_SEED_ROUNDS ? FIRST_SEED_MILLIS : FOLLOW_MILLIS,
-                        TimeUnit.MILLISECONDS)
+                        round < FIRST_ROUNDS ? FIRST_MILLIS : FOLLOW_MILLIS, TimeUnit.MILLISECONDS)
                 && settings.place().get().equals(place));
-        memory.ifPresent(it -> it.store(candidates.met()));
-    }
-
-    private JChannel channel(GossipPort port, InetSocketAddress listens, Incoming incoming)
-            throws Exception {
-        NettyTransport fresh = new NettyTransport(port, listens, incoming);
-        transport = fresh;
-        JChannel channel = new JChannel(fresh);
-        channel.name(HexFormat.of().toHexDigits(settings.self().low()));
-        channel.addAddressGenerator(incoming);
-        channel.setReceiver(incoming);
-        return channel;
-    }
-
-    private Hello hello() {
-        return new Hello(Hello.mesh(settings.meshName()), settings.self(), settings.incarnation());
-    }
-
-    /// Receives messages and events while this peer listens.
-    private final class Incoming implements Receiver, AddressGenerator, NettyTransport.Listener {
-        /// The JGroups protocol by which peers of version 1 look for members.
-        private static final short DISCOVERY = ClassConfigurator.getProtocolId(TCPPING.class);
-
-        private final Listener listener;
-        private final InetSocketAddress listens;
-
-        Incoming(Listener listener, InetSocketAddress listens) {
-            this.listener = listener;
-            this.listens = listens;
-        }
-
-        @Override
-        @SuppressWarnings("deprecation") // the other one falls back to it
-        public Address generateAddress() {
-            return new PeerAddress(settings.self(), settings.incarnation(), listens).generate();
-        }
-
-        @Override
-        public void receive(Message message) {
-            Optional<PeerAddress> sender = PeerAddress.of(message.getSrc());
-            if (sender.isEmpty()) {
-                return; // not one of ours
-            }
-            PeerAddress from = sender.get();
-            learn(from.peer(), from.incarnation(), from.listens());
-            NettyTransport current = transport;
-            if (current != null) {
-                current.lives(from.listens());
-            }
-            byte[] array = message.getArray();
-            if (message.getHeader(DISCOVERY) != null) {
-                listener.asked(from.peer());
-            } else if (message.isFlagSet(Flag.NO_RELIABILITY)
-                    && message instanceof BytesMessage
-                    && message.getLength() <= MAX_MESSAGE_BYTES
-                    && array != null) {
-                int offset = message.getOffset();
-                listener.received(Arrays.copyOfRange(array, offset, offset + message.getLength()));
-            }
-        }
-
-        @Override
-        public void closed(PeerId peer) {
-            listener.missed(peer);
-        }
-
-        @Override
-        public void unreachable(InetSocketAddress place) {
-            book.at(place).forEach(listener::missed);
-        }
-
-        @Override
-        public void gone(InetSocketAddress place) {
-            book.at(place).forEach(listener::suspected);
-        }
+        memory.ifPresent(it -> it.store(book.met()));
     }
 }

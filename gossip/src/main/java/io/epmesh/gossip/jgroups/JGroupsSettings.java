@@ -1,12 +1,12 @@
 package io.epmesh.gossip.jgroups;
 
+import io.epmesh.gossip.JoinTarget;
 import io.epmesh.gossip.PeerId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /// What a peer needs to know to join its mesh.
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 ///   higher one counts
 /// @param place where this peer is; asked before each attempt to join, and every few seconds
 ///   afterwards. If it changes, the peer leaves and joins again from there
-/// @param seeds where to find others
+/// @param join where to find others
 /// @param keyFile the mesh's shared identity (`MeshKey`), read again while it is used; without it
 ///   nothing is encrypted, and anyone who can reach the port can be a peer
 public record JGroupsSettings(
@@ -25,7 +25,7 @@ public record JGroupsSettings(
         PeerId self,
         long incarnation,
         Supplier<Place> place,
-        Seeds seeds,
+        Join join,
         Optional<Path> keyFile) {
     private static final int MAX_NAME_LENGTH = 64;
 
@@ -79,13 +79,8 @@ public record JGroupsSettings(
 
     /// Where to find other peers. Those that answer tell about more.
     ///
-    /// @param configured resolved addresses; may be empty or include this peer. Asked every few
-    ///   seconds while this peer is a member, more often at first; must not block for long
-    /// @param beaconPort UDP port of beacons on this network ([Beacons]); empty to use none
+    /// @param targets may be empty, or include this peer
     /// @param remembered a file that keeps the addresses of known peers for the next start, if it
     ///   can be written; empty for none
-    public record Seeds(
-            Supplier<List<InetSocketAddress>> configured,
-            OptionalInt beaconPort,
-            Optional<Path> remembered) {}
+    public record Join(List<JoinTarget> targets, Optional<Path> remembered) {}
 }

@@ -1,10 +1,16 @@
 package io.epmesh.gossip.jgroups;
 
+import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.Destination;
+import io.epmesh.gossip.transport.DialFailure;
 import io.epmesh.gossip.transport.GossipPort;
 import io.epmesh.gossip.transport.Hello;
+import io.epmesh.gossip.transport.MeshKey;
+import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.List;
+import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
@@ -12,14 +18,13 @@ import org.jgroups.protocols.NoBundler;
 import org.jgroups.protocols.TP;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Bits;
+import org.jgroups.util.ByteArrayDataOutputStream;
 import org.jgroups.util.MaxOneThreadPerSender;
+import org.jgroups.util.Util;
 
 /// Sends JGroups' messages over a [GossipPort]. Sending never blocks, so each message is a frame at
-/// once, without a bundler. Callers name the address, so no cache is needed.
-///
-/// It is the channel's only protocol. There is no view, so no joins are announced, and only gossip
-/// is sent.
-final class NettyTransport extends TP {
+/// once. Addresses say where their peer listens, so no cache is needed.
+final class NettyTransport extends TP implements AutoCloseable {
     private static final int FLAGS_AT = Short.BYTES;
     private static final int TYPE_AT = FLAGS_AT + Byte.BYTES;
 
@@ -31,39 +36,47 @@ final class NettyTransport extends TP {
 
     private final GossipPort port;
     private final InetSocketAddress listens;
-    private final Listener listener;
     private final LongAdder refused = new LongAdder();
 
-    /// Receives the port's events on its event loop. Must not block.
-    interface Listener {
-        /// A connection that a peer opened has ended without a goodbye.
-        void closed(PeerId peer);
-
-        /// A connection to an address ended, or could not be opened.
-        void unreachable(InetSocketAddress place);
-
-        /// Nothing listens at an address any more.
-        void gone(InetSocketAddress place);
-    }
-
-    /// @param port bound, not accepting yet; its creator closes it
-    /// @param listens the address that others dial
-    NettyTransport(GossipPort port, InetSocketAddress listens, Listener listener) {
-        this.port = port;
-        this.listens = listens;
-        this.listener = listener;
+    /// Binds the port. It accepts connections once the channel is connected.
+    ///
+    /// @param listener receives hints about other peers
+    /// @param problems receives the outcome of each attempt to connect
+    NettyTransport(
+            Hello hello,
+            JGroupsSettings.Place place,
+            Optional<MeshKey> key,
+            Network.Listener listener,
+            JoinProblems problems)
+            throws IOException {
+        port =
+                new GossipPort(
+                        hello,
+                        new InetSocketAddress(place.address(), place.port()),
+                        key,
+                        new Incoming(hello.peer(), listener, problems));
+        listens = place.listens(port.address());
         setBindAddress(port.address().getAddress());
         setBindPort(port.address().getPort());
         setPortRange(0);
-        setBundler(new NoBundler());
+        setBundler(new Framer());
         setTimeServiceInterval(CLOCK_MILLIS);
         message_processing_policy = null; // or JGroups replaces ours
         msg_processing_policy = new Dispatch();
     }
 
-    /// The peer at an address has sent something. Called on the event loop.
-    void lives(InetSocketAddress place) {
-        port.lives(place);
+    GossipPort port() {
+        return port;
+    }
+
+    /// The address that others dial.
+    InetSocketAddress listens() {
+        return listens;
+    }
+
+    @Override
+    public void close() {
+        port.close();
     }
 
     /// Connections and frames that were refused because of their content.
@@ -95,17 +108,15 @@ final class NettyTransport extends TP {
     @Override
     protected void handleConnect() throws Exception {
         super.handleConnect();
-        port.accept(new Incoming());
+        port.accept();
     }
 
     @Override
     public void sendUnicast(PhysicalAddress to, byte[] data, int offset, int length) {
         if (to instanceof IpAddress ip) {
-            port.send(
-                    List.of(new InetSocketAddress(ip.getIpAddress(), ip.getPort())),
-                    data,
-                    offset,
-                    length);
+            port.explore(
+                    new InetSocketAddress(ip.getIpAddress(), ip.getPort()),
+                    Arrays.copyOfRange(data, offset, offset + length));
         }
     }
 
@@ -120,15 +131,33 @@ final class NettyTransport extends TP {
         return type == Message.BYTES_MSG || type == Message.EMPTY_MSG || type == Message.OBJ_MSG;
     }
 
+    /// Sends to a peer by its id, since peers behind NAT may share an address. On the wire the
+    /// destination is that address, which every version accepts.
+    private final class Framer extends NoBundler {
+        @Override
+        public void send(Message message) throws Exception {
+            Optional<Destination> peer = PeerAddress.read(message.getDest());
+            if (peer.isEmpty()) {
+                super.send(message);
+                return;
+            }
+            message.setDest(new IpAddress(peer.get().listens()));
+            var out = new ByteArrayDataOutputStream(TYPE_AT + Short.BYTES + message.size());
+            Util.writeMessage(message, out, false);
+            port.send(peer.get(), Arrays.copyOf(out.buffer(), out.position()));
+        }
+    }
+
     /// Messages go up on the event loop, without a thread or queue, since the receiver only
     /// enqueues them.
-    private static final class Dispatch extends MaxOneThreadPerSender {
+    private final class Dispatch extends MaxOneThreadPerSender {
         Dispatch() {
             max_buffer_size = MAX_PER_SENDER;
         }
 
         @Override
         public boolean process(Message message, boolean oob) {
+            PeerAddress.read(message.getSrc()).ifPresent(sender -> port.lives(sender.listens()));
             tp.passMessageUp(message, true, message.getDest() == null, true);
             return true;
         }
@@ -136,6 +165,16 @@ final class NettyTransport extends TP {
 
     /// Handles the port's events on its event loop, where only parsing is done.
     private final class Incoming implements GossipPort.Listener {
+        private final PeerId self;
+        private final Network.Listener listener;
+        private final JoinProblems problems;
+
+        Incoming(PeerId self, Network.Listener listener, JoinProblems problems) {
+            this.self = self;
+            this.listener = listener;
+            this.problems = problems;
+        }
+
         @Override
         public void received(byte[] frame) {
             if (isExpected(frame)) {
@@ -146,18 +185,25 @@ final class NettyTransport extends TP {
         }
 
         @Override
-        public void closed(Hello peer) {
-            listener.closed(peer.peer());
+        public void missed(PeerId peer) {
+            if (!peer.equals(self)) { // a load balancer may lead back to this peer
+                listener.missed(peer);
+            }
         }
 
         @Override
-        public void unreachable(InetSocketAddress address) {
-            listener.unreachable(address);
+        public void gone(PeerId peer) {
+            listener.suspected(peer);
         }
 
         @Override
-        public void gone(InetSocketAddress address) {
-            listener.gone(address);
+        public void answered(InetSocketAddress address) {
+            problems.answered(address);
+        }
+
+        @Override
+        public void failed(InetSocketAddress address, DialFailure failure) {
+            problems.failed(address, failure);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.epmesh.gossip.jgroups;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.Destination;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -9,52 +10,50 @@ import java.util.Optional;
 import org.jgroups.Address;
 import org.jgroups.util.ExtendedUUID;
 
-/// What a JGroups address contains: the peer, its incarnation and where it listens, so that the
-/// address is enough to reach it. The address itself is random and new for each attempt to join, as
-/// JGroups requires.
+/// A peer as a JGroups address. The UUID is the peer's id. The address also holds the incarnation
+/// and where the peer listens, so it is enough to reach the peer.
 ///
 /// It has one entry for them, big-endian, under the key `p`: `high:8 low:8 incarnation:8 port:2
 /// address:4|16`.
-///
-/// @param peer the peer
-/// @param incarnation of the peer
-/// @param listens where it is dialled, resolved
-record PeerAddress(PeerId peer, long incarnation, InetSocketAddress listens) {
+final class PeerAddress {
     private static final byte[] KEY = {'p'};
     private static final int HEAD_LENGTH = 3 * Long.BYTES + Short.BYTES;
     private static final int IPV4_LENGTH = 4;
     private static final int IPV6_LENGTH = 16;
 
-    /// Returns a new address for this peer.
-    Address generate() {
+    private PeerAddress() {}
+
+    static Address of(Destination destination) {
+        PeerId peer = destination.peer();
+        InetSocketAddress listens = destination.listens();
         byte[] address = listens.getAddress().getAddress();
         byte[] value =
                 ByteBuffer.allocate(HEAD_LENGTH + address.length)
                         .putLong(peer.high())
                         .putLong(peer.low())
-                        .putLong(incarnation)
+                        .putLong(destination.incarnation())
                         .putShort((short) listens.getPort())
                         .put(address)
                         .array();
-        return ExtendedUUID.randomUUID().put(KEY.clone(), value);
+        return new ExtendedUUID(peer.high(), peer.low()).put(KEY.clone(), value);
     }
 
     /// Formats an address for the log: peer, incarnation and place, or what JGroups would print.
     static String print(ExtendedUUID address) {
-        return of(address)
+        return read(address)
                 .map(it ->
                         "%016x%016x/%d@%s:%d"
                                 .formatted(
-                                        it.peer.high(),
-                                        it.peer.low(),
-                                        it.incarnation,
-                                        it.listens.getAddress().getHostAddress(),
-                                        it.listens.getPort()))
+                                        it.peer().high(),
+                                        it.peer().low(),
+                                        it.incarnation(),
+                                        it.listens().getAddress().getHostAddress(),
+                                        it.listens().getPort()))
                 .orElseGet(address::print);
     }
 
     /// Reads the peer from an address; empty if the address is not one of ours.
-    static Optional<PeerAddress> of(Address address) {
+    static Optional<Destination> read(Address address) {
         byte[] value = address instanceof ExtendedUUID extended ? extended.get(KEY) : null;
         if (value == null
                 || (value.length != HEAD_LENGTH + IPV4_LENGTH
@@ -69,7 +68,7 @@ record PeerAddress(PeerId peer, long incarnation, InetSocketAddress listens) {
         in.get(inet);
         try {
             return Optional.of(
-                    new PeerAddress(
+                    new Destination(
                             peer,
                             incarnation,
                             new InetSocketAddress(InetAddress.getByAddress(inet), port)));

@@ -384,6 +384,9 @@ public final class Gossip implements AutoCloseable {
         ready.publication()
                 .ifPresent(publication -> {
                     snapshot = publication.snapshot();
+                    if (!publication.changes().owners().isEmpty()) {
+                        network.view(snapshot.livingOthers());
+                    }
                     listener.published(publication.snapshot(), publication.changes());
                 });
         ready.answers().forEach(this::answer);

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/// The first bytes of a connection: who calls, and for which mesh. The called peer sends nothing.
+/// The first bytes of each side of a connection: who speaks, and for which mesh.
 ///
 /// ```
 /// magic:4 "EPMG"  least:1  highest:1  reserved:2 (0)
@@ -21,10 +21,10 @@ import java.security.NoSuchAlgorithmException;
 /// speaks; 0 as the highest stands for the least. The caller is accepted if this peer speaks one of
 /// them. It speaks the least until the called peer answers, which version 1 never does.
 ///
-/// @param versions that the caller speaks
+/// @param versions that the sender speaks
 /// @param mesh digest of the mesh name
-/// @param peer the caller
-/// @param incarnation of the caller
+/// @param peer the sender
+/// @param incarnation of the sender
 public record Hello(Versions versions, long mesh, PeerId peer, long incarnation) {
     /// Size of the encoded form.
     static final int LENGTH = 40;
@@ -33,9 +33,14 @@ public record Hello(Versions versions, long mesh, PeerId peer, long incarnation)
     private static final int RESERVED_LENGTH = 2;
 
     /// From the least to the highest.
-    record Versions(int least, int highest) {
+    public record Versions(int least, int highest) {
         /// What this program speaks.
-        static final Versions OURS = new Versions(1, 1);
+        static final Versions OURS = new Versions(1, 2);
+
+        /// Since version 2 the called peer answers, and sends frames too.
+        boolean isTwoWay() {
+            return highest >= 2;
+        }
 
         boolean hasOneOf(Versions others) {
             return least <= others.highest && others.least <= highest;

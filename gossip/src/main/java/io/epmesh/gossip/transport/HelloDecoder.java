@@ -4,17 +4,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
-import io.netty.util.concurrent.Future;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/// Waits for the hello of a connection, for 2 s in total however slowly it arrives. Then passes it
-/// on and leaves the pipeline to the frames after it. Owned by the event loop.
+/// Reads the hello of a connection, then leaves the pipeline to the frames after it. Owned by the
+/// event loop.
 final class HelloDecoder extends ByteToMessageDecoder {
-    static final long DEADLINE_MILLIS = 2_000;
-
-    /// The caller is of this mesh, but shares no version with this peer.
+    /// The other peer is of this mesh, but shares no version with this peer.
     static final class ForeignVersionException extends CorruptedFrameException {
         private static final long serialVersionUID = 1L;
 
@@ -26,30 +21,10 @@ final class HelloDecoder extends ByteToMessageDecoder {
     }
 
     private final long mesh;
-    private @Nullable Future<?> deadline;
 
     /// @param mesh digest of the only mesh that is accepted
     HelloDecoder(long mesh) {
         this.mesh = mesh;
-    }
-
-    @Override
-    public void handlerAdded(ChannelHandlerContext context) {
-        deadline =
-                context.executor()
-                        .schedule(
-                                () -> {
-                                    var _ = context.close();
-                                },
-                                DEADLINE_MILLIS,
-                                TimeUnit.MILLISECONDS);
-    }
-
-    @Override
-    protected void handlerRemoved0(ChannelHandlerContext context) {
-        if (deadline != null) {
-            deadline.cancel(false);
-        }
     }
 
     @Override

@@ -273,6 +273,11 @@ public final class MeshKey {
         return OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
     }
 
+    /// {@return whether both show the same certificate to others}
+    boolean hasIdentityOf(MeshKey other) {
+        return certificate.equals(other.certificate);
+    }
+
     /// {@return whether a certificate is one of the mesh's}
     boolean trusts(X509Certificate shown) {
         return trusted.contains(shown);

@@ -1,18 +1,15 @@
 package io.epmesh.gossip.transport;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.gossip.transport.HelloDecoder.ForeignVersionException;
 import io.epmesh.gossip.transport.MeshKey.ForeignKeyException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.util.LinkedHashMap;
+import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
-import javax.net.ssl.SSLHandshakeException;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
 
 /// Warns about incompatible peers. Either their key is not this mesh's, usually because their host
 /// did not get the new key file, or they share no protocol version with this peer. Once an hour for
@@ -20,52 +17,47 @@ import org.jspecify.annotations.Nullable;
 public final class PeerWarnings {
     private static final System.Logger LOG = System.getLogger(PeerWarnings.class.getName());
     private static final String SAME_KEY = " (expected: the same key-file on all hosts)";
-    private static final long QUIET_NANOS = TimeUnit.HOURS.toNanos(1);
-
-    /// Sources that are remembered. The one with the oldest warning is replaced.
     private static final int MAX_SOURCES = 256;
 
-    private final LongSupplier nanoTime;
-    private final Map<InetAddress, Long> warned = new LinkedHashMap<>();
+    private final Cache<InetAddress, String> warned =
+            Caffeine.newBuilder()
+                    .maximumSize(MAX_SOURCES)
+                    .expireAfterWrite(Duration.ofHours(1))
+                    .executor(Runnable::run)
+                    .build();
 
-    PeerWarnings(LongSupplier nanoTime) {
-        this.nanoTime = nanoTime;
-    }
+    PeerWarnings() {}
 
     /// Warns if such a peer is why a connection failed.
-    void failed(@Nullable SocketAddress remote, Throwable cause) {
-        if (remote instanceof InetSocketAddress source) {
-            for (Throwable each = cause; each != null; each = each.getCause()) {
-                if (each instanceof ForeignKeyException) {
-                    warn(source.getAddress(), "presents another mesh's key" + SAME_KEY);
-                    return;
-                }
-                if (each instanceof ForeignVersionException) {
-                    warn(source.getAddress(), String.valueOf(each.getMessage()));
-                    return;
-                }
-                if (each instanceof SSLHandshakeException
-                        && String.valueOf(each.getMessage())
-                                .toLowerCase(Locale.ROOT)
-                                .contains("certificate_unknown")) {
-                    warn(source.getAddress(), "does not trust this mesh's key" + SAME_KEY);
-                    return;
-                }
-            }
-        }
+    void failed(InetAddress source, Throwable cause) {
+        incompatibility(cause)
+                .ifPresent(what -> {
+                    if (warned.asMap().putIfAbsent(source, what) == null) {
+                        String expected = cause instanceof ForeignVersionException ? "" : SAME_KEY;
+                        LOG.log(
+                                Level.WARNING,
+                                "gossip: {0} {1}",
+                                source.getHostAddress(),
+                                what + expected);
+                    }
+                });
     }
 
-    private void warn(InetAddress source, String what) {
-        long now = nanoTime.getAsLong();
-        Long last = warned.get(source);
-        if (last != null && now - last < QUIET_NANOS) {
-            return;
+    /// What the other peer does, if a failure shows that it is incompatible.
+    static Optional<String> incompatibility(Throwable cause) {
+        for (Throwable each = cause; each != null; each = each.getCause()) {
+            String message = String.valueOf(each.getMessage());
+            if (each instanceof ForeignKeyException) {
+                return Optional.of("presents another mesh's key");
+            }
+            if (each instanceof ForeignVersionException) {
+                return Optional.of(message);
+            }
+            if (each instanceof SSLException
+                    && message.toLowerCase(Locale.ROOT).contains("certificate_unknown")) {
+                return Optional.of("does not trust this mesh's key");
+            }
         }
-        warned.remove(source);
-        warned.put(source, now);
-        if (warned.size() > MAX_SOURCES) {
-            warned.remove(warned.keySet().iterator().next());
-        }
-        LOG.log(Level.WARNING, "gossip: {0} {1}", source.getHostAddress(), what);
+        return Optional.empty();
     }
 }

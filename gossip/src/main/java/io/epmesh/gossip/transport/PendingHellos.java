@@ -1,6 +1,9 @@
 package io.epmesh.gossip.transport;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.channel.Channel;
+import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,6 +18,10 @@ import java.util.function.LongSupplier;
 /// twice as long each time it continues right afterwards, since every attempt costs a handshake.
 /// Owned by the event loop.
 final class PendingHellos {
+    /// The time for TLS and the hello, however slowly they arrive: enough for a round trip of 1 s,
+    /// a lost packet, and a busy host.
+    static final long DEADLINE_MILLIS = 5_000;
+
     static final int MAX = 128;
     static final int MAX_PER_SOURCE = 16;
 
@@ -27,7 +34,7 @@ final class PendingHellos {
     /// The longest that a source is barred. A host that has just got the right key waits no longer.
     static final long MAX_BAR_NANOS = TimeUnit.SECONDS.toNanos(16);
 
-    /// Sources whose bad connections are counted. The least recent one is dropped.
+    /// Sources whose bad connections are counted.
     static final int MAX_SOURCES = 1_024;
 
     /// @param since when the first of them was seen
@@ -51,7 +58,8 @@ final class PendingHellos {
     private final LongSupplier nanoTime;
     private final Map<Channel, InetAddress> silent = new LinkedHashMap<>(); // oldest first
     private final Map<Channel, InetAddress> speaking = new LinkedHashMap<>(); // oldest first
-    private final Map<InetAddress, Bad> bad = new LinkedHashMap<>();
+    private final Cache<InetAddress, Bad> bad =
+            Caffeine.newBuilder().maximumSize(MAX_SOURCES).executor(Runnable::run).build();
 
     PendingHellos(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -69,6 +77,21 @@ final class PendingHellos {
             close(oldest(silent).or(() -> oldest(speaking)));
         }
         silent.put(channel, source);
+        Future<?> deadline =
+                channel.eventLoop()
+                        .schedule(() -> expire(channel), DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ =
+                channel.closeFuture()
+                        .addListener(_ -> {
+                            deadline.cancel(false);
+                            remove(channel);
+                        });
+    }
+
+    private void expire(Channel channel) {
+        if (silent.containsKey(channel) || speaking.containsKey(channel)) {
+            var _ = channel.close();
+        }
     }
 
     /// Notes that a connection has sent something.
@@ -88,15 +111,12 @@ final class PendingHellos {
     /// Counts a connection that was closed because of what it sent.
     void misbehaved(InetAddress source) {
         long now = nanoTime.getAsLong();
-        Bad before = bad.remove(source);
+        Bad before = bad.getIfPresent(source);
         bad.put(source, before == null ? new Bad(now, 1, MOMENT_NANOS) : before.and(now));
-        if (bad.size() > MAX_SOURCES) {
-            bad.remove(bad.keySet().iterator().next());
-        }
     }
 
     private boolean isBarred(InetAddress source) {
-        Bad seen = bad.get(source);
+        Bad seen = bad.getIfPresent(source);
         return seen != null && seen.isTooMany() && nanoTime.getAsLong() - seen.since() < seen.bar();
     }
 

@@ -17,9 +17,6 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 /// @param computing does the expensive part of handshakes, so that those of many strangers do not
 ///   delay peers' beats on the event loop
 record Tls(MeshKey key, SslContext server, SslContext client, Executor computing) {
-    /// Less than the total time that a stranger has.
-    private static final long HANDSHAKE_MILLIS = 1_900;
-
     static Tls of(MeshKey key, Executor computing) throws IOException {
         return new Tls(key, key.forServer(), key.forClient(), computing);
     }
@@ -36,19 +33,19 @@ record Tls(MeshKey key, SslContext server, SslContext client, Executor computing
     boolean trusts(Channel channel) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         if (handler == null) {
-            return false;
+            return true; // its handshake has not started
         }
         try {
             return handler.engine().getSession().getPeerCertificates()[0]
                             instanceof X509Certificate shown
                     && key.trusts(shown);
         } catch (SSLPeerUnverifiedException e) {
-            return true; // nothing proved yet: the handshake under way decides
+            return true; // nothing proved yet: asked again after the handshake
         }
     }
 
     private static SslHandler limited(SslHandler handler) {
-        handler.setHandshakeTimeout(HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS);
+        handler.setHandshakeTimeout(PendingHellos.DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
         return handler;
     }
 }

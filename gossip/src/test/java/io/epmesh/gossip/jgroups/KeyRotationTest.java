@@ -3,6 +3,7 @@ package io.epmesh.gossip.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.gossip.transport.Warnings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -91,12 +92,41 @@ class KeyRotationTest {
                 assertThat(inUse.tryAcquire(PEERS, 120, TimeUnit.SECONDS)).isTrue();
             }
             for (TestPeer each : peers) {
+                each.awaitReceived("after", () -> peers.forEach(it -> it.send(each.id, "after")));
                 assertThat(each.eventsSinceWatch()).as("events at %s", each.id).isEmpty();
                 assertThat(each.longestGap()).as("gap").isLessThan(talk.gap());
             }
             talker.shutdownNow();
         } finally {
             logger.removeHandler(handler);
+        }
+    }
+
+    /// A new key used to close all connections at once. On a busy host their successors missed the
+    /// deadlines to connect and to shake hands, and members were lost meanwhile.
+    @Test
+    void rotation_whileHandshakesStall_keepsTheOldConnections() throws Exception {
+        MeshKey.create(directory.resolve("old"));
+        MeshKey.create(directory.resolve("new"));
+        String old = Files.readString(directory.resolve("old"));
+        String fresh = Files.readString(directory.resolve("new"));
+        put(old + fresh);
+        try (Warnings changes = Warnings.of(JGroupsNetwork.class);
+                PortForward toOne = new PortForward();
+                PortForward toTwo = new PortForward();
+                TestPeer one = TestPeer.behind(toOne.address(), 1, Optional.of(file(1)));
+                TestPeer two =
+                        TestPeer.behind(
+                                toTwo.address(), 2, Optional.of(file(2)), toOne.address())) {
+            toOne.lead(one.address());
+            toTwo.lead(two.address());
+            two.awaitMembers(2);
+            toOne.lead(null);
+            toTwo.lead(null);
+            put(fresh + old);
+            changes.await(2);
+            one.awaitReceived("to one", () -> two.send(one.id, "to one"));
+            two.awaitReceived("to two", () -> one.send(two.id, "to two"));
         }
     }
 

@@ -3,6 +3,7 @@ package io.epmesh.gossip.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.Destination;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jgroups.Address;
@@ -21,20 +22,19 @@ class NettyTransportTest {
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.1", "2001:db8::1"})
     void address_generated_saysWhoAndWhere(String literal) throws Exception {
-        PeerAddress peer =
-                new PeerAddress(
+        Destination peer =
+                new Destination(
                         PEER, 9, new InetSocketAddress(InetAddress.getByName(literal), 65_535));
-        Address address = peer.generate();
-        assertThat(PeerAddress.of(address)).contains(peer);
+        Address address = PeerAddress.of(peer);
+        assertThat(PeerAddress.read(address)).contains(peer);
         assertThat(PeerAddress.print((ExtendedUUID) address))
                 .endsWith("/9@" + peer.listens().getAddress().getHostAddress() + ":65535");
-        assertThat(peer.generate()).isNotEqualTo(address);
     }
 
     @Test
     void address_notOurs_isNoPeer() throws Exception {
-        assertThat(PeerAddress.of(UUID.randomUUID())).isEmpty();
-        assertThat(PeerAddress.of(new IpAddress("127.0.0.1", 1))).isEmpty();
+        assertThat(PeerAddress.read(UUID.randomUUID())).isEmpty();
+        assertThat(PeerAddress.read(new IpAddress("127.0.0.1", 1))).isEmpty();
     }
 
     @ParameterizedTest

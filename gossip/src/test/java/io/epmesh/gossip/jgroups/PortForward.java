@@ -8,26 +8,35 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// Forwards connections from one address to another, as a container engine or a router does.
 final class PortForward implements AutoCloseable {
     private final ServerSocket server;
-    private final InetSocketAddress target;
+    private final CompletableFuture<Void> led = new CompletableFuture<>();
+    private volatile @Nullable InetSocketAddress target;
     private final AtomicLong connections = new AtomicLong();
     private final Queue<Socket> open = new ConcurrentLinkedQueue<>();
 
-    private PortForward(ServerSocket server, InetSocketAddress target) {
-        this.server = server;
-        this.target = target;
+    /// Holds connections until [#lead].
+    PortForward() throws IOException {
+        server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        Thread.ofVirtual().start(this::accept);
     }
 
     static PortForward to(InetSocketAddress target) throws IOException {
-        PortForward forward =
-                new PortForward(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), target);
-        Thread.ofVirtual().start(forward::accept);
+        PortForward forward = new PortForward();
+        forward.lead(target);
         return forward;
+    }
+
+    /// Sets where new connections go. Without a target they are accepted, and get no answer.
+    void lead(@Nullable InetSocketAddress to) {
+        target = to;
+        led.complete(null);
     }
 
     InetSocketAddress address() {
@@ -39,11 +48,16 @@ final class PortForward implements AutoCloseable {
     }
 
     private void accept() {
+        led.join();
         while (!server.isClosed()) {
             try {
                 Socket from = server.accept();
                 open.add(from);
-                Socket to = new Socket(target.getAddress(), target.getPort());
+                InetSocketAddress now = target;
+                if (now == null) {
+                    continue;
+                }
+                Socket to = new Socket(now.getAddress(), now.getPort());
                 open.add(to);
                 connections.incrementAndGet();
                 Thread.ofVirtual().start(() -> pump(from, to));

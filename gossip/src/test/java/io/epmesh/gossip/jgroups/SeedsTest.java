@@ -3,6 +3,7 @@ package io.epmesh.gossip.jgroups;
 import static io.epmesh.gossip.jgroups.TestPeer.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.gossip.JoinTarget;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.transport.Hello;
 import java.net.DatagramPacket;
@@ -25,7 +26,7 @@ class SeedsTest {
 
     @TempDir Path directory;
 
-    private static final int MAX_PLACES = Candidates.MAX_HEARD + 1;
+    private static final int MAX_PLACES = Beacons.MAX_HEARD;
 
     private static int freePort() throws Exception {
         try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
@@ -44,7 +45,9 @@ class SeedsTest {
                 new PeerId(number, number),
                 1,
                 () -> new JGroupsSettings.Place(bind, port, Optional.empty()),
-                new JGroupsSettings.Seeds(List::of, beacons, file),
+                new JGroupsSettings.Join(
+                        beacons.stream().<JoinTarget>mapToObj(JoinTarget.Multicast::new).toList(),
+                        file),
                 Optional.empty());
     }
 
@@ -114,9 +117,8 @@ class SeedsTest {
                             new PeerId(2, 2),
                             1,
                             () -> new JGroupsSettings.Place(LOOPBACK, 0, Optional.empty()),
-                            new JGroupsSettings.Seeds(
-                                    () -> List.of(loopback(port)),
-                                    OptionalInt.empty(),
+                            new JGroupsSettings.Join(
+                                    TestPeer.seeds(List.of(loopback(port))).targets(),
                                     Optional.of(file)),
                             Optional.empty());
             try (TestPeer two = TestPeer.start(joining)) {
@@ -175,7 +177,10 @@ class SeedsTest {
             two.awaitReceived("back", () -> hidden.send(two.id, "back"));
             assertThat(forward.connections()).isPositive();
             // A third peer that knows only the second dials the address that the second was told.
-            try (TestPeer three = TestPeer.start(3, two.address()).awaitMembers(3)) {
+            try (BlackHole nat = new BlackHole();
+                    TestPeer three =
+                            TestPeer.behind(nat.address(), 3, Optional.empty(), two.address())
+                                    .awaitMembers(3)) {
                 hidden.awaitReceived("three", () -> three.send(hidden.id, "three"));
                 assertThat(forward.connections()).isGreaterThanOrEqualTo(2);
             }

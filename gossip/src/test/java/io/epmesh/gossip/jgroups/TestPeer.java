@@ -1,5 +1,6 @@
 package io.epmesh.gossip.jgroups;
 
+import io.epmesh.gossip.JoinTarget;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
 import java.net.InetAddress;
@@ -13,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -78,6 +78,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         StringBuilder text = new StringBuilder(HELLO).append(own);
         met.values().forEach(it -> text.append(',').append(it.line()));
         byte[] hello = text.toString().getBytes(StandardCharsets.UTF_8);
+        network.view(met.keySet());
         network.sendToStranger(hello.clone());
         known.forEach(each -> network.send(each, hello.clone()));
         Set<PeerId> now = new HashSet<>(met.keySet());
@@ -136,8 +137,41 @@ final class TestPeer implements Network.Listener, AutoCloseable {
                 mesh, new PeerId(number, number), 1, () -> place, seeds(seeds), key);
     }
 
-    static JGroupsSettings.Seeds seeds(List<InetSocketAddress> seeds) {
-        return new JGroupsSettings.Seeds(() -> seeds, OptionalInt.empty(), Optional.empty());
+    static JGroupsSettings.Join seeds(List<InetSocketAddress> seeds) {
+        return new JGroupsSettings.Join(
+                seeds.stream()
+                        .<JoinTarget>map(it ->
+                                new JoinTarget.Peer(it.getAddress().getHostAddress(), it.getPort()))
+                        .toList(),
+                Optional.empty());
+    }
+
+    /// Starts a peer that advertises another address than the bound one.
+    static TestPeer behind(
+            InetSocketAddress advertised,
+            int number,
+            Optional<Path> key,
+            InetSocketAddress... seeds) {
+        var place =
+                new JGroupsSettings.Place(
+                        InetAddress.getLoopbackAddress(), 0, Optional.of(advertised));
+        return start(
+                new JGroupsSettings(
+                        "test",
+                        new PeerId(number, number),
+                        1,
+                        () -> place,
+                        seeds(List.of(seeds)),
+                        key));
+    }
+
+    /// Stops sending to a peer, as gossip does when one has left.
+    synchronized void forget(PeerId peer) {
+        known.remove(peer);
+    }
+
+    void awaitProblem(String text) throws InterruptedException, TimeoutException {
+        await(text, _ -> network.problems().stream().anyMatch(it -> it.text().contains(text)));
     }
 
     /// Restarts [#eventsSinceWatch] and [#longestGap].
@@ -266,14 +300,20 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         network.close();
     }
 
-    private synchronized void await(String what, Predicate<TestPeer> condition)
+    synchronized void await(String what, Predicate<TestPeer> condition)
             throws InterruptedException, TimeoutException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(AWAIT_SECONDS);
         while (!condition.test(this)) {
             if (System.nanoTime() - deadline >= 0) {
                 throw new TimeoutException(
-                        "%s: no %s in %d s; members %s, suspected %s"
-                                .formatted(id, what, AWAIT_SECONDS, members, suspected));
+                        "%s: no %s in %d s; members %s, suspected %s, problems %s"
+                                .formatted(
+                                        id,
+                                        what,
+                                        AWAIT_SECONDS,
+                                        members,
+                                        suspected,
+                                        network.problems()));
             }
             wait(20); // some conditions change without a notification
         }

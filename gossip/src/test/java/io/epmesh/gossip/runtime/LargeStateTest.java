@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.GossipStatistics;
+import io.epmesh.gossip.JoinTarget;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
@@ -17,7 +18,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +41,9 @@ class LargeStateTest {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         try (Gossip full = peer(FULL, many, List.of(), bound, new CompletableFuture<>())) {
             full.start();
-            var seeds = List.of(bound.get(60, TimeUnit.SECONDS));
+            InetSocketAddress seed = bound.get(60, TimeUnit.SECONDS);
+            List<JoinTarget> seeds =
+                    List.of(new JoinTarget.Peer(seed.getHostString(), seed.getPort()));
             try (Gossip newcomer =
                     peer(NEW, HashTreePMap.empty(), seeds, new CompletableFuture<>(), shown)) {
                 newcomer.start();
@@ -59,7 +61,7 @@ class LargeStateTest {
     private static Gossip peer(
             PeerId id,
             PMap<Key, Bytes> own,
-            List<InetSocketAddress> seeds,
+            List<JoinTarget> seeds,
             CompletableFuture<InetSocketAddress> bound,
             CompletableFuture<Void> shown)
             throws IOException {
@@ -71,8 +73,7 @@ class LargeStateTest {
                         () ->
                                 new JGroupsSettings.Place(
                                         InetAddress.getLoopbackAddress(), 0, Optional.empty()),
-                        new JGroupsSettings.Seeds(
-                                () -> seeds, OptionalInt.empty(), Optional.empty()),
+                        new JGroupsSettings.Join(seeds, Optional.empty()),
                         Optional.empty());
         return Gossip.of(
                 new Identity(id, 1, false),

@@ -3,6 +3,7 @@ package io.epmesh.gossip.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 class GossipPortTest {
     private static final long MESH = Hello.mesh("test");
     private static final Hello CALLER = new Hello(MESH, new PeerId(2, 2), 7);
+    private static final Hello OLDER = new Hello(new Hello.Versions(1, 1), MESH, CALLER.peer(), 7);
+    private static final PeerId CALLED = new PeerId(1, 1);
 
     private static final int PATIENCE_MILLIS = 60_000;
 
@@ -40,8 +43,7 @@ class GossipPortTest {
 
     @BeforeEach
     void bind() throws Exception {
-        port = open(new Hello(MESH, new PeerId(1, 1), 1));
-        port.accept(told);
+        port = open(new Hello(MESH, new PeerId(1, 1), 1), Optional.empty(), told);
     }
 
     @AfterEach
@@ -52,8 +54,8 @@ class GossipPortTest {
     @Test
     void frame_ofAnotherPort_arrives() throws Exception {
         try (GossipPort other = open(CALLER)) {
-            byte[] data = "xhellox".getBytes(StandardCharsets.UTF_8);
-            other.send(List.of(port.address()), data, 1, 5);
+            byte[] data = "hello".getBytes(StandardCharsets.UTF_8);
+            other.send(at(port.address()), data);
             assertThat(told.next()).isEqualTo("received hello");
         }
         assertThat(port.dropped()).isZero();
@@ -62,18 +64,18 @@ class GossipPortTest {
     /// A state of 16 MiB never arrived: parts beyond what the kernel takes at once were dropped.
     @Test
     void message_ofManyParts_arrivesWhole_andLetsBeatsPass() throws Exception {
-        byte[] part = new byte[Outbound.BULK_BYTES];
+        byte[] part = new byte[Backlog.BULK_BYTES];
         int parts = 512;
         try (ServerSocket slow = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            var to = List.of((InetSocketAddress) slow.getLocalSocketAddress());
+            var to = at((InetSocketAddress) slow.getLocalSocketAddress());
             for (int i = 0; i < parts; i++) {
-                port.send(to, part, 0, part.length);
+                port.send(to, part);
             }
             try (Socket accepted = slow.accept()) {
                 DataInputStream in = new DataInputStream(accepted.getInputStream());
                 in.skipNBytes(Hello.LENGTH);
                 in.skipNBytes(in.readInt()); // the first one is under way
-                port.send(to, new byte[] {'b'}, 0, 1);
+                port.send(to, new byte[] {'b'});
                 int before = 0;
                 int arrived = 1;
                 for (int i = 0; i < parts; i++) {
@@ -90,16 +92,64 @@ class GossipPortTest {
     }
 
     @Test
-    void goodbye_thenEnd_isNoSignOfDeath() throws Exception {
-        try (GossipPort other = open(CALLER)) {
-            other.send(List.of(port.address()), new byte[] {'a'}, 0, 1);
-            assertThat(told.next()).isEqualTo("received a");
+    void caller_thatCannotBeDialled_getsFramesOnItsOwnConnection() throws Exception {
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(hello(CALLER));
+            assertThat(socket.getInputStream().readNBytes(Hello.LENGTH))
+                    .isEqualTo(hello(new Hello(MESH, CALLED, 1)));
+            port.send(new Destination(CALLER.peer(), 7, port.address()), new byte[] {'r'});
+            assertThat(socket.getInputStream().readNBytes(5)).containsExactly(0, 0, 0, 1, 'r');
+        }
+    }
+
+    /// Version 1 closes a connection on which anything comes back.
+    @Test
+    void caller_ofVersionOne_getsNothingAndIsDialled() throws Exception {
+        Told heard = new Told();
+        try (GossipPort its = open(CALLER, Optional.empty(), heard);
+                Socket socket = connect()) {
+            socket.getOutputStream().write(hello(OLDER));
+            socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'q'});
+            assertThat(told.next()).isEqualTo("received q");
+            port.send(new Destination(CALLER.peer(), 7, its.address()), new byte[] {'r'});
+            assertThat(heard.next()).isEqualTo("received r");
+            socket.getOutputStream().write(new byte[4]);
+            assertEnds(socket);
+        }
+    }
+
+    /// Each connection used to hold 66 MiB, so four slow readers filled the heap.
+    @Test
+    void bulk_forManySlowReaders_hasOneLimit_andLetsProbesPass() throws Exception {
+        byte[] part = new byte[Connection.MAX_FRAME_BYTES];
+        int each = Limits.MESSAGE_BYTES / part.length;
+        Told heard = new Told();
+        try (ServerSocket one = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+                ServerSocket two = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+                GossipPort quick = open(CALLER, Optional.empty(), heard)) {
+            for (int i = 0; i < each; i++) {
+                port.send(at((InetSocketAddress) one.getLocalSocketAddress()), part);
+                port.send(at((InetSocketAddress) two.getLocalSocketAddress()), part);
+            }
+            assertThat(port.dropped()).isBetween(each / 2L, (long) each);
+            port.send(at(quick.address()), new byte[] {'p'});
+            assertThat(heard.next()).isEqualTo("received p");
+        }
+    }
+
+    @Test
+    void goodbye_isAnswered_andIsNoSignOfDeath() throws Exception {
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(hello(CALLER));
+            socket.getOutputStream().write(new byte[4]);
+            socket.getInputStream().skipNBytes(Hello.LENGTH);
+            assertThat(socket.getInputStream().readAllBytes()).containsExactly(0, 0, 0, 0);
         }
         Hello next = new Hello(MESH, new PeerId(3, 3), 1);
         try (Socket socket = connect()) {
             socket.getOutputStream().write(hello(next));
         }
-        assertThat(told.next()).isEqualTo("closed " + next.peer()); // and nothing about the first
+        assertThat(told.next()).isEqualTo("missed " + next.peer()); // and nothing about the first
     }
 
     /// Many times: a loop that is shut down at the wrong moment leaves its channels open.
@@ -107,12 +157,11 @@ class GossipPortTest {
     void close_endsWhatOthersHaveOpened() throws Exception {
         for (int i = 0; i < 300; i++) {
             Told heard = new Told();
-            GossipPort other = open(new Hello(MESH, new PeerId(4, 4), 1));
-            other.accept(heard);
+            GossipPort other = open(new Hello(MESH, new PeerId(4, 4), 1), Optional.empty(), heard);
             try (Socket socket =
                     new Socket(other.address().getAddress(), other.address().getPort())) {
                 socket.setSoTimeout(10_000);
-                socket.getOutputStream().write(hello(CALLER));
+                socket.getOutputStream().write(hello(OLDER));
                 socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'b'});
                 assertThat(heard.next()).isEqualTo("received b");
                 other.close();
@@ -124,11 +173,11 @@ class GossipPortTest {
     @Test
     void end_withoutGoodbye_isToldAtOnce() throws Exception {
         try (Socket socket = connect()) {
-            socket.getOutputStream().write(hello(CALLER));
+            socket.getOutputStream().write(hello(OLDER));
             socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'b'});
             assertThat(told.next()).isEqualTo("received b");
         }
-        assertThat(told.next()).isEqualTo("closed " + CALLER.peer());
+        assertThat(told.next()).isEqualTo("missed " + CALLER.peer());
     }
 
     @Test
@@ -136,8 +185,8 @@ class GossipPortTest {
         GossipPort gone = open(CALLER);
         InetSocketAddress address = gone.address();
         gone.close();
-        port.send(List.of(address), new byte[] {'c'}, 0, 1);
-        assertThat(told.next()).isEqualTo("gone " + address);
+        port.send(at(address), new byte[] {'c'});
+        assertThat(told.next()).isEqualTo("gone " + CALLED);
     }
 
     /// Peers that drop each other close their connections and live on.
@@ -145,11 +194,11 @@ class GossipPortTest {
     void connection_closedByOneThatListens_isNoSignOfItsEnd() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
-            port.send(List.of(address), new byte[] {'c'}, 0, 1);
+            port.send(at(address), new byte[] {'c'});
             closeOnceOld(other.accept());
-            assertThat(told.next()).isEqualTo("unreachable " + address);
+            assertThat(told.next()).isEqualTo("missed " + CALLED);
             other.accept().close(); // reopened without a frame to send
-            assertThat(told.next()).isEqualTo("unreachable " + address);
+            assertThat(told.next()).isEqualTo("missed " + CALLED);
         }
     }
 
@@ -157,26 +206,26 @@ class GossipPortTest {
     void connection_closedByOneThatEnds_isToldToBeGoneAtOnce() throws Exception {
         ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
-        port.send(List.of(address), new byte[] {'c'}, 0, 1);
+        port.send(at(address), new byte[] {'c'});
         Socket accepted = other.accept();
         other.close();
         closeOnceOld(accepted);
-        assertThat(told.next()).isEqualTo("unreachable " + address);
-        assertThat(told.next()).isEqualTo("gone " + address);
+        assertThat(told.next()).isEqualTo("missed " + CALLED);
+        assertThat(told.next()).isEqualTo("gone " + CALLED);
     }
 
     @Test
     void connection_closedJustBeforeThePort_isToldToBeGone() throws Exception {
         ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
-        port.send(List.of(address), new byte[] {'c'}, 0, 1);
+        port.send(at(address), new byte[] {'c'});
         closeOnceOld(other.accept());
         Socket reopened = other.accept();
         other.close();
         reopened.close();
-        assertThat(told.next()).isEqualTo("unreachable " + address);
-        assertThat(told.next()).isEqualTo("unreachable " + address);
-        assertThat(told.next()).isEqualTo("gone " + address);
+        assertThat(told.next()).isEqualTo("missed " + CALLED);
+        assertThat(told.next()).isEqualTo("missed " + CALLED);
+        assertThat(told.next()).isEqualTo("gone " + CALLED);
     }
 
     /// On a busy host handshakes take too long. To begin another one at once makes it busier.
@@ -185,13 +234,12 @@ class GossipPortTest {
             throws Exception {
         Path key = directory.resolve("mesh.key");
         MeshKey.create(key);
-        try (GossipPort keyed = open(CALLER, Optional.of(MeshKey.read(key)));
+        try (GossipPort keyed = open(CALLER, Optional.of(MeshKey.read(key)), told);
                 ServerSocket busy = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            keyed.accept(told);
             InetSocketAddress address = (InetSocketAddress) busy.getLocalSocketAddress();
-            keyed.send(List.of(address), new byte[] {'c'}, 0, 1);
+            keyed.send(at(address), new byte[] {'c'});
             closeOnceOld(busy.accept());
-            assertThat(told.next()).isEqualTo("unreachable " + address);
+            assertThat(told.next()).isEqualTo("missed " + CALLED);
             busy.setSoTimeout(200);
             assertThatThrownBy(busy::accept).isInstanceOf(SocketTimeoutException.class);
         }
@@ -237,8 +285,8 @@ class GossipPortTest {
             socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'v'});
             assertThat(told.next()).isEqualTo("received v");
         }
-        assertThat(told.next()).isEqualTo("closed " + CALLER.peer());
-        Hello tooLate = new Hello(new Hello.Versions(2, 7), MESH, CALLER.peer(), 1);
+        assertThat(told.next()).isEqualTo("missed " + CALLER.peer());
+        Hello tooLate = new Hello(new Hello.Versions(3, 7), MESH, CALLER.peer(), 1);
         try (Warnings warnings = Warnings.of(PeerWarnings.class);
                 Socket socket = connect()) {
             socket.getOutputStream().write(hello(tooLate));
@@ -246,15 +294,15 @@ class GossipPortTest {
             assertThat(told.next()).isEqualTo("refused");
             assertThat(warnings.lines())
                     .containsExactly(
-                            "gossip: 127.0.0.1 speaks versions 2..7 (expected: one of 1..1)");
+                            "gossip: 127.0.0.1 speaks versions 3..7 (expected: one of 1..2)");
         }
     }
 
     @Test
     void oversizeFrame_length_closesTheConnection() throws Exception {
         try (Socket socket = connect()) {
-            socket.getOutputStream().write(hello(CALLER));
-            ByteBuf length = Unpooled.copyInt(GossipPort.MAX_FRAME_BYTES + 1);
+            socket.getOutputStream().write(hello(OLDER));
+            ByteBuf length = Unpooled.copyInt(Connection.MAX_FRAME_BYTES + 1);
             socket.getOutputStream().write(ByteBufUtil.getBytes(length));
             assertEnds(socket);
         }
@@ -276,8 +324,10 @@ class GossipPortTest {
                 socket.getOutputStream().write('E'); // as if a hello came byte by byte
             }
             long before = System.nanoTime();
-            other.send(List.of(port.address()), new byte[] {'d'}, 0, 1);
-            assertThat(told.next()).isEqualTo("received d");
+            other.send(at(port.address()), new byte[] {'d'});
+            while (!told.next().equals("received d")) { // the end of an earlier round
+                assertThat(Moment.since(before).toMillis()).isLessThan(PATIENCE_MILLIS);
+            }
             Duration took = Moment.since(before);
             assertEnds(silent.getFirst()); // gave way to a later one
             return took;
@@ -290,18 +340,25 @@ class GossipPortTest {
 
     @Test
     void send_tooLong_isDroppedAndCounted() {
-        byte[] data = new byte[GossipPort.MAX_FRAME_BYTES + 1];
-        port.send(List.of(port.address()), data, 0, data.length);
+        byte[] data = new byte[Connection.MAX_FRAME_BYTES + 1];
+        port.send(at(port.address()), data);
         assertThat(port.dropped()).isEqualTo(1);
     }
 
     private static GossipPort open(Hello hello) throws Exception {
-        return open(hello, Optional.empty());
+        return open(hello, Optional.empty(), new Told());
     }
 
-    private static GossipPort open(Hello hello, Optional<MeshKey> key) throws Exception {
-        return GossipPort.bind(
-                hello, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), key);
+    private static GossipPort open(Hello hello, Optional<MeshKey> key, Told listener)
+            throws Exception {
+        var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        GossipPort opened = new GossipPort(hello, any, key, listener);
+        opened.accept();
+        return opened;
+    }
+
+    private static Destination at(InetSocketAddress address) {
+        return new Destination(CALLED, 1, address);
     }
 
     private Socket connect() throws IOException {
@@ -339,19 +396,20 @@ class GossipPortTest {
         }
 
         @Override
-        public void closed(Hello peer) {
-            events.add("closed " + peer.peer());
+        public void missed(PeerId peer) {
+            events.add("missed " + peer);
         }
 
         @Override
-        public void unreachable(InetSocketAddress address) {
-            events.add("unreachable " + address);
+        public void gone(PeerId peer) {
+            events.add("gone " + peer);
         }
 
         @Override
-        public void gone(InetSocketAddress address) {
-            events.add("gone " + address);
-        }
+        public void answered(InetSocketAddress address) {}
+
+        @Override
+        public void failed(InetSocketAddress address, DialFailure failure) {}
 
         @Override
         public void refused() {

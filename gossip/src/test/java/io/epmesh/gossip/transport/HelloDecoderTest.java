@@ -10,13 +10,12 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.CorruptedFrameException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class HelloDecoderTest {
     private static final Hello HELLO = new Hello(Hello.mesh("epmesh"), new PeerId(1, -2), 3);
     private static final String BYTES =
-            "45504d4701010000" // magic, lowest and highest version, reserved
+            "45504d4701020000" // magic, lowest and highest version, reserved
                     + "9c7ea1e42bfbe25a" // mesh
                     + "0000000000000001fffffffffffffffe" // peer
                     + "0000000000000003"; // incarnation
@@ -55,7 +54,7 @@ class HelloDecoderTest {
     /// As peers of version 0.1 send it.
     @Test
     void decode_withoutHighestVersion_hasTheLeast() {
-        assertThat(decoded(1, 0)).isEqualTo(HELLO);
+        assertThat(decoded(1, 0).versions()).isEqualTo(new Hello.Versions(1, 1));
     }
 
     @Test
@@ -65,9 +64,9 @@ class HelloDecoderTest {
 
     @Test
     void decode_noCommonVersion_throwsNamingBoth() {
-        assertThatThrownBy(() -> decoded(2, 9))
+        assertThatThrownBy(() -> decoded(3, 9))
                 .isInstanceOf(ForeignVersionException.class)
-                .hasMessage("speaks versions 2..9 (expected: one of 1..1)");
+                .hasMessage("speaks versions 3..9 (expected: one of 1..2)");
         assertThatThrownBy(() -> decoded(0, 0)).isInstanceOf(ForeignVersionException.class);
     }
 
@@ -95,20 +94,5 @@ class HelloDecoderTest {
         } finally {
             channel.finishAndReleaseAll();
         }
-    }
-
-    @Test
-    void deadline_dripping_closes() {
-        EmbeddedChannel channel = new EmbeddedChannel(new HelloDecoder(HELLO.mesh()));
-        channel.freezeTime();
-        channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {'E'}));
-        channel.advanceTimeBy(HelloDecoder.DEADLINE_MILLIS - 100, TimeUnit.MILLISECONDS);
-        channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {'P'}));
-        channel.runScheduledPendingTasks();
-        assertThat(channel.isOpen()).isTrue();
-        channel.advanceTimeBy(200, TimeUnit.MILLISECONDS);
-        channel.runScheduledPendingTasks();
-        assertThat(channel.isOpen()).isFalse();
-        assertThat(channel.finish()).isFalse();
     }
 }

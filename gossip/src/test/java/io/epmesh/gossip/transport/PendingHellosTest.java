@@ -7,6 +7,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,21 @@ class PendingHellosTest {
         Channel channel = new EmbeddedChannel();
         pendingHellos.add(channel, source);
         return channel;
+    }
+
+    @Test
+    void deadline_withoutAHello_closesHoweverItDrips() {
+        EmbeddedChannel slow = new EmbeddedChannel();
+        slow.freezeTime();
+        pendingHellos.add(slow, ONE);
+        slow.advanceTimeBy(PendingHellos.DEADLINE_MILLIS - 100, TimeUnit.MILLISECONDS);
+        pendingHellos.spoke(slow);
+        slow.runScheduledPendingTasks();
+        assertThat(slow.isOpen()).isTrue();
+        slow.advanceTimeBy(200, TimeUnit.MILLISECONDS);
+        slow.runScheduledPendingTasks();
+        assertThat(slow.isOpen()).isFalse();
+        assertThat(pendingHellos.size()).isZero();
     }
 
     @Test

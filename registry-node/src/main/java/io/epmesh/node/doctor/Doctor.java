@@ -21,18 +21,6 @@ public final class Doctor {
         }
     }
 
-    /// Examines why a peer has met none of the peers it should join.
-    ///
-    /// @param configuration of the peer
-    /// @return the faults
-    public static List<Diagnosis> join(Configuration configuration) {
-        Diagnoses findings = new Diagnoses();
-        try (SystemSurroundings network = new SystemSurroundings()) {
-            new PeerExamination(configuration, network, findings).seeds();
-        }
-        return findings.all().stream().filter(it -> !it.isWell()).toList();
-    }
-
     /// Reports a configuration with which no peer can start.
     ///
     /// @param reason what is wrong with it

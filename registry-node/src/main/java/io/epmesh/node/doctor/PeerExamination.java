@@ -1,7 +1,8 @@
 package io.epmesh.node.doctor;
 
+import io.epmesh.gossip.JoinProblem;
+import io.epmesh.gossip.JoinTarget;
 import io.epmesh.node.config.Configuration;
-import io.epmesh.node.config.JoinTarget;
 import io.epmesh.node.doctor.Surroundings.KeyCheck;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.mesh.Status.PeerRef;
@@ -98,6 +99,7 @@ final class PeerExamination {
                 peer.peers().stream()
                         .filter(each -> !each.self() && each.state() != PeerEntry.State.LEFT)
                         .toList();
+        joinProblems(peer.status());
         others.forEach(this::reach);
         peer.peers().stream()
                 .filter(PeerEntry::self)
@@ -108,6 +110,18 @@ final class PeerExamination {
         } else {
             convergence(peer.status());
             clocks(peer.status());
+        }
+    }
+
+    /// Adds what the peer has seen itself, unless [#seeds] has found a fault of the same target.
+    private void joinProblems(Status status) {
+        List<String> faulty =
+                findings.all().stream().filter(it -> !it.isWell()).map(Diagnosis::step).toList();
+        for (JoinProblem problem : status.joinProblems()) {
+            String step = "join " + problem.target();
+            if (!faulty.contains(step)) {
+                wrong(step, problem.text(), problem.advice());
+            }
         }
     }
 
@@ -125,6 +139,13 @@ final class PeerExamination {
         Optional<String> refusal = gossip.flatMap(network::connect);
         if (gossip.isEmpty()) {
             wrong(step, "advertises no usable address", "correct gossip-advertise there");
+        } else if (refusal.isPresent() && other.state() == PeerEntry.State.UP) {
+            findings.improvable(
+                    step,
+                    "is up, but %s cannot be reached from here: %s"
+                            .formatted(other.gossipAddress(), refusal.get()),
+                    "gossip takes the connections that it opens, or goes through other peers; for"
+                            + " a direct way open its gossip port, or correct gossip-advertise");
         } else if (refusal.isPresent()) {
             wrong(
                     step,

@@ -1,6 +1,7 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.Difference;
+import io.epmesh.gossip.JoinProblem;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Reach;
 import io.epmesh.gossip.Standing;
@@ -41,22 +42,28 @@ public final class Convergence {
     private final Supplier<NameTable> table;
     private final Supplier<Gossip> gossip;
     private final Executor again;
+    private final Supplier<List<JoinProblem>> joinProblems;
     private final AtomicReference<DivergenceTimes> divergence =
             new AtomicReference<>(DivergenceTimes.NONE);
     private final AtomicBoolean looking = new AtomicBoolean();
     private volatile long askedAt;
 
     /// @param again runs a task in [#AGAIN_MILLIS], or not at all if this peer is stopping
-    public Convergence(Supplier<NameTable> table, Supplier<Gossip> gossip, Executor again) {
+    public Convergence(
+            Supplier<NameTable> table,
+            Supplier<Gossip> gossip,
+            Executor again,
+            Supplier<List<JoinProblem>> joinProblems) {
         this.table = table;
         this.gossip = gossip;
         this.again = again;
+        this.joinProblems = joinProblems;
     }
 
     /// Asks all peers. The answer takes up to 1.2 s, half of that to wait for a survey under way.
     CompletionStage<Status> ask() {
         askedAt = System.nanoTime();
-        return look();
+        return look().thenApply(status -> status.with(joinProblems.get()));
     }
 
     /// Asks this peer's neighbours. That they agree says too little to time anything.

@@ -1,5 +1,6 @@
 package io.epmesh.node.mesh;
 
+import io.epmesh.gossip.JoinProblem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -11,16 +12,33 @@ import java.util.Optional;
 /// @param groups peers of equal digest, the group of the asking peer first
 /// @param silent peers believed alive that did not answer in time
 /// @param divergence how long peers have differed, as the asking peer has seen it
+/// @param joinProblems what keeps the asking peer from finding others
 public record Status(
         String self,
         boolean converged,
         List<Group> groups,
         List<PeerRef> silent,
-        DivergenceTimes.Summary divergence) {
+        DivergenceTimes.Summary divergence,
+        List<JoinProblem> joinProblems) {
     /// Copies the lists.
     public Status {
         groups = List.copyOf(groups);
         silent = List.copyOf(silent);
+        joinProblems = List.copyOf(joinProblems);
+    }
+
+    /// The status of a peer that has no problems with `join`.
+    public Status(
+            String self,
+            boolean converged,
+            List<Group> groups,
+            List<PeerRef> silent,
+            DivergenceTimes.Summary divergence) {
+        this(self, converged, groups, silent, divergence, List.of());
+    }
+
+    Status with(List<JoinProblem> problems) {
+        return new Status(self, converged, groups, silent, divergence, problems);
     }
 
     /// Peers with the same data.

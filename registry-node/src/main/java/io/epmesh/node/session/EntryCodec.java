@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import io.epmesh.gossip.JoinProblem;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Status;
@@ -198,7 +199,19 @@ final class EntryCodec {
                 .optional(millis(status.divergence().differing()), FieldWriter::i64)
                 .u32(status.divergence().count())
                 .optional(millis(status.divergence().last()), FieldWriter::i64)
-                .optional(millis(status.divergence().p99()), FieldWriter::i64);
+                .optional(millis(status.divergence().p99()), FieldWriter::i64)
+                .list(status.joinProblems(), EntryCodec::problem);
+    }
+
+    private static void problem(FieldWriter out, JoinProblem problem) {
+        out.record(f -> f.string(problem.target()).string(problem.text()).string(problem.advice()));
+    }
+
+    private static JoinProblem problem(FieldReader in) {
+        return entry(
+                in,
+                "problem",
+                f -> new JoinProblem(f.string("target"), f.string("text"), f.string("advice")));
     }
 
     private static Optional<Long> millis(Optional<Duration> time) {
@@ -211,7 +224,8 @@ final class EntryCodec {
                 in.bool("converged"),
                 in.list("groups", EntryCodec::group),
                 in.list("silent", EntryCodec::ref),
-                in.hasMore() ? divergence(in) : DivergenceTimes.Summary.NONE);
+                in.hasMore() ? divergence(in) : DivergenceTimes.Summary.NONE,
+                in.hasMore() ? in.list("joinProblems", EntryCodec::problem) : List.of());
     }
 
     private static DivergenceTimes.Summary divergence(FieldReader in) {

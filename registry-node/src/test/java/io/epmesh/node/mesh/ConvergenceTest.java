@@ -28,7 +28,8 @@ class ConvergenceTest {
                     () -> {
                         throw new AssertionError("nobody asks");
                     },
-                    Runnable::run);
+                    Runnable::run,
+                    List::of);
 
     ConvergenceTest() {
         mesh.describe(1, "10.0.0.1", "h1");

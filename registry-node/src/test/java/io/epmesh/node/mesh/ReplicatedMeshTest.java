@@ -319,7 +319,7 @@ class ReplicatedMeshTest {
     }
 
     private Convergence convergence(Supplier<NameTable> table) {
-        return new Convergence(table, replication::running, Runnable::run);
+        return new Convergence(table, replication::running, Runnable::run, List::of);
     }
 
     private Optional<Integer> port(String node) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class MeshCodecTest {
     /// The bytes at the end of a status that version 0.1 does not send.
-    private static final int SPELLS_BYTES = 9 + 4 + 9 + 9;
+    private static final int SPELLS_BYTES = 9 + 4 + 9 + 9 + 4;
 
     private static final NameVersion VERSION =
             new NameVersion(0x8899aabbccddeeffL, 0x0102030405060708L);
@@ -279,7 +279,8 @@ class MeshCodecTest {
         Answered answered = requireNonNull(ANSWERS.get(name));
         Frame whole = MeshCodec.encodeAnswer(answered.requestType(), 1, answered.answer());
         for (int length = 0; length < whole.body().remaining(); length++) {
-            if (name.equals("status") && length == whole.body().remaining() - SPELLS_BYTES) {
+            int missing = whole.body().remaining() - length;
+            if (name.equals("status") && (missing == SPELLS_BYTES || missing == Integer.BYTES)) {
                 continue; // a whole status of version 0.1
             }
             Frame cut = new Frame(whole.type(), 1, whole.body().duplicate().limit(length).slice());

@@ -1,9 +1,15 @@
-package io.epmesh.node.config;
+package io.epmesh.gossip;
 
 /// Where a peer looks for others of its mesh, at its start and later.
 public sealed interface JoinTarget {
-    /// {@return gossip port, or port of beacons, 1..65535}
-    int port();
+    /// {@return its name in the log and in `doctor`}
+    default String label() {
+        return switch (this) {
+            case Peer peer -> peer.host();
+            case DnsName dns -> dns.name();
+            case Multicast _ -> "multicast";
+        };
+    }
 
     /// One host.
     ///

@@ -1,0 +1,17 @@
+package io.epmesh.gossip;
+
+/// Why an item of `join` does not lead to other peers.
+///
+/// @param target the item's [JoinTarget#label]
+/// @param text what fails
+/// @param advice what an operator can do
+public record JoinProblem(String target, String text, String advice) {
+    private static final int MAX_LENGTH = 400;
+
+    /// Makes the text one short line, since it may quote another program.
+    public JoinProblem {
+        text =
+                text.substring(0, Math.min(text.length(), MAX_LENGTH))
+                        .replaceAll("\\p{Cntrl}+ *", " ");
+    }
+}

@@ -1,0 +1,54 @@
+package io.epmesh.gossip.jgroups;
+
+import io.epmesh.gossip.Network;
+import io.epmesh.gossip.transport.Destination;
+import java.util.Arrays;
+import org.jgroups.Address;
+import org.jgroups.BytesMessage;
+import org.jgroups.Message;
+import org.jgroups.Message.Flag;
+import org.jgroups.conf.ClassConfigurator;
+import org.jgroups.protocols.TCPPING;
+import org.jgroups.stack.Protocol;
+import org.jspecify.annotations.Nullable;
+
+/// The top of the JGroups stack, where `GMS` would be. It connects our own membership to the
+/// protocols below: messages go both ways, and its members go down as a view. Views are local, so
+/// installing one sends nothing. Messages come up on the event loop.
+final class MembershipProtocol extends Protocol {
+    /// The JGroups protocol by which peers of version 1 look for members.
+    private static final short DISCOVERY = ClassConfigurator.getProtocolId(TCPPING.class);
+
+    private final AddressBook book;
+    private final Network.Listener listener;
+
+    MembershipProtocol(AddressBook book, Network.Listener listener) {
+        this.book = book;
+        this.listener = listener;
+    }
+
+    /// Sends to a [PeerAddress], or to any peer at an `IpAddress`. Never blocks.
+    void send(Address to, byte[] message) {
+        down(new BytesMessage(to, message).setFlag(Flag.NO_RELIABILITY));
+    }
+
+    @Override
+    public @Nullable Object up(Message message) {
+        PeerAddress.read(message.getSrc()).ifPresent(sender -> receive(sender, message));
+        return null;
+    }
+
+    private void receive(Destination sender, Message message) {
+        book.learn(sender.peer(), sender.incarnation(), sender.listens());
+        if (message.getHeader(DISCOVERY) != null) {
+            listener.asked(sender.peer());
+        } else if (message.isFlagSet(Flag.NO_RELIABILITY)
+                && message instanceof BytesMessage
+                && message.getLength() <= JGroupsNetwork.MAX_MESSAGE_BYTES
+                && message.getArray() != null) {
+            int offset = message.getOffset();
+            listener.received(
+                    Arrays.copyOfRange(message.getArray(), offset, offset + message.getLength()));
+        }
+    }
+}

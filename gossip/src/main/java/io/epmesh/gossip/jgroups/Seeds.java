@@ -1,0 +1,84 @@
+package io.epmesh.gossip.jgroups;
+
+import io.epmesh.gossip.JoinTarget;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// The addresses that the targets of `join` stand for. Passes them on to the [AddressBook]. Guarded
+/// by itself.
+final class Seeds implements AutoCloseable {
+    /// How long a peer waits for names before it chooses the address to listen on.
+    private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    private final AddressBook book;
+    private final JoinProblems problems;
+    private final Map<JoinTarget, List<InetSocketAddress>> found = new LinkedHashMap<>();
+    private final List<Poller> resolvers = new ArrayList<>(); // owned by the thread gossip-join
+
+    Seeds(List<JoinTarget> targets, AddressBook book, JoinProblems problems) {
+        this.book = book;
+        this.problems = problems;
+        targets.forEach(target -> found.put(target, List.of()));
+    }
+
+    /// Starts to resolve host names, and waits a moment for the answers.
+    void resolve() throws InterruptedException {
+        for (JoinTarget target : all().keySet()) {
+            if (target instanceof JoinTarget.Peer(String host, int port)) {
+                resolve(target, host, port);
+            } else if (target instanceof JoinTarget.DnsName(String host, int port)) {
+                resolve(target, host, port);
+            }
+        }
+        long deadline = System.nanoTime() + FIRST_NANOS;
+        for (Poller resolver : resolvers) {
+            resolver.awaitFirst(deadline);
+        }
+    }
+
+    private void resolve(JoinTarget target, String host, int port) {
+        try {
+            offer(target, List.of(new InetSocketAddress(InetAddress.ofLiteral(host), port)));
+        } catch (IllegalArgumentException name) {
+            resolvers.add(poll(target, new HostName(host, port)));
+        }
+    }
+
+    /// Keeps the addresses of a target current, until the result is closed.
+    Poller poll(JoinTarget target, Source source) {
+        return new Poller(target.label(), source, addresses -> offer(target, addresses), problems);
+    }
+
+    /// Replaces the addresses of a target. Single hosts count as one source, so they take turns.
+    synchronized void offer(JoinTarget target, List<InetSocketAddress> addresses) {
+        found.put(target, addresses);
+        if (target instanceof JoinTarget.Peer) {
+            book.offer("hosts", of(JoinTarget.Peer.class::isInstance));
+        } else {
+            book.offer(target.toString(), addresses);
+        }
+    }
+
+    synchronized List<InetSocketAddress> of(Predicate<JoinTarget> which) {
+        return found.entrySet().stream()
+                .filter(it -> which.test(it.getKey()))
+                .flatMap(it -> it.getValue().stream())
+                .distinct()
+                .toList();
+    }
+
+    synchronized Map<JoinTarget, List<InetSocketAddress>> all() {
+        return new LinkedHashMap<>(found);
+    }
+
+    @Override
+    public void close() {
+        resolvers.forEach(Poller::close);
+    }
+}

@@ -1,0 +1,40 @@
+package io.epmesh.gossip.transport;
+
+import io.epmesh.gossip.Limits;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/// Limits the bytes that wait to be sent, for all connections together. Thread-safe.
+final class Backlog {
+    /// Frames of this size or more are bulk: full parts of a message.
+    static final int BULK_BYTES = Limits.PART_BYTES;
+
+    /// Bulk leaves this much room, so that one slow reader cannot stop the probes of other peers.
+    private static final long RESERVED_BYTES = 4 << 20;
+
+    private final AtomicLong bytes = new AtomicLong();
+    private final LongAdder dropped = new LongAdder();
+
+    /// Takes room for a frame, until [#sent] or [#drop]. Otherwise counts it as dropped.
+    boolean admit(byte[] frame) {
+        long limit = Limits.UNSENT_BYTES - (frame.length < BULK_BYTES ? 0 : RESERVED_BYTES);
+        if (bytes.addAndGet(frame.length) > limit || frame.length > Connection.MAX_FRAME_BYTES) {
+            drop(frame);
+            return false;
+        }
+        return true;
+    }
+
+    void sent(byte[] frame) {
+        bytes.addAndGet(-frame.length);
+    }
+
+    void drop(byte[] frame) {
+        sent(frame);
+        dropped.increment();
+    }
+
+    long dropped() {
+        return dropped.sum();
+    }
+}

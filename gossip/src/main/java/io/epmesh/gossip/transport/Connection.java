@@ -1,0 +1,281 @@
+package io.epmesh.gossip.transport;
+
+import io.epmesh.gossip.transport.DialFailure.Step;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.timeout.IdleState;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.Objects;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/// One connection between two peers, and the last handler of its pipeline. Owned by the event loop.
+///
+/// ```
+/// caller: TLS  hello  frame …  goodbye        frame   = length:4 payload
+/// called: TLS  hello  frame …  goodbye        goodbye = a frame of length 0
+/// ```
+///
+/// The caller does not wait for the other hello. If either side speaks only version 1, the called
+/// peer sends nothing. Otherwise a goodbye is answered by a goodbye, so that no frame is lost.
+final class Connection extends ChannelInboundHandlerAdapter {
+    static final int MAX_FRAME_BYTES = 1 << 20;
+
+    /// Neighbours are probed far more often, so a connection that rests this long is not needed.
+    static final int IDLE_SECONDS = 30;
+
+    /// A connection ends if the other host acknowledges nothing for this time and four round trips.
+    /// One that outlives a partition carries nothing until TCP tries again, which may take a
+    /// minute.
+    private static final int UNACKNOWLEDGED_MILLIS = 3_000;
+
+    /// Unsent bytes that the kernel keeps for a connection: a probe waits behind all of them.
+    private static final long UNSENT_BYTES = 128 << 10;
+
+    private static final int MAX_UNFLUSHED = 256;
+
+    /// Receives the events of connections.
+    interface Owner {
+        /// TLS is done, if there is any. Returns whether the connection may be used.
+        boolean opened(Connection connection);
+
+        /// The other side has sent its hello.
+        void greeted(Connection connection);
+
+        void received(Connection connection, byte[] frame);
+
+        /// One side has said goodbye: it takes no more frames.
+        void retired(Connection connection);
+
+        /// It has ended without a goodbye, or could not be opened.
+        void lost(Connection connection, Throwable cause);
+    }
+
+    private enum State {
+        CONNECTING,
+        SECURING,
+        OPEN,
+        RETIRING,
+        CLOSED
+    }
+
+    /// The address that this peer dialled; null if the other side called.
+    final @Nullable InetSocketAddress dialled;
+
+    /// The peer that this one last sent to on this connection.
+    @Nullable Destination addressee;
+
+    private final Hello own;
+    private final Owner owner;
+    private final SendQueue queue;
+    private State state = State.CONNECTING;
+    private long openedAt;
+    private @Nullable Channel channel;
+    private @Nullable MeshKey shown;
+    private @Nullable Hello other;
+    private boolean carried;
+    private int goodbyes;
+
+    Connection(Hello own, @Nullable InetSocketAddress dialled, Backlog backlog, Owner owner) {
+        this.own = own;
+        this.dialled = dialled;
+        this.queue = new SendQueue(backlog);
+        this.owner = owner;
+    }
+
+    /// Fills the pipeline. Until TCP has connected, an attempt costs only a socket.
+    void connected(Channel connected, Optional<Tls> tls) {
+        channel = connected;
+        state = State.SECURING;
+        shown = tls.map(Tls::key).orElse(null);
+        connected
+                .config()
+                .setWriteBufferWaterMark(
+                        new WriteBufferWaterMark(MAX_FRAME_BYTES / 2, MAX_FRAME_BYTES));
+        connected
+                .pipeline()
+                .addLast(new FlushConsolidationHandler(MAX_UNFLUSHED, true))
+                .addLast(new HelloDecoder(own.mesh()))
+                .addLast(
+                        new LengthFieldBasedFrameDecoder(
+                                MAX_FRAME_BYTES, 0, Integer.BYTES, 0, Integer.BYTES))
+                .addLast(new IdleStateHandler(2 * IDLE_SECONDS, 0, IDLE_SECONDS))
+                .addLast(this);
+        if (tls.isPresent()) {
+            SslHandler handler =
+                    dialled == null ? tls.get().accepting(connected) : tls.get().opening(connected);
+            connected.pipeline().addFirst(handler);
+        } else {
+            open();
+        }
+    }
+
+    Channel channel() {
+        return Objects.requireNonNull(channel, "not connected yet");
+    }
+
+    /// The hello of the other side, once it has arrived.
+    Optional<Hello> other() {
+        return Optional.ofNullable(other);
+    }
+
+    boolean isTwoWay() {
+        return other != null && other.versions().isTwoWay();
+    }
+
+    boolean isOpen() {
+        return state == State.OPEN;
+    }
+
+    boolean hasBeenOpenFor(long nanos) {
+        return isOpen() && System.nanoTime() - openedAt > nanos;
+    }
+
+    /// Whether this peer has proved itself here as it would with that key.
+    boolean shows(MeshKey key) {
+        return shown != null && shown.hasIdentityOf(key);
+    }
+
+    /// The step that it has reached.
+    Step step() {
+        return switch (state) {
+            case CONNECTING -> Step.CONNECT;
+            case SECURING -> Step.TLS;
+            case OPEN, RETIRING, CLOSED -> Step.ANSWER;
+        };
+    }
+
+    /// Whether this peer has sent a frame on it.
+    boolean hasCarried() {
+        return carried;
+    }
+
+    void send(byte[] frame) {
+        carried = true;
+        queue.add(frame);
+    }
+
+    /// Sends the frames that wait, then says goodbye.
+    void retire() {
+        if (isOpen()) {
+            state = State.RETIRING;
+            owner.retired(this);
+            queue.whenDrained(() -> {
+                var _ = channel().writeAndFlush(Unpooled.copyInt(0)).addListener(_ -> goodbye());
+            });
+        }
+    }
+
+    /// Counts a goodbye of either side, and closes after the last one.
+    private void goodbye() {
+        goodbyes++;
+        if (goodbyes >= (isTwoWay() ? 2 : 1)) {
+            var _ = channel().close();
+        }
+    }
+
+    /// Ends the connection at once. Only the first cause counts.
+    void end(Throwable cause) {
+        if (state != State.RETIRING && state != State.CLOSED) {
+            owner.lost(this, cause);
+        }
+        state = State.CLOSED;
+        queue.clear();
+        if (channel != null) {
+            var _ = channel.close();
+        }
+    }
+
+    private void open() {
+        if (!owner.opened(this)) {
+            end(new SSLException("its key is no longer trusted"));
+            return;
+        }
+        state = State.OPEN;
+        openedAt = System.nanoTime();
+        if (dialled != null) {
+            greet();
+        }
+    }
+
+    private void greet() {
+        if (channel() instanceof EpollSocketChannel socket && socket.isActive()) {
+            int roundTripMillis = (int) (socket.tcpInfo().rtt() / 1_000);
+            socket.config()
+                    .setTcpNotSentLowAt(UNSENT_BYTES)
+                    .setTcpUserTimeout(UNACKNOWLEDGED_MILLIS + 4 * roundTripMillis);
+        }
+        ByteBuf hello = channel().alloc().buffer(Hello.LENGTH);
+        own.encode(hello);
+        var _ = channel().writeAndFlush(hello);
+        queue.open(channel());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        try {
+            if (state == State.CLOSED) {
+                return;
+            }
+            if (message instanceof Hello hello) {
+                other = hello;
+                if (dialled == null && isTwoWay()) {
+                    greet();
+                }
+                owner.greeted(this);
+            } else if (message instanceof ByteBuf frame && frame.isReadable()) {
+                owner.received(this, ByteBufUtil.getBytes(frame));
+            } else {
+                retire();
+                goodbye();
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof SslHandshakeCompletionEvent handshake && state == State.SECURING) {
+            if (handshake.isSuccess()) {
+                open();
+            } else {
+                // The TLS handler sends its alert, and then closes the channel itself.
+                owner.lost(this, handshake.cause());
+                state = State.CLOSED;
+            }
+        } else if (event instanceof IdleStateEvent idle) {
+            if (idle.state() == IdleState.ALL_IDLE) {
+                retire();
+            } else if (other != null || !isOpen()) { // a called peer of version 1 never sends
+                end(new IOException("it stays silent"));
+            }
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        end(new ClosedChannelException());
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        end(cause);
+    }
+}

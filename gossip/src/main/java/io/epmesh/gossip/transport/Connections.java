@@ -1,0 +1,290 @@
+package io.epmesh.gossip.transport;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the connection for each frame, dials where there is none, and reports how connections
+/// end. Owned by the event loop.
+final class Connections implements Connection.Owner {
+    private static final System.Logger LOG = System.getLogger(Connections.class.getName());
+
+    /// Addresses that this peer is connected to, or recently tried.
+    private static final int MAX_LINKS = 4_096;
+
+    /// From the first to the second attempt to reopen a connection.
+    private static final long REOPEN_MILLIS = 50;
+
+    /// How long a stranger has to answer before its address is dialled again.
+    private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Hello hello;
+    private final Bootstrap connector;
+    private final Backlog backlog;
+    private final GossipPort.Listener listener;
+    private final PendingHellos pendingHellos = new PendingHellos(System::nanoTime);
+    private final PeerWarnings warnings = new PeerWarnings();
+    private final Routes routes = new Routes();
+    private final ChannelGroup channels;
+
+    /// A connection whose link is evicted idles out.
+    private final Cache<InetSocketAddress, Link> links =
+            Caffeine.newBuilder().maximumSize(MAX_LINKS).executor(Runnable::run).build();
+
+    private Optional<Tls> tls;
+    private boolean closed;
+
+    Connections(
+            Hello hello,
+            Optional<Tls> tls,
+            Bootstrap connector,
+            Backlog backlog,
+            GossipPort.Listener listener) {
+        this.hello = hello;
+        this.tls = tls;
+        this.connector = connector;
+        this.backlog = backlog;
+        this.listener = listener;
+        this.channels = new DefaultChannelGroup(connector.config().group().next());
+    }
+
+    /// Sends to a peer. A connection with an outdated key serves until its successor is open.
+    void send(Destination to, byte[] frame) {
+        Optional<Connection> route = routes.to(to);
+        if (route.isEmpty() || isOutdated(route.get())) {
+            Link link = link(to.listens());
+            if (link.mayDial() && (link.open == null || isOutdated(link.open))) {
+                dial(to.listens(), to);
+            }
+            route = route.or(link::connection);
+        }
+        route.ifPresent(it -> it.addressee = to);
+        route.ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
+    }
+
+    /// Sends to any peer at an address. A load balancer may lead each connection to another peer,
+    /// so the address is dialled again unless an answer may still be on its way.
+    void explore(InetSocketAddress address, byte[] frame) {
+        Link link = link(address);
+        Connection before = link.open;
+        if (before != null && before.hasBeenOpenFor(ANSWER_NANOS)) {
+            link.remove(before);
+            if (!before.isTwoWay()) {
+                listener.failed(address, DialFailure.SILENCE);
+                before.retire();
+            }
+        }
+        if (link.open == null && link.mayDial()) {
+            dial(address, null);
+        }
+        link.connection().ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
+    }
+
+    /// The peer at an address has sent something.
+    void lives(InetSocketAddress address) {
+        Optional.ofNullable(links.getIfPresent(address)).ifPresent(Link::lives);
+    }
+
+    /// Takes a connection that another host opened. A silent one never costs a handshake's state.
+    void accept(Channel channel) {
+        channels.add(channel);
+        channel.pipeline()
+                .addLast(
+                        new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void channelRead(ChannelHandlerContext context, Object first) {
+                                pendingHellos.spoke(channel);
+                                channel.pipeline().remove(this);
+                                new Connection(hello, null, backlog, Connections.this)
+                                        .connected(channel, tls);
+                                channel.pipeline().fireChannelRead(first);
+                            }
+
+                            @Override
+                            public void exceptionCaught(
+                                    ChannelHandlerContext context, Throwable reset) {
+                                var _ = context.close(); // health checks end like this
+                            }
+                        });
+        pendingHellos.add(channel, ((InetSocketAddress) channel.remoteAddress()).getAddress());
+    }
+
+    /// Switches to another key, and closes connections with keys that it does not trust.
+    void use(Tls fresh) {
+        tls = Optional.of(fresh);
+        var _ = channels.close(channel -> !fresh.trusts(channel));
+    }
+
+    /// Closes all connections without a goodbye, so that the other peers check on this one at once.
+    void close() {
+        closed = true;
+        var _ = channels.close();
+    }
+
+    private Link link(InetSocketAddress address) {
+        return links.get(address, _ -> new Link());
+    }
+
+    private boolean isOutdated(Connection connection) {
+        return tls.isPresent() && !connection.shows(tls.get().key());
+    }
+
+    private void dial(InetSocketAddress address, @Nullable Destination addressee) {
+        if (closed) {
+            return;
+        }
+        Connection connection = new Connection(hello, address, backlog, this);
+        connection.addressee = addressee;
+        link(address).opening = connection;
+        ChannelFuture attempt =
+                connector.clone().handler(new ChannelInboundHandlerAdapter()).connect(address);
+        if (attempt.cause() != null) { // no socket, and so no event loop to call a listener
+            connection.end(attempt.cause());
+            return;
+        }
+        channels.add(attempt.channel());
+        var _ =
+                attempt.addListener(_ -> {
+                    if (attempt.isSuccess()) {
+                        connection.connected(attempt.channel(), tls);
+                    } else {
+                        connection.end(attempt.cause());
+                    }
+                });
+    }
+
+    @Override
+    public boolean opened(Connection connection) {
+        if (tls.isPresent() && !tls.get().trusts(connection.channel())) {
+            return false; // the key changed during the handshake
+        }
+        if (connection.dialled != null) {
+            Link link = link(connection.dialled);
+            if (link.open != null && !link.open.isTwoWay()) {
+                link.open.retire();
+            }
+            link.remove(connection);
+            link.open = connection;
+        }
+        return true;
+    }
+
+    @Override
+    public void greeted(Connection connection) {
+        pendingHellos.remove(connection.channel());
+        routes.spoke(connection);
+        if (connection.dialled != null) {
+            listener.answered(connection.dialled);
+        }
+        for (Connection sibling : routes.siblings(connection)) {
+            if (isOutdated(sibling)) {
+                sibling.retire();
+            } else if (isDetour(connection, sibling)) {
+                connection.retire();
+            }
+        }
+    }
+
+    /// Whether an explored address, such as a load balancer's, led to a peer that has another one.
+    private static boolean isDetour(Connection explored, Connection known) {
+        return explored.dialled != null
+                && known.addressee != null
+                && !known.addressee.listens().equals(explored.dialled);
+    }
+
+    @Override
+    public void received(Connection connection, byte[] frame) {
+        routes.spoke(connection);
+        listener.received(frame);
+    }
+
+    @Override
+    public void retired(Connection connection) {
+        routes.remove(connection);
+        if (connection.dialled != null) {
+            link(connection.dialled).remove(connection);
+        }
+    }
+
+    @Override
+    public void lost(Connection connection, Throwable cause) {
+        retired(connection);
+        if (closed) {
+            return;
+        }
+        boolean worked = connection.hasBeenOpenFor(Link.RETRY_NANOS);
+        if (connection.dialled != null) {
+            link(connection.dialled).failed();
+            if (connection.other().isEmpty()) {
+                listener.failed(connection.dialled, DialFailure.of(connection.step(), cause));
+            }
+        }
+        if (connection.step() != DialFailure.Step.CONNECT && refuse(connection, cause)) {
+            return;
+        }
+        Destination peer = connection.addressee;
+        if (peer == null) {
+            connection.other().ifPresent(other -> listener.missed(other.peer()));
+        } else if (routes.to(peer).isPresent()) {
+            routes.to(peer).get().addressee = peer; // its end will tell
+        } else if (cause instanceof ConnectException
+                && !(cause instanceof ConnectTimeoutException)) {
+            listener.gone(peer.peer());
+        } else {
+            listener.missed(peer.peer());
+            if (worked && connection.hasCarried()) {
+                reopen(peer);
+            }
+        }
+    }
+
+    /// Reports a connection that ended because of what it sent. Returns whether it did.
+    private boolean refuse(Connection connection, Throwable cause) {
+        boolean violation =
+                cause instanceof DecoderException
+                        || (cause instanceof SSLException
+                                && !(cause instanceof SslHandshakeTimeoutException));
+        if (violation && connection.channel().remoteAddress() instanceof InetSocketAddress remote) {
+            LOG.log(Level.DEBUG, "gossip: closed the connection with {0}: {1}", remote, cause);
+            warnings.failed(remote.getAddress(), cause);
+            if (connection.dialled == null && connection.other().isEmpty()) {
+                pendingHellos.misbehaved(remote.getAddress());
+            }
+            listener.refused();
+        } else if (!violation && !(cause instanceof IOException)) {
+            LOG.log(Level.ERROR, "gossip: cannot handle a frame", cause);
+        }
+        return violation;
+    }
+
+    /// Dials a peer whose connection had worked: if its process is gone, that is refused. A process
+    /// that ends may close its port a moment after its connections, hence the second attempt.
+    private void reopen(Destination peer) {
+        Runnable attempt =
+                () -> {
+                    if (link(peer.listens()).connection().isEmpty() && routes.to(peer).isEmpty()) {
+                        link(peer.listens()).lives();
+                        dial(peer.listens(), peer);
+                    }
+                };
+        attempt.run();
+        var _ = connector.config().group().schedule(attempt, REOPEN_MILLIS, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,102 @@
+package io.epmesh.gossip.jgroups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.gossip.transport.Warnings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Networks in which peers cannot simply dial each other, on loopback.
+class ReachTest {
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+    @TempDir Path directory;
+
+    private Optional<Path> key(String name) throws IOException {
+        MeshKey.create(directory.resolve(name));
+        return Optional.of(directory.resolve(name));
+    }
+
+    private static TestPeer keyed(
+            String mesh, int number, Optional<Path> key, InetSocketAddress... seeds) {
+        return TestPeer.start(TestPeer.settings(mesh, number, LOOPBACK, 0, List.of(seeds), key));
+    }
+
+    @Test
+    void peers_behindNatWithOneAddress_eachGetTheirMessages() throws Exception {
+        try (BlackHole inner = new BlackHole();
+                TestPeer hub = TestPeer.start(1);
+                TestPeer two =
+                        TestPeer.behind(inner.address(), 2, Optional.empty(), hub.address());
+                TestPeer three =
+                        TestPeer.behind(inner.address(), 3, Optional.empty(), hub.address())) {
+            two.awaitReceived("two", () -> hub.send(two.id, "two"));
+            three.awaitReceived("three", () -> hub.send(three.id, "three"));
+            two.awaitReceived("again", () -> hub.send(two.id, "again"));
+            assertThat(three.received()).containsOnly("three");
+        }
+    }
+
+    /// The first connection, which led each peer to itself, used to be kept forever.
+    @Test
+    void islands_behindALoadBalancer_merge() throws Exception {
+        try (PortForward balancer = new PortForward();
+                TestPeer one = TestPeer.start(1, balancer.address());
+                TestPeer two = TestPeer.start(2)) {
+            balancer.lead(one.address());
+            one.await("connection", _ -> balancer.connections() > 0);
+            balancer.lead(two.address());
+            one.awaitMembers(2);
+            two.awaitMembers(2);
+        }
+    }
+
+    @Test
+    void seed_installedAgain_isMet() throws Exception {
+        TestPeer first = TestPeer.start(1);
+        InetSocketAddress seed = first.address();
+        try (first;
+                TestPeer two = TestPeer.start(2, seed).awaitMembers(2)) {
+            first.network.close();
+            two.awaitMembers(1).forget(first.id);
+            try (TestPeer again =
+                    TestPeer.start(TestPeer.settings("test", 3, LOOPBACK, seed.getPort()))) {
+                again.awaitMembers(2);
+            }
+        }
+    }
+
+    @Test
+    void join_thatFails_namesTheStep() throws Exception {
+        Optional<Path> key = key("ours");
+        try (Warnings log = Warnings.of(JoinProblems.class);
+                BlackHole filtered = new BlackHole();
+                TestPeer otherKey = keyed("test", 1, key("theirs"));
+                TestPeer otherName = keyed("other", 2, key);
+                TestPeer peer =
+                        keyed(
+                                "test",
+                                3,
+                                key,
+                                filtered.address(),
+                                otherKey.address(),
+                                otherName.address())) {
+            peer.awaitProblem(
+                    "cannot connect to 127.0.0.1:%d (timed out)"
+                            .formatted(filtered.address().getPort()));
+            peer.awaitProblem(
+                    "TLS fails with 127.0.0.1:%d (it presents another mesh's key)"
+                            .formatted(otherKey.address().getPort()));
+            peer.awaitProblem("no answer from 127.0.0.1:" + otherName.address().getPort());
+            log.await(3);
+            assertThat(log.lines()).hasSize(3).allMatch(it -> it.startsWith("join 127.0.0.1: "));
+        }
+    }
+}
