@@ -170,6 +170,11 @@ record Host(Entry entry, String name, String address, Path directory) {
         iptables("-I INPUT ! -i lo -p tcp --dport " + port + " -j", "DROP");
     }
 
+    /// Drops packets from one host to a TCP port.
+    void dropPortFrom(Host other, int port) {
+        iptables("-I INPUT -s %s -p tcp --dport %d -j".formatted(other.address, port), "DROP");
+    }
+
     /// Drops everything from other hosts, except on connections to these TCP ports and on those
     /// that this host opens.
     void acceptOnly(String... ports) {

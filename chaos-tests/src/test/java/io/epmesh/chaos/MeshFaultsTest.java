@@ -50,6 +50,35 @@ final class MeshFaultsTest {
         Await.within(SETTLED, mesh()::checkAllAreConverged);
     }
 
+    /// Either host may be the verifier, so each cannot reach one node. The withdrawal of a node
+    /// that neither reaches shows that the verifier has had its time.
+    @Test
+    void kill_ofAPeer_keepsNodesThatOnlyOneHostReaches() throws Exception {
+        mesh().startNode(2, "first", 9111);
+        mesh().startNode(2, "third", 9113);
+        mesh().startNode(2, "neither", 9110);
+        Await.within(SETTLED, () -> mesh().checkLookup("neither@h2", OptionalInt.of(9110)));
+        Host lost = mesh().host(2);
+        lost.dropPort(9110);
+        lost.dropPortFrom(mesh().host(3), 9111);
+        lost.dropPortFrom(mesh().host(1), 9113);
+
+        mesh().peer(2).kill();
+
+        for (int number : new int[] {1, 3}) {
+            Host host = mesh().host(number);
+            Await.within(
+                    SETTLED,
+                    () -> {
+                        Mesh.checkLookup(host, "neither@h2", OptionalInt.empty());
+                        Mesh.checkLookup(host, "first@h2", OptionalInt.of(9111));
+                        Mesh.checkLookup(host, "third@h2", OptionalInt.of(9113));
+                    });
+        }
+        lost.dropNothing();
+        mesh().restartPeers();
+    }
+
     @Test
     void freeze_ofAPeer_orphansItsNodesUntilItGoesOn() throws Exception {
         mesh().startNode(2, "rabbit", 9102);

@@ -33,7 +33,13 @@ public sealed interface HandshakeResult {
     /// Nothing accepted the connection before the deadline.
     ///
     /// @param reason why, for people
-    record Refused(String reason) implements HandshakeResult {}
+    record Refused(String reason) implements HandshakeResult {
+        /// Whether the port is known to be closed; otherwise the route may be at fault. Only the
+        /// text tells, since Java uses one exception for several errors.
+        public boolean isPortClosed() {
+            return reason.contains("refused");
+        }
+    }
 
     /// The node was not asked, because this process is out of sockets.
     ///

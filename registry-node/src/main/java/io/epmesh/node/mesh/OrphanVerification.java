@@ -8,6 +8,7 @@ import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.mesh.OrphanFindings.Probe;
 import io.epmesh.node.naming.NameTable;
 import io.epmesh.node.naming.NodeEntry.HostIs;
 import io.epmesh.node.naming.NodeRegistration;
@@ -28,12 +29,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /// Verifies the nodes of orphaned owners, if that is this peer's task. Each node is asked who it
 /// is, soon after its owner was lost and every few seconds from then on. A verdict withdraws nodes
-/// that are not proven to be the registered ones. Owned by the thread of `scheduler`.
+/// that are not proven to be the registered ones, by the rules of [OrphanFindings]. Owned by the
+/// thread of `scheduler`.
 public final class OrphanVerification {
     private static final long ROUND_MILLIS = 1_000;
 
@@ -48,6 +49,7 @@ public final class OrphanVerification {
     private final Judge judge;
     private final Consumer<Throwable> onBug;
     private final Map<PeerId, Long> lookedAt = new HashMap<>();
+    private final Map<PeerId, OrphanFindings> findings = new HashMap<>();
 
     /// The owners of the last round if none was orphaned: the same ones need no further look.
     private Map<PeerId, OwnerView> healthy = Map.of();
@@ -92,25 +94,52 @@ public final class OrphanVerification {
         long now = System.nanoTime();
         lookedAt.keySet().retainAll(snapshot.owners().keySet()); // forgets dropped owners
         logging.keySet().retainAll(snapshot.owners().keySet());
+        findings.keySet().retainAll(snapshot.owners().keySet());
         boolean allHealthy = true;
         for (OwnerView owner : snapshot.owners().values()) {
             if (owner.phase() != Phase.ORPHANED) {
                 lookedAt.remove(owner.id());
                 logging.remove(owner.id());
+                findings.remove(owner.id());
                 continue;
             }
             allHealthy = false;
             Long last = lookedAt.get(owner.id());
             boolean due = last == null || now - last >= AGAIN_NANOS;
-            if (due
-                    && !looking.contains(owner.id())
-                    && Verifier.of(owner.id(), snapshot).equals(Optional.of(snapshot.self()))) {
-                lookedAt.put(owner.id(), now);
-                looking.add(owner.id());
-                Thread.ofVirtual().name("verify").start(() -> verify(owner, registrations(owner)));
+            if (due && !looking.contains(owner.id())) {
+                begin(
+                        owner,
+                        Verifier.withWitnesses(owner.id(), snapshot).indexOf(snapshot.self()),
+                        now);
             }
         }
         healthy = allHealthy ? snapshot.owners() : Map.of();
+    }
+
+    /// @param rank 0 if this peer is the verifier, higher for a witness, negative for neither
+    private void begin(OwnerView owner, int rank, long now) {
+        OrphanFindings own = findings.computeIfAbsent(owner.id(), _ -> new OrphanFindings(now));
+        if (rank < 0) {
+            return;
+        }
+        List<NodeRegistration> nodes = registrations(owner);
+        if (rank > 0) {
+            nodes.removeIf(node -> !OrphanFindings.needsWitness(owner.findings(), node.key()));
+            if (nodes.isEmpty()) {
+                return;
+            }
+        }
+        lookedAt.put(owner.id(), now);
+        looking.add(owner.id());
+        Rule rule =
+                rank > 0
+                        ? OrphanFindings::ofWitness
+                        : (verdict, probes) -> own.ofVerifier(verdict, probes, System.nanoTime());
+        Thread.ofVirtual().name("verify").start(() -> verify(owner, nodes, rule));
+    }
+
+    private interface Rule {
+        PMap<Key, Finding> next(PMap<Key, Finding> verdict, Map<Key, Probe> probes);
     }
 
     private static List<NodeRegistration> registrations(OwnerView owner) {
@@ -123,24 +152,30 @@ public final class OrphanVerification {
 
     /// One round, on its own thread: [#AT_ONCE] nodes at a time, so as not to flood a host with
     /// many.
-    private void verify(OwnerView owner, List<NodeRegistration> all) {
+    private void verify(OwnerView owner, List<NodeRegistration> all, Rule rule) {
         try {
-            Map<Key, Finding> findings = new HashMap<>();
+            Map<Key, Probe> probes = new HashMap<>();
             for (int from = 0; from < all.size(); from += AT_ONCE) {
-                Map<Key, CompletableFuture<Optional<Finding>>> asked = new HashMap<>();
+                Map<Key, CompletableFuture<Optional<Probe>>> asked = new HashMap<>();
                 for (NodeRegistration node :
                         all.subList(from, Math.min(from + AT_ONCE, all.size()))) {
                     asked.put(node.key(), ask(owner, node));
                 }
-                for (Map.Entry<Key, CompletableFuture<Optional<Finding>>> each : asked.entrySet()) {
-                    Optional<Finding> finding = each.getValue().join();
-                    if (finding.isEmpty()) {
+                for (Map.Entry<Key, CompletableFuture<Optional<Probe>>> each : asked.entrySet()) {
+                    Optional<Probe> probe = each.getValue().join();
+                    if (probe.isEmpty()) {
                         return; // no verdict: this peer is out of sockets
                     }
-                    findings.put(each.getKey(), finding.get());
+                    probes.put(each.getKey(), probe.get());
                 }
             }
-            judge.judge(owner, HashTreePMap.from(findings));
+            // Another peer may have given a verdict during this round.
+            PMap<Key, Finding> verdict =
+                    table.get().snapshot().owners().getOrDefault(owner.id(), owner).findings();
+            PMap<Key, Finding> next = rule.next(verdict, probes);
+            if (!next.equals(verdict)) {
+                judge.judge(owner, next);
+            }
         } catch (RejectedExecutionException stopping) {
             // the peer is stopping, and another one will ask
         } catch (RuntimeException bug) {
@@ -150,7 +185,7 @@ public final class OrphanVerification {
         }
     }
 
-    private CompletableFuture<Optional<Finding>> ask(OwnerView owner, NodeRegistration node) {
+    private CompletableFuture<Optional<Probe>> ask(OwnerView owner, NodeRegistration node) {
         Optional<String> address =
                 node.address()
                         .or(() ->
@@ -159,11 +194,11 @@ public final class OrphanVerification {
                                         .map(PeerDescription::advertise)
                                         .map(List::getFirst));
         if (node.port() == 0 || address.isEmpty()) {
-            return CompletableFuture.completedFuture(Optional.of(Finding.GONE));
+            return CompletableFuture.completedFuture(Optional.of(Probe.REFUSED));
         }
         InetSocketAddress target = new InetSocketAddress(address.get(), node.port());
         if (target.isUnresolved()) {
-            return CompletableFuture.completedFuture(Optional.of(Finding.GONE));
+            return CompletableFuture.completedFuture(Optional.of(Probe.REFUSED));
         }
         Set<Key> reached = logging.computeIfAbsent(owner.id(), _ -> ConcurrentHashMap.newKeySet());
         CompletionStage<HandshakeResult> asked =
@@ -175,7 +210,7 @@ public final class OrphanVerification {
                             if (result.isLogged()) {
                                 reached.add(node.key());
                             }
-                            return finding(node, result);
+                            return probe(node, result);
                         })
                 .toCompletableFuture();
     }
@@ -183,7 +218,7 @@ public final class OrphanVerification {
     /// Proof is the same name and creation, as far as the node gave them before.
     ///
     /// @return empty: the node was not asked
-    static Optional<Finding> finding(NodeRegistration node, HandshakeResult result) {
+    static Optional<Probe> probe(NodeRegistration node, HandshakeResult result) {
         return switch (result) {
             case HandshakeResult.Identified(var full, var creation) -> {
                 boolean sameName =
@@ -194,13 +229,14 @@ public final class OrphanVerification {
                         !node.creationVerified()
                                 || creation.isEmpty()
                                 || creation.getAsLong() == node.creation();
-                yield Optional.of(sameName && sameLife ? Finding.PROVEN : Finding.GONE);
+                yield Optional.of(sameName && sameLife ? Probe.PROVEN : Probe.REFUSED);
             }
             case HandshakeResult.Accepts _,
                     HandshakeResult.Encrypted _,
                     HandshakeResult.NotAllowed _ ->
-                    Optional.of(Finding.ACCEPTS);
-            case HandshakeResult.Refused _ -> Optional.of(Finding.GONE);
+                    Optional.of(Probe.ACCEPTS);
+            case HandshakeResult.Refused refused ->
+                    Optional.of(refused.isPortClosed() ? Probe.REFUSED : Probe.UNREACHABLE);
             case HandshakeResult.Unasked _ -> Optional.empty();
         };
     }

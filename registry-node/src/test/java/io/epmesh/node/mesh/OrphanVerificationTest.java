@@ -15,6 +15,7 @@ import io.epmesh.node.handshake.HandshakeResult.NotAllowed;
 import io.epmesh.node.handshake.HandshakeResult.Refused;
 import io.epmesh.node.handshake.HandshakeResult.Unasked;
 import io.epmesh.node.local.Nodes;
+import io.epmesh.node.mesh.OrphanFindings.Probe;
 import io.epmesh.node.naming.MeshState;
 import io.epmesh.node.naming.NodeRegistration;
 import io.epmesh.node.tasks.TaskThread;
@@ -43,35 +44,35 @@ class OrphanVerificationTest {
 
     static Stream<Arguments> cases() {
         return Stream.of(
-                Arguments.of(VERIFIED, is("a@h", 7), Finding.PROVEN),
-                Arguments.of(VERIFIED, is("a@h", 8), Finding.GONE), // restarted
-                Arguments.of(VERIFIED, nameless("a@h"), Finding.PROVEN),
-                Arguments.of(VERIFIED, is("a@other", 7), Finding.GONE),
-                Arguments.of(VERIFIED, is("b@h", 7), Finding.GONE),
-                Arguments.of(VERIFIED, is("aa@h", 7), Finding.GONE),
-                Arguments.of(NO_CREATION, is("a@h", 8), Finding.PROVEN),
-                Arguments.of(NO_CREATION, is("a@other", 8), Finding.GONE),
-                Arguments.of(ASSUMED, is("a@any", 8), Finding.PROVEN),
-                Arguments.of(ASSUMED, is("b@h", 8), Finding.GONE),
-                Arguments.of(ASSUMED, is("aa@h", 8), Finding.GONE),
-                Arguments.of(VERIFIED, new Accepts(), Finding.ACCEPTS),
-                Arguments.of(ASSUMED, new Accepts(), Finding.ACCEPTS),
-                Arguments.of(VERIFIED, new Encrypted(), Finding.ACCEPTS),
-                Arguments.of(VERIFIED, new NotAllowed(), Finding.ACCEPTS),
-                Arguments.of(VERIFIED, new Refused("no"), Finding.GONE),
-                Arguments.of(ASSUMED, new Refused("no"), Finding.GONE));
+                Arguments.of(VERIFIED, is("a@h", 7), Probe.PROVEN),
+                Arguments.of(VERIFIED, is("a@h", 8), Probe.REFUSED), // restarted
+                Arguments.of(VERIFIED, nameless("a@h"), Probe.PROVEN),
+                Arguments.of(VERIFIED, is("a@other", 7), Probe.REFUSED),
+                Arguments.of(VERIFIED, is("b@h", 7), Probe.REFUSED),
+                Arguments.of(VERIFIED, is("aa@h", 7), Probe.REFUSED),
+                Arguments.of(NO_CREATION, is("a@h", 8), Probe.PROVEN),
+                Arguments.of(NO_CREATION, is("a@other", 8), Probe.REFUSED),
+                Arguments.of(ASSUMED, is("a@any", 8), Probe.PROVEN),
+                Arguments.of(ASSUMED, is("b@h", 8), Probe.REFUSED),
+                Arguments.of(ASSUMED, is("aa@h", 8), Probe.REFUSED),
+                Arguments.of(VERIFIED, new Accepts(), Probe.ACCEPTS),
+                Arguments.of(ASSUMED, new Accepts(), Probe.ACCEPTS),
+                Arguments.of(VERIFIED, new Encrypted(), Probe.ACCEPTS),
+                Arguments.of(VERIFIED, new NotAllowed(), Probe.ACCEPTS),
+                Arguments.of(VERIFIED, new Refused("Connection refused"), Probe.REFUSED),
+                Arguments.of(ASSUMED, new Refused("No route to host"), Probe.UNREACHABLE));
     }
 
     @ParameterizedTest
     @MethodSource("cases")
-    void finding_isProofOnlyOfTheSameNode(
-            NodeRegistration node, HandshakeResult result, Finding expected) {
-        assertThat(OrphanVerification.finding(node, result)).hasValue(expected);
+    void probe_isProofOnlyOfTheSameNode(
+            NodeRegistration node, HandshakeResult result, Probe expected) {
+        assertThat(OrphanVerification.probe(node, result)).hasValue(expected);
     }
 
     @Test
-    void finding_nobodyWasAsked_isNone() {
-        assertThat(OrphanVerification.finding(VERIFIED, new Unasked("no socket"))).isEmpty();
+    void probe_nobodyWasAsked_isNone() {
+        assertThat(OrphanVerification.probe(VERIFIED, new Unasked("no socket"))).isEmpty();
     }
 
     /// An address that did not resolve once stopped the round, and with it the verdict on all nodes

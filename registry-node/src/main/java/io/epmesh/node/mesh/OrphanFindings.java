@@ -1,0 +1,90 @@
+package io.epmesh.node.mesh;
+
+import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.Key;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.pcollections.PMap;
+
+/// Turns this peer's probes of one orphaned owner's nodes into a verdict. Used by one round at a
+/// time.
+///
+/// A node that the verifier cannot reach may be healthy behind a bad route. So the verifier first
+/// leaves it out of the verdict, which keeps it listed. Witnesses probe the nodes that are left out
+/// or withdrawn, and add those that answer. The verifier withdraws a node that no witness has added
+/// in time. Verdicts carry all of this, so peers of earlier versions pass it on.
+final class OrphanFindings {
+    /// A witness needs up to 3 s until its next round, and 2 s for that round.
+    static final long WITNESS_NANOS = 5_500_000_000L;
+
+    /// The result of probing one node.
+    enum Probe {
+        PROVEN,
+        ACCEPTS,
+        /// Its port is closed, or another node has it.
+        REFUSED,
+        UNREACHABLE
+    }
+
+    /// Since when nodes are left out; `orphanedAt` for those that never had a finding.
+    private final Map<Key, Long> leftOutAt = new HashMap<>();
+
+    private final long orphanedAt;
+
+    /// Only the first refusal withdraws a node at once. If a witness then reaches the node, the
+    /// refusal came from a firewall, and the name must not come and go with each round.
+    private final Set<Key> refused = new HashSet<>();
+
+    OrphanFindings(long orphanedAt) {
+        this.orphanedAt = orphanedAt;
+    }
+
+    /// Whether witnesses probe a node.
+    static boolean needsWitness(PMap<Key, Finding> verdict, Key node) {
+        return verdict.getOrDefault(node, Finding.GONE) == Finding.GONE;
+    }
+
+    /// The current verdict with the nodes that have answered.
+    static PMap<Key, Finding> ofWitness(PMap<Key, Finding> verdict, Map<Key, Probe> probes) {
+        PMap<Key, Finding> next = verdict;
+        for (Map.Entry<Key, Probe> probe : probes.entrySet()) {
+            next =
+                    switch (probe.getValue()) {
+                        case PROVEN -> next.plus(probe.getKey(), Finding.PROVEN);
+                        case ACCEPTS -> next.plus(probe.getKey(), Finding.ACCEPTS);
+                        case REFUSED, UNREACHABLE -> next;
+                    };
+        }
+        return next;
+    }
+
+    /// The verdict that follows the current one.
+    PMap<Key, Finding> ofVerifier(PMap<Key, Finding> verdict, Map<Key, Probe> probes, long now) {
+        PMap<Key, Finding> next = ofWitness(verdict, probes);
+        for (Map.Entry<Key, Probe> probe : probes.entrySet()) {
+            Key node = probe.getKey();
+            next =
+                    switch (probe.getValue()) {
+                        case PROVEN, ACCEPTS -> next;
+                        case REFUSED ->
+                                refused.add(node)
+                                        ? next.plus(node, Finding.GONE)
+                                        : unreachable(next, node, now);
+                        case UNREACHABLE -> unreachable(next, node, now);
+                    };
+        }
+        return next;
+    }
+
+    private PMap<Key, Finding> unreachable(PMap<Key, Finding> verdict, Key node, long now) {
+        if (!needsWitness(verdict, node)) {
+            leftOutAt.put(node, now);
+            return verdict.minus(node);
+        }
+        return now - leftOutAt.getOrDefault(node, orphanedAt) >= WITNESS_NANOS
+                ? verdict.plus(node, Finding.GONE)
+                : verdict;
+    }
+}

@@ -1,0 +1,58 @@
+package io.epmesh.node.mesh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.Key;
+import io.epmesh.node.mesh.OrphanFindings.Probe;
+import io.epmesh.node.naming.NodeRegistration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/// One verifier's bad route once withdrew healthy nodes from the whole mesh. In the expected texts,
+/// each round has a `+` if the verifier left the node listed, and a `-` if it withdrew it.
+class OrphanFindingsTest {
+    private static final Key NODE = NodeRegistration.key("a");
+
+    private final OrphanFindings verifier = new OrphanFindings(0);
+    private PMap<Key, Finding> verdict = HashTreePMap.empty();
+    private long now;
+
+    @Test
+    void unreachable_forTheVerifierOnly_staysListedUntilItDies() {
+        assertThat(rounds(Probe.UNREACHABLE, Probe.PROVEN)).isEqualTo("+++++");
+        assertThat(rounds(Probe.UNREACHABLE, Probe.REFUSED)).isEqualTo("++---");
+    }
+
+    @Test
+    void unreachable_forAll_isWithdrawnUntilAWitnessReachesIt() {
+        assertThat(rounds(Probe.UNREACHABLE, Probe.UNREACHABLE)).isEqualTo("++---");
+        assertThat(rounds(Probe.UNREACHABLE, Probe.ACCEPTS)).isEqualTo("-++++");
+    }
+
+    @Test
+    void refused_forAll_isWithdrawnAtOnce() {
+        assertThat(rounds(Probe.PROVEN, Probe.UNREACHABLE)).isEqualTo("+++++");
+        assertThat(rounds(Probe.REFUSED, Probe.REFUSED)).isEqualTo("-----");
+    }
+
+    @Test
+    void refused_byTheVerifiersFirewall_doesNotFlap() {
+        assertThat(rounds(Probe.REFUSED, Probe.PROVEN)).isEqualTo("-++++");
+    }
+
+    private String rounds(Probe ofVerifier, Probe ofWitness) {
+        StringBuilder listed = new StringBuilder();
+        for (int round = 0; round < 5; round++) {
+            verdict = verifier.ofVerifier(verdict, Map.of(NODE, ofVerifier), now);
+            listed.append(verdict.get(NODE) == Finding.GONE ? '-' : '+');
+            if (OrphanFindings.needsWitness(verdict, NODE)) {
+                verdict = OrphanFindings.ofWitness(verdict, Map.of(NODE, ofWitness));
+            }
+            now += OrphanFindings.WITNESS_NANOS / 2;
+        }
+        return listed.toString();
+    }
+}
