@@ -78,7 +78,11 @@ function takeEvent(event) {
   known.add(event.id);
   mesh.events.push({...event, millis: Date.parse(event.at)});
   if (mesh.events.length > KEPT) {
-    mesh.events.splice(0, KEPT / 4).forEach((old) => known.delete(old.id));
+    const oldest = mesh.events.splice(0, KEPT / 4);
+    const ofPeers = oldest.filter((old) => /^(peer-|started$)/.test(old.kind)).slice(-KEPT / 8);
+    oldest.forEach((old) => known.delete(old.id));
+    ofPeers.forEach((old) => known.add(old.id));
+    mesh.events.unshift(...ofPeers);
   }
   changed('events');
   if (event.kind.startsWith('peer-')) soon(askPeers);

@@ -13,8 +13,12 @@ import org.pcollections.TreePMap;
 /// The newest events that one peer has seen since it started. It is not replicated: each peer
 /// reports what it saw itself, and when. Immutable; any thread.
 public final class EventHistory {
-    /// Maximum number of events kept, a few hundred bytes each.
+    /// How many of the newest events are kept, a few hundred bytes each.
     public static final int REMEMBERED = 4_096;
+
+    /// How many older events of peers are kept too. Short-lived nodes would otherwise push out the
+    /// last partition within an hour.
+    public static final int OLDER_OF_PEERS = 1_024;
 
     /// Maximum number of events of one kind per change. One more event counts the rest, so that a
     /// host with 10,000 nodes does not push out everything else.
@@ -22,7 +26,7 @@ public final class EventHistory {
 
     private final EventId last;
 
-    /// Invariant: the keys are consecutive, up to the number of `last`.
+    /// Invariant: the newest [#REMEMBERED] keys are consecutive, up to the number of `last`.
     private final TreePMap<Long, Event> events;
 
     private EventHistory(EventId last, TreePMap<Long, Event> events) {
@@ -47,11 +51,19 @@ public final class EventHistory {
         for (Event.Draft draft : bounded(drafts)) {
             EventId id = new EventId(last.run(), ++number);
             kept = kept.plus(number, new Event(id, at, draft.kind().toString(), draft.fields()));
-            if (kept.size() > REMEMBERED) {
+            Event aged = kept.get(number - REMEMBERED);
+            if (aged != null && !isOfPeer(aged)) {
+                kept = kept.minus(number - REMEMBERED);
+            } else if (kept.size() > REMEMBERED + OLDER_OF_PEERS) {
                 kept = kept.minusFirstEntry();
             }
         }
         return new EventHistory(new EventId(last.run(), number), kept);
+    }
+
+    private static boolean isOfPeer(Event event) {
+        return event.kind().startsWith("peer-")
+                || event.kind().equals(Event.Kind.STARTED.toString());
     }
 
     private static List<Event.Draft> bounded(List<Event.Draft> drafts) {

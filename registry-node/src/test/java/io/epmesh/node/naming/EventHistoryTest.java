@@ -33,6 +33,20 @@ class EventHistoryTest {
     }
 
     @Test
+    void eventsOfPeers_outliveThoseOfNodes_withinALimit() {
+        for (int i = 0; i < EventHistory.OLDER_OF_PEERS + 5; i++) {
+            next(Draft.of(Kind.PEER_ORPHANED));
+        }
+        for (int i = 0; i < 2 * EventHistory.REMEMBERED; i++) {
+            next(DRAFT);
+        }
+        List<Event> all = history.after(Optional.empty());
+        assertThat(all).hasSize(EventHistory.REMEMBERED + EventHistory.OLDER_OF_PEERS);
+        assertThat(all.getFirst().id().number()).isEqualTo(6);
+        assertThat(history.read(Optional.empty(), () -> history)).toIterable().isEqualTo(all);
+    }
+
+    @Test
     void old_areForgotten_andTheGapShows() {
         for (int i = 0; i < EventHistory.REMEMBERED + 10; i++) {
             next(DRAFT);
