@@ -1,0 +1,35 @@
+package io.epmesh.node.doctor;
+
+import io.epmesh.node.naming.PeerEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Finds hosts of the mesh that have the same name, as clones do.
+final class HostNames {
+    private HostNames() {}
+
+    /// Only main names count, since hosts may share others, such as a bridge's address. Peers at
+    /// one address are on one host.
+    static void examine(List<PeerEntry> peers, Diagnoses findings) {
+        Map<String, Set<String>> addresses = new TreeMap<>();
+        for (PeerEntry peer : peers) {
+            if (peer.state() == PeerEntry.State.UP && !peer.hosts().isEmpty()) {
+                addresses
+                        .computeIfAbsent(peer.hosts().getFirst(), _ -> new TreeSet<>())
+                        .addAll(peer.advertise().stream().limit(1).toList());
+            }
+        }
+        addresses.forEach((name, at) -> {
+            if (at.size() > 1) {
+                findings.wrong(
+                        "host-name",
+                        "%d hosts are named %s (%s), so their nodes' names can conflict"
+                                .formatted(at.size(), name, String.join(", ", at)),
+                        "rename all but one, or set host-name on each, and restart their peers");
+            }
+        });
+    }
+}
