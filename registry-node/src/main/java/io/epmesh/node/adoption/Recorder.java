@@ -38,6 +38,7 @@ import java.util.stream.Collectors;
 public final class Recorder implements AutoCloseable {
     private static final Logger LOG = System.getLogger(Recorder.class.getName());
     private static final long CLOSE_SECONDS = 2;
+    private static final long REPAIR_SECONDS = 5;
     private static final Duration END = Duration.ofMillis(100);
 
     private final RegistrationLog log;
@@ -161,6 +162,9 @@ public final class Recorder implements AutoCloseable {
             }
         });
         adopted.forEach(this::adopted);
+        var _ =
+                thread.scheduleWithFixedDelay(
+                        log::repair, REPAIR_SECONDS, REPAIR_SECONDS, TimeUnit.SECONDS);
     }
 
     /// Keeps remembering a node that was adopted.

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// This host's registrations on disk. Never synced: a power failure starts another boot, which
 /// voids them anyway, and if only the process is killed, the kernel has the data. For one thread at
@@ -23,8 +24,11 @@ public final class RegistrationLog implements AutoCloseable {
     /// The log is rewritten when it is larger than this, and than four times what it must hold.
     private static final long COMPACT_BYTES = 1 << 20;
 
-    private final Journal journal;
+    private final Path file;
     private final String boot;
+
+    /// Null until the file could be opened.
+    private @Nullable Journal journal;
 
     /// Invariant: what a reader of the file finds, unless `broken`. Oldest registration first.
     private final Map<NodeName, RecordedNode> nodes = new LinkedHashMap<>();
@@ -35,7 +39,9 @@ public final class RegistrationLog implements AutoCloseable {
     /// Whether a write failed, and the file must be rewritten.
     private boolean broken;
 
-    private RegistrationLog(Journal journal, String boot) {
+    private RegistrationLog(Path file, @Nullable Journal journal, String boot) {
+        this.file = file;
+        this.broken = journal == null;
         this.journal = journal;
         this.boot = boot;
     }
@@ -48,7 +54,7 @@ public final class RegistrationLog implements AutoCloseable {
     /// @throws IOException if the file cannot be read and written
     public static RegistrationLog open(Path file, String boot) throws IOException {
         Journal.Opened opened = Journal.open(file);
-        RegistrationLog log = new RegistrationLog(opened.journal(), boot);
+        RegistrationLog log = new RegistrationLog(file, opened.journal(), boot);
         log.read(opened.records());
         opened.setAside()
                 .ifPresent(aside ->
@@ -58,6 +64,18 @@ public final class RegistrationLog implements AutoCloseable {
                                 aside,
                                 log.nodes.size()));
         return log;
+    }
+
+    /// An empty log for a file that cannot be opened now. It replaces the file as soon as it can.
+    static RegistrationLog unopened(Path file, String boot) {
+        return new RegistrationLog(file, null, boot);
+    }
+
+    /// Writes the file again if a write has failed.
+    void repair() {
+        if (broken) {
+            rewrite();
+        }
     }
 
     private void read(List<byte[]> records) {
@@ -130,7 +148,7 @@ public final class RegistrationLog implements AutoCloseable {
 
     private void change(LogRecord entry) {
         apply(entry);
-        if (broken || journal.size() > compactAt) {
+        if (broken || journal == null || journal.size() > compactAt) {
             rewrite();
         } else {
             append(entry);
@@ -160,6 +178,9 @@ public final class RegistrationLog implements AutoCloseable {
     /// A peer that cannot write keeps running. Only the next restart loses registrations.
     private void attempt(Write write) {
         try {
+            if (journal == null) {
+                journal = Journal.open(file).journal();
+            }
             write.to(journal);
             if (broken) {
                 LOG.log(Level.INFO, "registrations: saved again, names: {0}", nodes.size());
@@ -178,6 +199,8 @@ public final class RegistrationLog implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        journal.close();
+        if (journal != null) {
+            journal.close();
+        }
     }
 }

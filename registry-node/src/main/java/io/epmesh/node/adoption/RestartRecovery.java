@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +36,7 @@ public final class RestartRecovery implements AutoCloseable {
     /// The longest that the start waits for proofs. Those by socket take a millisecond for all.
     private static final Duration START = Duration.ofMillis(900);
 
+    private static final String FILE = "registrations.journal";
     private static final long FIRST_LOOK_MILLIS = 1_000;
     private static final long LOOK_MILLIS = 3_000;
 
@@ -46,7 +46,7 @@ public final class RestartRecovery implements AutoCloseable {
     private final Prover prover;
     private final List<RecordedNode> remembered;
     private final long creationFloor;
-    private final Optional<Recorder> recorder;
+    private final Recorder recorder;
     private final AtomicBoolean verifying = new AtomicBoolean();
 
     /// Nodes for which the start did not wait.
@@ -68,35 +68,30 @@ public final class RestartRecovery implements AutoCloseable {
         this.mayRegister = mayRegister;
         this.onBug = onBug;
         this.prover = new Prover(handshake, ListeningSockets::read, OwnAddresses::contains);
-        Optional<RegistrationLog> log = open(dataDir);
-        this.remembered = log.map(RegistrationLog::nodes).orElse(List.of());
-        this.creationFloor = log.map(RegistrationLog::creationFloor).orElse(0L);
+        RegistrationLog log = open(dataDir);
+        this.remembered = log.nodes();
+        this.creationFloor = log.creationFloor();
         this.recorder =
-                log.map(opened ->
-                        new Recorder(
-                                opened,
-                                ListeningSockets::read,
-                                OwnAddresses::contains,
-                                nodes::said,
-                                onBug));
+                new Recorder(
+                        log, ListeningSockets::read, OwnAddresses::contains, nodes::said, onBug);
         this.adopted = adoptedNodes(List.of());
     }
 
-    private static Optional<RegistrationLog> open(Path dataDir) {
+    private static RegistrationLog open(Path dataDir) {
         try {
-            return Optional.of(log(dataDir));
+            return log(dataDir);
         } catch (IOException e) {
             LOG.log(
                     Level.ERROR,
                     "registrations: cannot be saved ({0}): a restart would lose them",
                     e.toString());
-            return Optional.empty();
+            return RegistrationLog.unopened(dataDir.resolve(FILE), KernelBoot.id());
         }
     }
 
     /// Opens the registration log of a data directory. Nobody else may have it open.
     static RegistrationLog log(Path dataDir) throws IOException {
-        return RegistrationLog.open(dataDir.resolve("registrations.journal"), KernelBoot.id());
+        return RegistrationLog.open(dataDir.resolve(FILE), KernelBoot.id());
     }
 
     /// An upper bound of all creations handed out.
@@ -130,7 +125,7 @@ public final class RestartRecovery implements AutoCloseable {
             nodes.adopted(registrations.get(i), proven.get(i).said());
             begun.put(registrations.get(i), proven.get(i));
         }
-        recorder.ifPresent(writing -> writing.begin(begun, late));
+        recorder.begin(begun, late);
         if (!candidates.isEmpty()) {
             LOG.log(
                     Level.INFO,
@@ -168,18 +163,18 @@ public final class RestartRecovery implements AutoCloseable {
 
     /// Called on the EPMD event loop.
     private void handedOver(Registration before, Registration successor) {
-        recorder.ifPresent(writing -> writing.registered(successor));
+        recorder.registered(successor);
         nodes.handedOver(before, successor);
     }
 
     /// Wraps a directory so that its registrations are remembered.
     public Directory remembering(Directory directory) {
-        return recorder.isPresent() ? new RecordedDirectory(directory, recorder.get()) : directory;
+        return new RecordedDirectory(directory, recorder);
     }
 
     /// Call this when a node has said who it is.
     public void learnt() {
-        recorder.ifPresent(Recorder::learnt);
+        recorder.learnt();
         adopted.learn(nodes::said);
     }
 
@@ -252,7 +247,7 @@ public final class RestartRecovery implements AutoCloseable {
     private void adoptedLate(Registration registration, RecordedNode node) {
         adopted.add(registration, node);
         nodes.adopted(registration, node.said());
-        recorder.ifPresent(writing -> writing.adopted(registration, node));
+        recorder.adopted(registration, node);
         LOG.log(Level.INFO, "adopted late, its node is alive: {0}", node.name());
         nodes.announce(registration);
     }
@@ -271,7 +266,7 @@ public final class RestartRecovery implements AutoCloseable {
     }
 
     private void forget(RecordedNode node) {
-        recorder.ifPresent(writing -> writing.forget(node));
+        recorder.forget(node);
     }
 
     private static void drop(EpmdServer epmd, Registration gone) {
@@ -281,6 +276,6 @@ public final class RestartRecovery implements AutoCloseable {
 
     @Override
     public void close() {
-        recorder.ifPresent(Recorder::close);
+        recorder.close();
     }
 }

@@ -54,6 +54,17 @@ class RegistrationLogTest {
     }
 
     @Test
+    void repair_fileCouldNotBeCreated_savesWhatCameMeanwhile() throws IOException {
+        Path obstacle = Files.createDirectory(file);
+        try (RegistrationLog log = RegistrationLog.unopened(file, BOOT)) {
+            log.put(node("a", 6));
+            Files.delete(obstacle);
+            log.repair();
+        }
+        assertThat(read(BOOT)).containsExactly(node("a", 6));
+    }
+
+    @Test
     void open_sameBoot_holdsAllInOrder() throws IOException {
         write(node("b", 5), node("a", 6));
         write(node("c", 7));
