@@ -160,7 +160,11 @@ public final class Daemon {
                         () -> network.map(JGroupsNetwork::namedHosts).orElse(List.of()));
         this.replication =
                 new Replication(
-                        configuration.dataDir(), nodes, this::network, lifetime::stopForBug);
+                        configuration.dataDir(),
+                        configuration.gossip().meshName(),
+                        nodes,
+                        this::network,
+                        lifetime::stopForBug);
         this.sources =
                 new ConnectionSources(
                         nodes::all, configuration.relay().meshAddresses(), replication::table);

@@ -53,7 +53,16 @@ class LayeringTest {
         mayKnow("local", "config", "handshake", "kernel", "naming");
         mayKnow("dns", "config", "kernel", "local", "naming", "tasks");
         mayKnow("cables", "config", "cuts", "kernel", "local", "naming", "tasks");
-        mayKnow("mesh", "cables", "config", "cuts", "handshake", "kernel", "local", "naming");
+        mayKnow(
+                "mesh",
+                "cables",
+                "config",
+                "cuts",
+                "handshake",
+                "kernel",
+                "local",
+                "naming",
+                "tasks");
         mayKnow("adoption", "config", "handshake", "kernel", "local", "mesh", "session", "tasks");
         mayKnow("session", "cables", "config", "cuts", "mesh", "naming");
         mayKnow("http", "config", "cuts", "mesh", "metrics", "naming", "session");

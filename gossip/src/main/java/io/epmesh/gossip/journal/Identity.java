@@ -24,6 +24,15 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
     /// boards without a clock, could get the same incarnation and not notice each other.
     private static final int SPREAD = 1 << 20;
 
+    /// The file can be read, but holds no identity.
+    public static final class DamagedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        DamagedException(Path file, RuntimeException cause) {
+            super(file + ": not a valid identity file (" + cause.getMessage() + ")", cause);
+        }
+    }
+
     /// Loads the directory's identity with the next incarnation, or creates one.
     ///
     /// @param directory must exist and be writable
@@ -91,23 +100,36 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
     private void store(Path file) throws IOException {
         Path draft = file.resolveSibling(FILE + ".new");
         String text = "peer = %s%nincarnation = %d%n".formatted(peer, incarnation);
-        Files.writeString(draft, text);
-        try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-            channel.force(true);
+        try {
+            overwrite(draft, text);
+        } catch (IOException noDraft) {
+            if (!Files.exists(file)) {
+                throw noDraft;
+            }
+            // This needs no free space. The text fits into one sector, so it cannot be torn.
+            overwrite(file, text);
+            return;
         }
         Files.move(
                 draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         Journal.forceDirectoryOf(file);
     }
 
+    private static void overwrite(Path file, String text) throws IOException {
+        Files.writeString(file, text, StandardOpenOption.CREATE); // keeps the file's block
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(text.length()).force(true);
+        }
+    }
+
     private static Identity parse(Path file) throws IOException {
-        List<String> lines = Files.readAllLines(file, StandardCharsets.UTF_8);
+        List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
         try {
             PeerId peer = PeerId.parse(value(lines.get(0), "peer"));
             long incarnation = Long.parseLong(value(lines.get(1), "incarnation"));
             return new Identity(peer, incarnation, true);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new IOException(file + ": not a valid identity file (" + e.getMessage() + ")", e);
+            throw new DamagedException(file, e);
         }
     }
 

@@ -115,15 +115,13 @@ class IdentityTest {
     }
 
     @Test
-    void load_directoryThatCannotBeWritten_keepsTheIdentityBefore() throws IOException {
-        Identity.load(directory, random, MICROS);
-        byte[] before = Files.readAllBytes(file);
+    void load_noRoomForANewFile_keepsTheIdAndStoresTheIncarnation() throws IOException {
+        Identity first = Identity.load(directory, random, MICROS);
         Files.createDirectory(directory.resolve("identity.new")); // stops root too
-        assertThatThrownBy(() -> Identity.load(directory, random, MICROS + 1))
-                .isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> Identity.renew(directory, random, MICROS + 1))
-                .isInstanceOf(IOException.class);
-        assertThat(Files.readAllBytes(file)).isEqualTo(before);
+        Identity second = Identity.load(directory, random, MICROS + 1);
+        assertThat(second.peer()).isEqualTo(first.peer());
+        assertThat(second.incarnation()).isGreaterThan(first.incarnation());
+        assertThat(file).content().contains("incarnation = " + second.incarnation());
     }
 
     @Test

@@ -61,7 +61,7 @@ final class HostFiles {
         Path directory = configuration.dataDir();
         String advice =
                 "the peer runs without it, so a restart loses names, and mappings are refused:"
-                        + " check its log, chown -R the directory to its user, and restart it";
+                        + " check its log, then make room or chown -R the directory to its user";
         try {
             Optional<String> kept = Identity.kept(directory).map(Object::toString);
             if (kept.filter(peer::equals).isPresent()) {

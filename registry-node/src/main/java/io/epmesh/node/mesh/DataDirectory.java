@@ -10,6 +10,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -36,27 +37,65 @@ public record DataDirectory(
         }
     }
 
-    /// Opens the directory. If it cannot be read and written, logs an error and runs without it.
+    /// Opens the directory for a mesh. If it cannot be read and written, logs an error and runs
+    /// without it.
     ///
     /// @throws Journal.NewerFormatException if a newer version was here: this one must not start
-    static DataDirectory open(Path directory) throws InUseException, Journal.NewerFormatException {
-        Optional<FileChannel> lock = Optional.empty();
+    static DataDirectory open(Path directory, String mesh)
+            throws InUseException, Journal.NewerFormatException {
+        return open(directory, mesh, Optional.empty(), Level.ERROR);
+    }
+
+    /// Tries again to open a directory that could not be used. The result replaces this one, and
+    /// has its identity if the attempt has failed.
+    DataDirectory retry(Path directory, String mesh)
+            throws InUseException, Journal.NewerFormatException {
+        DataDirectory next = open(directory, mesh, lock, Level.DEBUG);
+        if (next.journal.isEmpty()) {
+            return new DataDirectory(identity, journal, next.lock);
+        }
+        LOG.log(
+                Level.INFO,
+                "data-dir {0} works again: this peer is now {1}",
+                directory,
+                next.identity.peer());
+        return next;
+    }
+
+    private static DataDirectory open(
+            Path directory, String mesh, Optional<FileChannel> held, Level failure)
+            throws InUseException, Journal.NewerFormatException {
+        Optional<FileChannel> lock = held;
         try {
             Files.createDirectories(directory);
-            lock = Optional.of(lock(directory));
-            Identity identity = Identity.load(directory, new SecureRandom(), micros());
-            return new DataDirectory(identity, Optional.of(journal(directory)), lock);
+            lock = held.isPresent() ? held : Optional.of(lock(directory));
+            MeshFiles.select(directory, mesh);
+            return new DataDirectory(identity(directory), Optional.of(journal(directory)), lock);
         } catch (Journal.NewerFormatException e) {
             lock.ifPresent(DataDirectory::close);
             throw e;
         } catch (IOException e) {
             LOG.log(
-                    Level.ERROR,
+                    failure,
                     "cannot use data-dir {0} ({1}): this peer runs with a temporary identity and"
-                            + " refuses changes to mappings",
+                            + " refuses changes to mappings until the directory can be written",
                     directory,
                     e.toString());
             return none(lock);
+        }
+    }
+
+    private static Identity identity(Path directory) throws IOException {
+        try {
+            return Identity.load(directory, new SecureRandom(), micros());
+        } catch (Identity.DamagedException e) {
+            Path aside = directory.resolve("identity.damaged");
+            Files.move(directory.resolve("identity"), aside, StandardCopyOption.REPLACE_EXISTING);
+            LOG.log(
+                    Level.WARNING,
+                    "identity: damaged file moved to {0}; this peer takes a new id",
+                    aside);
+            return Identity.renew(directory, new SecureRandom(), micros());
         }
     }
 
@@ -95,7 +134,7 @@ public record DataDirectory(
     }
 
     private static Journal.Opened journal(Path directory) throws IOException {
-        Journal.Opened opened = Journal.open(directory.resolve("mappings.journal"));
+        Journal.Opened opened = Journal.open(directory.resolve(MeshFiles.JOURNAL));
         if (opened.cutBytes() > 0) {
             LOG.log(
                     Level.INFO,

@@ -7,6 +7,7 @@ import io.epmesh.gossip.Network;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Vitals;
 import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.runtime.Gossip;
 import io.epmesh.node.kernel.ProcessFacts;
 import io.epmesh.node.local.LocalNodes;
@@ -14,7 +15,9 @@ import io.epmesh.node.naming.NameEvents;
 import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.NameLookup;
 import io.epmesh.node.naming.NameTable;
+import io.epmesh.node.tasks.TaskThread;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -22,6 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
@@ -37,7 +41,20 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
     /// How long a new identity waits for the disk before this peer goes on without it.
     private static final long DISK_MILLIS = 2_000;
 
+    /// How often a directory that could not be used is tried again.
+    private static final long RETRY_MILLIS = 2_000;
+
+    /// Time for a temporary identity's last messages to reach the others.
+    private static final long FAREWELL_MILLIS = 300;
+
+    private static final System.Logger LOG = System.getLogger(Replication.class.getName());
+
     private final Path directory;
+    private final String mesh;
+
+    /// Runs each change of identity, since that ends the gossip thread.
+    private final TaskThread renewals;
+
     private final Opener opener;
     private final LocalNodes nodes;
     private final Function<Identity, Network> networks;
@@ -54,15 +71,19 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
 
     private volatile boolean closed;
 
+    /// Set while a temporary identity leaves. This host keeps its last table meanwhile.
+    private volatile boolean leaving;
+
     /// @param networks creates the network of an identity
     /// @param onBug called when a broken invariant has stopped gossip: the peer must stop too
     public Replication(
             Path directory,
+            String mesh,
             LocalNodes nodes,
             Function<Identity, Network> networks,
             Consumer<Throwable> onBug)
             throws DataDirectory.InUseException, IOException {
-        this(directory, nodes, networks, onBug, DataDirectory::open);
+        this(directory, mesh, nodes, networks, onBug, it -> DataDirectory.open(it, mesh));
     }
 
     /// Opens the data directory. Blocks for as long as the disk takes.
@@ -72,12 +93,16 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
 
     Replication(
             Path directory,
+            String mesh,
             LocalNodes nodes,
             Function<Identity, Network> networks,
             Consumer<Throwable> onBug,
             Opener opener)
             throws DataDirectory.InUseException, IOException {
         this.directory = directory;
+        this.mesh = mesh;
+        this.renewals = new TaskThread("new-identity", onBug);
+        renewals.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after close
         this.opener = opener;
         this.nodes = nodes;
         this.networks = networks;
@@ -106,6 +131,7 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
             publish();
         }
         running().start();
+        retryLater();
     }
 
     public NameTable table() {
@@ -155,6 +181,9 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
 
     @Override
     public void published(Snapshot snapshot, Changes changes) {
+        if (leaving) {
+            return;
+        }
         NameHistory before =
                 snapshot.self().equals(history.table().snapshot().self())
                         ? history
@@ -169,7 +198,9 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
 
     @Override
     public void identityTaken() {
-        Thread.ofPlatform().name("new-identity").start(this::beginAnew);
+        if (!leaving) {
+            renewals.execute(this::beginAnew);
+        }
     }
 
     @Override
@@ -180,6 +211,7 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        renewals.shutdown();
         Gossip last = gossip;
         if (last != null) {
             last.close();
@@ -213,9 +245,8 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
                 this);
     }
 
-    /// Continues under a new identity. Runs on its own thread, since it ends the gossip thread.
-    /// While the disk hangs, the identity is temporary and has no journal: the old gossip may still
-    /// be writing it.
+    /// Continues under a new identity. While the disk hangs, the identity is temporary and has no
+    /// journal: the old gossip may still be writing it.
     private void beginAnew() {
         try {
             Gossip before = running();
@@ -230,10 +261,9 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
                 goOn(reopened.get(DISK_MILLIS, TimeUnit.MILLISECONDS));
             } catch (TimeoutException hangs) {
                 goOn(DataDirectory.none());
-                DataDirectory ready = reopened.get();
-                running().close();
-                goOn(ready);
+                replaceTemporary(reopened.get());
             }
+            retryLater();
         } catch (IOException | ExecutionException | RuntimeException e) {
             onBug.accept(e);
         } catch (InterruptedException e) {
@@ -256,6 +286,46 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
                 | InterruptedException
                 | RuntimeException e) {
             reopened.completeExceptionally(e);
+        }
+    }
+
+    private void retryLater() {
+        if (!data.identity().persistent()) {
+            var _ = renewals.schedule(this::retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void retry() {
+        if (closed || leaving || data.identity().persistent()) {
+            return; // a change of identity may have opened it meanwhile
+        }
+        try {
+            DataDirectory next = data.retry(directory, mesh);
+            if (next.identity().persistent()) {
+                replaceTemporary(next);
+            } else {
+                data = next;
+                retryLater();
+            }
+        } catch (DataDirectory.InUseException | Journal.NewerFormatException e) {
+            LOG.log(Level.ERROR, "{0}. This peer keeps its temporary identity", e.getMessage());
+        }
+    }
+
+    /// The temporary identity leaves, or the others would show it as a lost peer.
+    private void replaceTemporary(DataDirectory next) {
+        leaving = true;
+        var _ = running().leave();
+        var _ = renewals.schedule(() -> afterLeaving(next), FAREWELL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void afterLeaving(DataDirectory next) {
+        running().close();
+        leaving = false;
+        try {
+            goOn(next);
+        } catch (IOException e) {
+            onBug.accept(e);
         }
     }
 

@@ -230,7 +230,8 @@ class MeshCutsTest {
         assertThat(outcome(cut("a@h1", "b@h2")))
                 .isEqualTo(
                         new CutResult.Refused(
-                                "relay: off (expected: relay = all or module on the hosts concerned)"));
+                                "relay: off (expected: relay = all or module on the hosts"
+                                        + " concerned)"));
         assertThat(done(fix("a@h1", "b@h2"))).as("in doubt open").isEmpty();
     }
 
@@ -353,7 +354,9 @@ class MeshCutsTest {
     }
 
     private void open() throws Exception {
-        replication = new Replication(temp, nodes, _ -> new FakeNetwork(), MeshCutsTest::failOnBug);
+        replication =
+                new Replication(
+                        temp, "epmesh", nodes, _ -> new FakeNetwork(), MeshCutsTest::failOnBug);
         cuts =
                 new MeshCuts(
                         () -> mesh.table(1),

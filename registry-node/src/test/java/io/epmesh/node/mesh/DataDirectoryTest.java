@@ -3,10 +3,12 @@ package io.epmesh.node.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,9 +37,9 @@ class DataDirectoryTest {
 
     @Test
     void open_whereAnotherPeerRuns_isRefused() throws Exception {
-        try (DataDirectory running = DataDirectory.open(temp)) {
+        try (DataDirectory running = DataDirectory.open(temp, "epmesh")) {
             assertThat(running.journal()).isPresent();
-            assertThatThrownBy(() -> DataDirectory.open(temp))
+            assertThatThrownBy(() -> DataDirectory.open(temp, "epmesh"))
                     .isInstanceOf(DataDirectory.InUseException.class)
                     .hasMessage(
                             "data-dir: %s is in use by another peer. Each peer on a host needs its"
@@ -58,7 +60,7 @@ class DataDirectoryTest {
         newer[5] = 9;
         Files.write(journal, newer);
         for (int i = 0; i < 2; i++) {
-            assertThatThrownBy(() -> DataDirectory.open(temp))
+            assertThatThrownBy(() -> DataDirectory.open(temp, "epmesh"))
                     .isInstanceOf(Journal.NewerFormatException.class)
                     .hasMessageContaining("newer version");
         }
@@ -77,11 +79,60 @@ class DataDirectoryTest {
     }
 
     @Test
-    void open_identityThatIsNone_goesWithoutOneAndLeavesItAlone() throws Exception {
-        Path identity = Files.writeString(temp.resolve("identity"), "what?");
+    void open_damagedIdentity_setsItAsideAndKeepsANewOne() throws Exception {
+        for (byte[] damaged : new byte[][] {{}, {'?'}, {-1, -2, 0}}) {
+            Files.write(temp.resolve("identity"), damaged);
 
-        assertThat(identityWithout(temp).persistent()).isFalse();
-        assertThat(identity).hasContent("what?");
+            PeerId repaired = identityOf(temp).peer();
+
+            assertThat(identityOf(temp).peer()).isEqualTo(repaired);
+            assertThat(temp.resolve("identity.damaged")).hasBinaryContent(damaged);
+        }
+    }
+
+    @Test
+    void open_forAnotherMesh_setsTheDataAsideUntilTheHostReturns() throws Exception {
+        assertThat(append("staging", 1)).isEmpty();
+        PeerId staging = Identity.kept(temp).orElseThrow();
+        Path peers = Files.writeString(temp.resolve("peers"), "192.0.2.1:4370");
+
+        assertThat(append("production", 2)).isEmpty();
+        assertThat(Identity.kept(temp)).get().isNotEqualTo(staging);
+        assertThat(peers).doesNotExist();
+
+        assertThat(append("staging", 3)).containsExactly(1);
+        assertThat(Identity.kept(temp)).hasValue(staging);
+        assertThat(append("production", 4)).containsExactly(2);
+    }
+
+    @Test
+    void open_withoutAValidLabel_keepsTheData() throws Exception {
+        append("staging", 1);
+        Files.delete(temp.resolve("mesh"));
+        assertThat(append("production", 2)).containsExactly(1);
+        Files.writeString(temp.resolve("mesh"), "x/../y");
+        assertThat(append("production", 3)).containsExactly(1, 2);
+    }
+
+    @Test
+    void open_afterAnInterruptedMove_losesAndMixesNothing() throws Exception {
+        append("staging", 1);
+        Path obstacle = Files.createDirectory(temp.resolve("mesh.new"));
+        identityWithout(temp);
+        Files.delete(obstacle);
+
+        assertThat(append("staging", 2)).containsExactly(1);
+        assertThat(append("epmesh", 3)).isEmpty();
+    }
+
+    /// Returns the records that the journal had before.
+    private List<Integer> append(String mesh, int record) throws Exception {
+        try (DataDirectory directory = DataDirectory.open(temp, mesh)) {
+            Journal.Opened opened = directory.journal().orElseThrow();
+            opened.journal().append(new byte[] {(byte) record});
+            closeJournal(directory);
+            return opened.records().stream().map(bytes -> (int) bytes[0]).toList();
+        }
     }
 
     @Test
@@ -96,7 +147,7 @@ class DataDirectoryTest {
         bytes[8 + 9 + 8] ^= 1; // the payload of the second record
         Files.write(file, bytes);
 
-        try (DataDirectory directory = DataDirectory.open(temp)) {
+        try (DataDirectory directory = DataDirectory.open(temp, "epmesh")) {
             Journal.Opened opened = directory.journal().orElseThrow();
             assertThat(opened.records()).containsExactly(new byte[] {1});
             assertThat(opened.setAside().orElseThrow()).hasBinaryContent(bytes);
@@ -115,14 +166,14 @@ class DataDirectoryTest {
     }
 
     private static Identity identityOf(Path directory) throws Exception {
-        try (DataDirectory opened = DataDirectory.open(directory)) {
+        try (DataDirectory opened = DataDirectory.open(directory, "epmesh")) {
             closeJournal(opened);
             return opened.identity();
         }
     }
 
     private static Identity identityWithout(Path directory) throws Exception {
-        try (DataDirectory opened = DataDirectory.open(directory)) {
+        try (DataDirectory opened = DataDirectory.open(directory, "epmesh")) {
             assertThat(opened.journal()).isEmpty();
             return opened.identity();
         }

@@ -63,7 +63,12 @@ class ReplicatedMeshTest {
         mesh.describe(2, "10.0.0.2", "h2");
         mesh.describe(3, "10.0.0.3", "h3");
         replication =
-                new Replication(temp, nodes, _ -> new FakeNetwork(), ReplicatedMeshTest::failOnBug);
+                new Replication(
+                        temp,
+                        "epmesh",
+                        nodes,
+                        _ -> new FakeNetwork(),
+                        ReplicatedMeshTest::failOnBug);
         cuts =
                 new MeshCuts(
                         () -> mesh.table(1),

@@ -89,6 +89,22 @@ class ReplicationTest {
     }
 
     @Test
+    void mapping_directoryBecomesUsable_isWrittenWithoutARestart() throws Exception {
+        Path directory = Files.writeString(temp.resolve("data"), "in the way");
+        Replication replication = open(directory);
+        nodes.registered(node(1, "a", 9001));
+        replication.start();
+        List<Boolean> known = new CopyOnWriteArrayList<>();
+        replication.onPublished((_, _) -> known.add(isKnown(replication, "a@h1")));
+
+        Files.delete(directory);
+
+        Await.until("writes", () -> write(replication) instanceof WriteOutcome.Done);
+        assertThat(Identity.kept(directory)).hasValue(replication.identity().peer());
+        assertThat(known).containsOnly(true);
+    }
+
+    @Test
     void identityTaken_goesOnUnderANewOneWithAllThatIsHere() throws Exception {
         Replication replication = open(temp);
         replication.start();
@@ -149,6 +165,7 @@ class ReplicationTest {
         Replication replication =
                 new Replication(
                         temp,
+                        "epmesh",
                         nodes,
                         this::network,
                         bugs::add,
@@ -156,7 +173,7 @@ class ReplicationTest {
                             if (hangs.get()) {
                                 awaitQuietly(disk);
                             }
-                            return DataDirectory.open(directory);
+                            return DataDirectory.open(directory, "epmesh");
                         });
         open = Optional.of(replication);
         replication.start();
@@ -195,7 +212,8 @@ class ReplicationTest {
     }
 
     private Replication open(Path directory) throws Exception {
-        Replication replication = new Replication(directory, nodes, this::network, bugs::add);
+        Replication replication =
+                new Replication(directory, "epmesh", nodes, this::network, bugs::add);
         open = Optional.of(replication);
         return replication;
     }
