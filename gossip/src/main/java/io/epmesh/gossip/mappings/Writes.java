@@ -110,6 +110,10 @@ public final class Writes {
                     ahead = ahead.apply(write, ignored);
                 }
             }
+            if (writes.size() == before && removesAny(request, mappings)) {
+                waiting.addFirst(request); // this batch does its work, but may yet be refused
+                break;
+            }
             if (writes.size() == before) { // nothing is there that it could remove
                 answers.add(new Answer(request.ticket(), new WriteOutcome.Done()));
             }
@@ -172,6 +176,10 @@ public final class Writes {
                         .orElseThrow(() -> new IllegalStateException("batch " + batch));
         inFlight = Optional.empty();
         return landed;
+    }
+
+    private static boolean removesAny(Request request, Mappings durable) {
+        return request.changes().stream().anyMatch(it -> !superseded(it, durable).isEmpty());
     }
 
     private static boolean fits(Request request, int staged) {

@@ -328,4 +328,19 @@ class WritesTest {
                 .findFirst()
                 .orElseThrow();
     }
+
+    /// The second removal used to be acknowledged at once, though the mapping stayed.
+    @Test
+    void remove_twiceInABatchThatIsRefused_isNotAcknowledged() {
+        put(1, A, "v");
+        land(stage());
+        writes.drainAnswers();
+        remove(2, A);
+        remove(3, A);
+
+        writes.refused(stage().id(), "full");
+
+        assertThat(writes.drainAnswers()).containsExactly(new Answer(2, new Refused("full")));
+        assertThat(stage().tickets()).containsExactly(3L);
+    }
 }
