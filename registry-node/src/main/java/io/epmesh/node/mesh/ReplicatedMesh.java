@@ -264,7 +264,7 @@ public final class ReplicatedMesh implements Mesh {
         Optional<PeerDescription> description = now.description(owner.id());
         return new PeerEntry(
                 owner.id().toString(),
-                description.map(PeerDescription::hosts).orElse(List.of()),
+                now.hostsOf(owner.id()),
                 state(owner),
                 description.map(PeerDescription::advertise).orElse(List.of()),
                 description.map(PeerDescription::epmdPort).orElse(0),

@@ -7,6 +7,7 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.node.naming.RankedEntry.Ref;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -18,12 +19,15 @@ import org.pcollections.TreePSet;
 /// @param mappings names of all mappings, also of those that lookups here do not return
 /// @param localKeys the keys of each mapped `localhost` name, which has one for each writer
 /// @param peers all owners
+/// @param hosts the last host names of the owners that have no description any more
 record Listings(
         TreePSet<FullName> mappings,
         PMap<FullName, TreePSet<Key>> localKeys,
-        TreePSet<PeerPlace> peers) {
+        TreePSet<PeerPlace> peers,
+        PMap<PeerId, List<String>> hosts) {
     static final Listings EMPTY =
-            new Listings(TreePSet.empty(), HashTreePMap.empty(), TreePSet.empty());
+            new Listings(
+                    TreePSet.empty(), HashTreePMap.empty(), TreePSet.empty(), HashTreePMap.empty());
 
     /// The keys under which a name may be mapped.
     Set<Key> keys(FullName name) {
@@ -58,6 +62,7 @@ record Listings(
             named = isMapped ? named.plus(name) : named.minus(name);
         }
         TreePSet<PeerPlace> placed = peers;
+        PMap<PeerId, List<String>> hostNames = hosts;
         Set<PeerId> owners = new HashSet<>(changes.owners());
         owners.addAll(changes.entries().keySet());
         for (PeerId owner : owners) {
@@ -70,8 +75,14 @@ record Listings(
             if (known && !placed.contains(is)) {
                 placed = placed.plus(is);
             }
+            PeerDescription last = before.descriptions().get(owner);
+            if (!known || after.descriptions().containsKey(owner)) {
+                hostNames = hostNames.minus(owner);
+            } else if (last != null) {
+                hostNames = hostNames.plus(owner, last.hosts());
+            }
         }
-        return new Listings(named, local, placed);
+        return new Listings(named, local, placed, hostNames);
     }
 
     private static boolean isReadable(Key key, Snapshot snapshot) {

@@ -64,6 +64,9 @@ public final class NameEvents {
     private void peer(PeerId id) {
         OwnerView was = before.snapshot().owners().get(id);
         OwnerView is = after.snapshot().owners().get(id);
+        if (is == null && was != null && was.phase() != Phase.LEFT) {
+            drafts.add(ofPeer(Kind.PEER_LEFT, id)); // an orphan was reaped
+        }
         if (is == null || id.equals(after.snapshot().self())) {
             return;
         }

@@ -317,6 +317,13 @@ public final class NameTable {
         return listings.peers();
     }
 
+    /// {@return a peer's host names; of one that left, the last that this peer knew}
+    public List<String> hostsOf(PeerId peer) {
+        return description(peer)
+                .map(PeerDescription::hosts)
+                .orElse(listings.hosts().getOrDefault(peer, List.of()));
+    }
+
     /// {@return what all peers but those that left say about themselves; the same map as in the
     /// previous table if nothing has changed}
     public PMap<PeerId, PeerDescription> descriptions() {
