@@ -4,6 +4,7 @@ import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Network;
+import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Vitals;
 import io.epmesh.gossip.journal.Identity;
@@ -191,6 +192,9 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
         history = before.next(before.table().next(snapshot, changes));
         events.add(NameEvents.between(before.table(), history.table(), changes));
         followers.forEach(follower -> follower.accept(snapshot, changes));
+        for (PeerId predecessor : Succession.predecessors(history.table(), changes)) {
+            var _ = running().forget(predecessor); // refused if it is running after all
+        }
         if (history.version().number() != before.version().number()) {
             watchers.forEach(Runnable::run);
         }

@@ -1,0 +1,64 @@
+package io.epmesh.node.mesh;
+
+import io.epmesh.gossip.Changes;
+import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.node.naming.NameTable;
+import io.epmesh.node.naming.NodeRegistration;
+import io.epmesh.node.naming.PeerDescription;
+import java.util.List;
+import java.util.Set;
+
+/// Finds the orphans that this peer has replaced. A host that loses its data directory, as a
+/// container does, comes back under a new id. Its former self would stay for a day, and its nodes
+/// would conflict with themselves.
+///
+/// An orphan with this peer's name and gossip address is a predecessor. If only one of the two is
+/// equal, it may be another host that is cut off. It then counts only if it started earlier and all
+/// its nodes were found gone, so that a mistake costs it no more than its id.
+final class Succession {
+    private Succession() {}
+
+    /// The predecessors among the owners that have changed.
+    static List<PeerId> predecessors(NameTable table, Changes changes) {
+        PeerId self = table.snapshot().self();
+        boolean hasMoved =
+                changes.entries().getOrDefault(self, Set.of()).contains(PeerDescription.KEY);
+        Set<PeerId> changed = hasMoved ? table.descriptions().keySet() : changes.owners();
+        return changed.stream().filter(id -> isPredecessor(id, table)).toList();
+    }
+
+    private static boolean isPredecessor(PeerId id, NameTable table) {
+        Snapshot snapshot = table.snapshot();
+        OwnerView self = snapshot.owners().get(snapshot.self());
+        OwnerView other = snapshot.owners().get(id);
+        PeerDescription ours = table.descriptions().get(snapshot.self());
+        PeerDescription theirs = table.descriptions().get(id);
+        if (self == null
+                || other == null
+                || ours == null
+                || theirs == null
+                || other.phase() != Phase.ORPHANED) {
+            return false;
+        }
+        boolean sameName =
+                ours.hosts().getFirst().equals(theirs.hosts().getFirst())
+                        && ours.epmdPort() == theirs.epmdPort();
+        boolean sameAddress = ours.gossipAddress().equals(theirs.gossipAddress());
+        if (sameName && sameAddress) {
+            return true;
+        }
+        return (sameName || sameAddress)
+                && other.beat().incarnation() < self.beat().incarnation()
+                && hasNoNodeLeft(other);
+    }
+
+    private static boolean hasNoNodeLeft(OwnerView orphan) {
+        return orphan.entries().keySet().stream()
+                .filter(key -> key.kind() == NodeRegistration.KIND)
+                .allMatch(key -> orphan.findings().get(key) == Finding.GONE);
+    }
+}

@@ -1,0 +1,45 @@
+package io.epmesh.node.mesh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.Changes;
+import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.node.naming.MeshState;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SuccessionTest {
+    private final MeshState mesh = new MeshState();
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.1, h1, ORPHANED, PROVEN, 2, true",
+        "10.0.0.1, h1, LIVING, GONE, 1, false",
+        "10.0.0.2, h1, ORPHANED, GONE, 1, true",
+        "10.0.0.2, h1, ORPHANED, GONE, 2, false",
+        "10.0.0.2, h1, ORPHANED, PROVEN, 1, false",
+        "10.0.0.1, h2, ORPHANED, GONE, 1, true",
+        "10.0.0.1, h2, ORPHANED, ACCEPTS, 1, false",
+        "10.0.0.2, h2, ORPHANED, GONE, 1, false"
+    })
+    void predecessors_needNameAndAddressOrNodesThatAreGone(
+            String address,
+            String host,
+            Phase phase,
+            Finding node,
+            int startedLast,
+            boolean retired) {
+        mesh.restart(startedLast);
+        mesh.describe(1, "10.0.0.1", "h1");
+        mesh.describe(2, address, host);
+        mesh.register(2, MeshState.verified("app@" + host, 4000));
+        mesh.phase(2, phase);
+        mesh.judge(2, Map.of("app", node));
+
+        Changes changes = new Changes(Map.of(), Set.of(MeshState.id(2)), Set.of());
+        assertThat(Succession.predecessors(mesh.table(1), changes)).hasSize(retired ? 1 : 0);
+    }
+}
