@@ -17,8 +17,8 @@ public final class Limits {
     /// owner with more.
     public static final long OWNER_BYTES = 16 << 20;
 
-    /// Peers known at once. A new one replaces the one without entries that has been silent
-    /// longest; if there is none, it is ignored.
+    /// Peers known at once. A new one replaces the one that has been down longest; if there is
+    /// none, it is ignored.
     public static final int OWNERS = 16_384;
 
     /// Mappings in the mesh. A local write beyond this is refused. A remote one is accepted, since

@@ -34,5 +34,15 @@ enum FaultClass {
     /// A peer leaves the mesh, and comes back later.
     LEAVE,
     /// A peer forgets another one that it believes to be gone.
-    FORGET
+    FORGET,
+    /// A host is installed again, at its address but without its data directory.
+    REPLACEMENT,
+    /// A host is far away, with a round trip of up to a second.
+    SLOW_LINK,
+    /// All hosts reach only one or two hubs.
+    HUBS,
+    /// Some hosts accept no connections, as behind a NAT.
+    DIAL_ONLY,
+    /// Groups are cut off from each other, and 25 hours pass before they meet again.
+    DAYS_APART
 }

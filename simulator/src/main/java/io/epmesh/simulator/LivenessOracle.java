@@ -15,21 +15,18 @@ import java.util.Map;
 final class LivenessOracle {
     private static final long EVERY = 250 * MILLI;
 
-    /// After the last message from an owner. It takes 5 to 6 s until all know that it is gone, and
-    /// longer if peers disagree about who is in the mesh, since its neighbours then expect it to
-    /// ask later.
-    private static final long HIDDEN_WITHIN = 10 * SECOND;
+    /// The protocol's times, restated so that a change of the core does not move the bounds.
+    private static final long PERIOD = 1_500 * MILLI;
 
-    /// More time if most peers have started since: all that asked the lost one may have crashed
-    /// just before they could tell the others.
-    private static final long BEGUN_ANEW = 2 * SECOND;
+    private static final long TIMEOUT = 500 * MILLI;
+    private static final long LONGEST_DIAL_PAUSE = 6 * SECOND;
 
-    /// With a link both ways, even if only summaries find the owner.
-    private static final long SHOWN_WITHIN = 15 * SECOND;
+    /// Both ends of a link probe it, so six links take three periods, after the period that has
+    /// begun. A probe then takes four timeouts, its broadcast one, and the suspicion three.
+    private static final long HIDDEN_WITHIN = 4 * PERIOD + 8 * TIMEOUT;
 
-    /// More time for each owner that is hidden, since they are tried one after the other. If few
-    /// peers are awake, nobody else finds the one with a working link.
-    private static final long TRIED_WITHIN = 1_500 * MILLI;
+    /// A vacant address is dialled in the first period after its pause. One attempt may be lost.
+    private static final long SHOWN_WITHIN = 2 * (LONGEST_DIAL_PAUSE + PERIOD);
 
     /// A link that loses more than this does not count as working.
     private static final double BEARABLE_LOSS = 0.3;
@@ -81,7 +78,7 @@ final class LivenessOracle {
             long silent = mesh.now() - heardAt;
             if (view.phase() == Phase.LIVING
                     && !view.id().equals(observer.id())
-                    && silent > bound + extraTime(heardAt)) {
+                    && silent > bound) {
                 throw new Violation(
                         Invariant.HIDDEN_IN_TIME,
                         "%s shows %s as living after %d ms of silence",
@@ -90,11 +87,6 @@ final class LivenessOracle {
                         silent / MILLI);
             }
         }
-    }
-
-    private long extraTime(long heardAt) {
-        long begun = hearing.values().stream().filter(it -> it.time() > heardAt).count();
-        return 2 * begun > mesh.peers.size() ? BEGUN_ANEW : 0;
     }
 
     private void checkShown(Pair pair) {
@@ -108,10 +100,8 @@ final class LivenessOracle {
             return;
         }
         long since = away.computeIfAbsent(pair, _ -> mesh.now());
-        long bound =
-                SHOWN_WITHIN
-                        + hidden(pair.observer()) * TRIED_WITHIN
-                        + 3 * mesh.network.worstDelay();
+        long bound = SHOWN_WITHIN + 3 * mesh.network.worstDelay();
+
         if (mesh.now() - since > bound) {
             throw new Violation(
                     Invariant.NOT_HIDDEN_FALSELY,
@@ -123,17 +113,12 @@ final class LivenessOracle {
         }
     }
 
-    private static long hidden(SimulatedPeer observer) {
-        return observer.shown().owners().values().stream()
-                .filter(view -> view.phase() == Phase.ORPHANED)
-                .count();
-    }
-
     private boolean isConnected(Pair pair) {
         return hearing.containsKey(pair.observer())
                 && hearing.containsKey(pair.owner())
                 && mesh.network.carries(pair.observer().number, pair.owner().number)
                 && mesh.network.carries(pair.owner().number, pair.observer().number)
+                && !(pair.observer().onlyDials && pair.owner().onlyDials)
                 && isAlone(pair.observer().id())
                 && isAlone(pair.owner().id());
     }

@@ -11,6 +11,7 @@ import io.epmesh.simulator.Event.Fault;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.pcollections.PMap;
 
@@ -59,6 +60,8 @@ final class Nemesis {
         over = true;
         mesh.heal();
         for (SimulatedPeer peer : mesh.peers) {
+            peer.distance = 0;
+            peer.onlyDials = false;
             peer.diskRefuses = false;
             peer.syncNanos = SimulatedPeer.USUAL_SYNC;
             mesh.thaw(peer);
@@ -99,6 +102,18 @@ final class Nemesis {
             }
             case LEAVE -> leave(first);
             case FORGET -> () -> forgetAnOrphan(first);
+            case REPLACEMENT -> replace(first);
+            case SLOW_LINK -> moveAway(first, (long) (SECOND / 2.0 * Math.sqrt(fault.rate())));
+            case HUBS ->
+                    cut(
+                            fault.hosts().stream()
+                                    .skip(1 + fault.index() % 2)
+                                    .map(List::of)
+                                    .toList(),
+                            Shape.ISLANDS);
+            case DIAL_ONLY ->
+                    each(some(fault), mesh.transport::hide, peer -> peer.onlyDials = false);
+            case DAYS_APART -> daysApart(fault);
         };
     }
 
@@ -186,6 +201,25 @@ final class Nemesis {
         mesh.replaceDisk(copy, image);
         mesh.start(copy, nodes);
         return Nemesis::nothing;
+    }
+
+    private Runnable replace(SimulatedPeer peer) {
+        mesh.replaceDisk(peer, new SimulatedDisk());
+        return () -> mesh.start(peer, Users.description(peer));
+    }
+
+    private Runnable moveAway(SimulatedPeer peer, long distance) {
+        peer.distance = distance;
+        mesh.network.distance(distance);
+        return () -> peer.distance = 0;
+    }
+
+    private Runnable daysApart(Fault fault) {
+        Runnable heal = cut(split(fault, 2), Shape.ISLANDS);
+        return () -> {
+            mesh.peers.forEach(peer -> peer.skipped += TimeUnit.HOURS.toNanos(25));
+            heal.run();
+        };
     }
 
     private Runnable rollback(Fault fault, SimulatedPeer peer) {

@@ -1,7 +1,5 @@
 package io.epmesh.simulator;
 
-import static java.util.Objects.requireNonNull;
-
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Key;
@@ -103,7 +101,10 @@ final class Observer {
         Set<PeerId> changed = new HashSet<>(changes.owners());
         changed.addAll(changes.entries().keySet());
         for (PeerId owner : changed) {
-            compare(before.owners().get(owner), requireNonNull(shown.owners().get(owner)));
+            OwnerView view = shown.owners().get(owner);
+            if (view != null) { // otherwise it was reaped
+                compare(before.owners().get(owner), view);
+            }
         }
         touched.addAll(changes.mappings());
         cuts.take(shown, changes.mappings(), clock.get());

@@ -5,9 +5,11 @@ import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.mappings.JournalCodec;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.wire.MalformedMessageException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /// A data directory: the identity, and a journal that may lose its unsynced end in a crash.
@@ -15,6 +17,9 @@ final class SimulatedDisk {
     private Optional<Identity> identity = Optional.empty();
     private final List<Bytes> records = new ArrayList<>();
     private int synced;
+
+    /// The addresses where peers were met.
+    Set<InetSocketAddress> met = Set.of();
 
     /// Creates the identity of the next run and stores it, as [Identity#load] does with files.
     Identity nextRun(RandomGenerator random, long micros) {
@@ -59,6 +64,7 @@ final class SimulatedDisk {
     SimulatedDisk copy() {
         SimulatedDisk copy = new SimulatedDisk();
         copy.identity = identity;
+        copy.met = met;
         copy.records.addAll(records);
         copy.synced = records.size();
         return copy;

@@ -19,7 +19,6 @@ import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.wire.Packet;
 import io.epmesh.node.cuts.KnownCuts;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,6 @@ import org.pcollections.PMap;
 /// reorders, delays and blocks messages ([SimulatedNetwork]); the disks forget what was not synced
 /// ([SimulatedDisk]). Everything follows from the seed, and the oracles check each step at once.
 final class SimulatedMesh {
-    private static final long TICK = 50 * MILLI;
 
     /// Writes from other peers are synced within this time.
     private static final long REMOTE_SYNC = 500 * MILLI;
@@ -51,8 +49,8 @@ final class SimulatedMesh {
     final OwnerOracle owners = new OwnerOracle();
     final CutOracle cuts = new CutOracle();
 
-    /// Only in a mesh to measure.
-    final Alarms alarms = new Alarms(this::isRunning);
+    final SimulatedTransport transport;
+    final Alarms alarms;
 
     /// What all peers share; without one, work takes no time.
     Optional<SharedProcessor> processor = Optional.empty();
@@ -61,11 +59,8 @@ final class SimulatedMesh {
     private final SplittableRandom disks;
     private final SplittableRandom hints;
 
-    /// For each id that was ever used, the peers that have used it.
-    private final Map<PeerId, List<SimulatedPeer>> users = new HashMap<>();
-
     /// Whether the oracles check what happens.
-    private final boolean isWatched;
+    final boolean isWatched;
 
     private long tickets;
 
@@ -82,6 +77,8 @@ final class SimulatedMesh {
         cores = streams.of("cores");
         disks = streams.of("disks");
         hints = streams.of("hints");
+        transport = new SimulatedTransport(this, streams.of("transport"));
+        alarms = new Alarms(transport::isRunning);
         SplittableRandom clocks = streams.of("clocks");
         for (int i = 1; i <= count; i++) {
             peers.add(new SimulatedPeer(i, isWatched ? clocks.nextLong() >> 2 : 0));
@@ -95,10 +92,9 @@ final class SimulatedMesh {
         mesh.peers.forEach(peer -> identities.put(peer, mesh.nextRun(peer)));
         MeshAtRest rest = new MeshAtRest(identities.values(), mesh.now());
         identities.forEach((peer, identity) -> {
-            Replica replica = rest.replica(identity, mesh.cores.split());
+            Replica replica =
+                    rest.replica(identity, mesh.cores.split(), mesh.cores.nextLong(AT_REST));
             mesh.begin(peer, identity, replica, HashTreePMap.empty());
-            long due = mesh.cores.nextLong(AT_REST);
-            mesh.time.after(due, () -> mesh.tick(peer, peer.run(), due));
         });
         return mesh;
     }
@@ -134,9 +130,8 @@ final class SimulatedMesh {
                         identity.incarnation(),
                         restored,
                         cores.split(),
-                        peer.clock(now()));
+                        peer.gossipClock(now()));
         begin(peer, identity, replica, entries);
-        tick(peer, peer.run(), now());
     }
 
     private Identity nextRun(SimulatedPeer peer) {
@@ -146,10 +141,7 @@ final class SimulatedMesh {
 
     private void begin(
             SimulatedPeer peer, Identity identity, Replica replica, PMap<Key, Bytes> entries) {
-        List<SimulatedPeer> known = users.computeIfAbsent(identity.peer(), _ -> new ArrayList<>());
-        if (!known.contains(peer)) {
-            known.add(peer);
-        }
+
         peer.begin(
                 identity,
                 replica,
@@ -161,6 +153,7 @@ final class SimulatedMesh {
                         () -> new KnownCuts.Time(peer.clock(now()), wall(peer)),
                         isWatched),
                 entries);
+        transport.started(peer);
         step(peer, core -> core.own(entries));
     }
 
@@ -210,11 +203,27 @@ final class SimulatedMesh {
         }
     }
 
-    private void tick(SimulatedPeer peer, long run, long due) {
-        if (peer.run() == run) {
-            step(peer, replica -> replica.tick(peer.clock(due), peer.clock(now())));
-            long next = now() + TICK;
-            time.after(TICK, () -> work(0, () -> tick(peer, run, next)));
+    /// Ticks when the core asks for it, as the gossip thread does.
+    private void setTimer(SimulatedPeer peer) {
+        long at = peer.tickAt;
+        long run = peer.run();
+        if (at < peer.timerAt) {
+            peer.timerAt = at;
+            time.after(
+                    Math.max(0, at - now()),
+                    () -> work(0, () -> peer.whenAwake(() -> tick(peer, run, at))));
+        }
+    }
+
+    private void tick(SimulatedPeer peer, long run, long timerAt) {
+        if (peer.run() != run || peer.timerAt != timerAt) {
+            return;
+        }
+        peer.timerAt = Long.MAX_VALUE;
+        if (peer.tickAt > now()) {
+            setTimer(peer);
+        } else {
+            step(peer, core -> core.tick(peer.gossipClock(peer.tickAt), peer.gossipClock(now())));
         }
     }
 
@@ -244,7 +253,7 @@ final class SimulatedMesh {
     }
 
     void forget(SimulatedPeer peer, PeerId forgotten) {
-        step(peer, replica -> replica.forget(forgotten, peer.clock(now())));
+        step(peer, replica -> replica.forget(forgotten, peer.gossipClock(now())));
     }
 
     void leave(SimulatedPeer peer) {
@@ -254,7 +263,7 @@ final class SimulatedMesh {
     void suspect(SimulatedPeer observer, SimulatedPeer accused) {
         if (observer.awake().isPresent() && observer != accused) {
             PeerId id = accused.id();
-            step(observer, replica -> replica.suspected(id, observer.clock(now())));
+            step(observer, replica -> replica.suspected(id, observer.gossipClock(now())));
         }
     }
 
@@ -300,16 +309,19 @@ final class SimulatedMesh {
 
     private void miss(SimulatedPeer observer, SimulatedPeer missed) {
         PeerId id = missed.id();
-        step(observer, replica -> replica.missed(id, observer.clock(now())));
+        step(observer, replica -> replica.missed(id, observer.gossipClock(now())));
     }
 
-    private void step(SimulatedPeer peer, Consumer<Replica> step) {
+    void step(SimulatedPeer peer, Consumer<Replica> step) {
         Optional<Replica> awake = peer.awake();
         if (awake.isEmpty()) {
             return;
         }
         Replica replica = awake.get();
         step.accept(replica);
+        long clock = peer.gossipClock(now());
+        peer.tickAt = now() + (replica.nextTick(clock) - clock);
+        setTimer(peer);
         Ready ready = replica.ready();
         for (Bytes record : ready.taken()) {
             SimulatedDisk disk = peer.disk;
@@ -331,9 +343,8 @@ final class SimulatedMesh {
                 case WriteOutcome.Refused _, WriteOutcome.Unknown _ -> {}
             }
         }
-        if (!isWatched) {
-            ready.publication().ifPresent(it -> alarms.published(peer.shown(), it));
-        }
+        ready.publication().ifPresent(it -> alarms.published(peer.shown(), it));
+        ready.publication().ifPresent(it -> transport.published(peer, it));
         ready.publication().ifPresent(peer.observer()::published);
         if (isWatched) {
             peer.observer().checkMappings(replica.mappings());
@@ -341,11 +352,6 @@ final class SimulatedMesh {
         if (ready.foreignSelf()) {
             renew(peer);
         }
-    }
-
-    private boolean isRunning(PeerId id) {
-        return users.getOrDefault(id, List.of()).stream()
-                .anyMatch(user -> user.isRunning() && user.id().equals(id));
     }
 
     /// Stops in order and starts with a new id, as the daemon does when its id is in use elsewhere.
@@ -396,65 +402,28 @@ final class SimulatedMesh {
     }
 
     private void send(SimulatedPeer from, Packet packet) {
+        List<SimulatedPeer> receivers = transport.receivers(from, packet);
         for (byte[] bytes : from.dialect.speak(packet.bytes().toArray())) {
-            send(from, packet, bytes);
-        }
-    }
-
-    private void send(SimulatedPeer from, Packet packet, byte[] bytes) {
-        if (isWatched) {
-            owners.sent(WireHeader.of(bytes));
-        }
-        switch (packet) {
-            case Packet.To to -> deliver(from, to.peer(), bytes, peer -> receive(peer, bytes));
-            case Packet.ToStranger _ ->
-                    stranger(from)
-                            .ifPresent(
-                                    id -> deliver(from, id, bytes, peer -> receive(peer, bytes)));
-        }
-    }
-
-    /// Every host is a seed of every other. Picks one whose peer `from` has not met yet.
-    private Optional<PeerId> stranger(SimulatedPeer from) {
-        if (!isWatched && from.shown().owners().size() == users.size()) {
-            return Optional.empty(); // it knows all, and there are no clones
-        }
-        List<PeerId> unmet = new ArrayList<>();
-        for (SimulatedPeer peer : peers) {
-            if (peer != from
-                    && peer.isRunning()
-                    && (peer.id().equals(from.id()) // a clone: its address does not show it
-                            || !from.shown().owners().containsKey(peer.id()))) {
-                unmet.add(peer.id());
+            if (isWatched) {
+                owners.sent(WireHeader.of(bytes));
+            }
+            for (SimulatedPeer to : receivers) {
+                transport.connect(from, to).ifPresent(nanos -> deliver(from, to, bytes, nanos));
             }
         }
-        return unmet.isEmpty()
-                ? Optional.empty()
-                : Optional.of(unmet.get(hints.nextInt(unmet.size())));
     }
 
-    /// Delivers to the peer that has the id now, or to any of several if a directory was cloned.
-    private void deliver(
-            SimulatedPeer from, PeerId id, byte[] bytes, Consumer<SimulatedPeer> arrival) {
-        List<SimulatedPeer> candidates = new ArrayList<>();
-        for (SimulatedPeer user : users.getOrDefault(id, List.of())) {
-            if (user != from && user.isRunning() && user.id().equals(id)) {
-                candidates.add(user);
-            }
-        }
-        if (candidates.isEmpty()) {
-            return;
-        }
-        SimulatedPeer to =
-                candidates.get(candidates.size() == 1 ? 0 : hints.nextInt(candidates.size()));
+    /// @param nanos in addition to the network's own delay
+    private void deliver(SimulatedPeer from, SimulatedPeer to, byte[] bytes, long nanos) {
         network.carry(
                 from.number,
                 to.number,
                 bytes,
+                nanos,
                 () -> {
                     if (to.isRunning()) {
                         network.traffic.arrived(now(), from.number, to.number, bytes);
-                        work(1, () -> to.whenAwake(() -> arrival.accept(to)));
+                        work(1, () -> to.whenAwake(() -> receive(to, bytes)));
                     }
                 });
     }
@@ -462,8 +431,9 @@ final class SimulatedMesh {
     private void receive(SimulatedPeer to, byte[] bytes) {
         if (isWatched) {
             owners.heard(WireHeader.of(bytes), now());
+            transport.received(to, WireHeader.of(bytes));
         }
-        step(to, replica -> replica.received(bytes, to.clock(now())));
+        step(to, replica -> replica.received(bytes, to.gossipClock(now())));
     }
 
     /// All copies of the mappings that are left anywhere.

@@ -62,6 +62,11 @@ final class SimulatedNetwork {
         worstDelay = Math.max(worstDelay, most);
     }
 
+    /// Notes that some host is this far away.
+    void distance(long nanos) {
+        worstDelay = Math.max(worstDelay, nanos);
+    }
+
     long worstDelay() {
         return worstDelay;
     }
@@ -75,7 +80,7 @@ final class SimulatedNetwork {
         maxDelay = USUAL_DELAY;
     }
 
-    void carry(int from, int to, byte[] message, Arrival arrival) {
+    void carry(int from, int to, byte[] message, long distance, Arrival arrival) {
         traffic.sent(message);
         int copies = duplication > 0 && random.nextDouble() < duplication ? 2 : 1;
         if (copies == 2) {
@@ -86,7 +91,7 @@ final class SimulatedNetwork {
                 traffic.hit("lost message");
             } else {
                 time.after(
-                        LEAST_DELAY + random.nextLong(maxDelay),
+                        distance + LEAST_DELAY + random.nextLong(maxDelay),
                         () -> {
                             if (carries(from, to)) {
                                 arrival.arrived();

@@ -28,6 +28,20 @@ final class SimulatedPeer {
     PMap<Key, Bytes> own = HashTreePMap.empty();
     long wallSkewMillis;
 
+    /// Time that gossip has skipped, so that days can pass within a seed.
+    long skipped;
+
+    /// When the next tick is due, and when the timer for it fires, which may be earlier.
+    long tickAt;
+
+    long timerAt;
+
+    /// The time that a message to or from this host is under way.
+    long distance;
+
+    /// Whether the host accepts no connections, as behind a NAT.
+    boolean onlyDials;
+
     /// Whether the disk refuses writes, and how long a sync takes at most.
     boolean diskRefuses;
 
@@ -102,6 +116,10 @@ final class SimulatedPeer {
         return now + clockOffset;
     }
 
+    long gossipClock(long now) {
+        return clock(now) + skipped;
+    }
+
     /// The id of this run, or of the last one.
     PeerId id() {
         return requireNonNull(identity, "never started").peer();
@@ -130,6 +148,7 @@ final class SimulatedPeer {
         replica = core;
         observer = watching;
         own = entries;
+        timerAt = Long.MAX_VALUE;
         frozen = false;
         run++;
     }

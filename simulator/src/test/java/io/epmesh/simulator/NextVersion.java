@@ -12,7 +12,7 @@ final class NextVersion implements SimulatedPeer.Dialect {
     private static final int HEADER_BYTES = 44;
     private static final int LINE_BYTES = 101;
     private static final int LINE_FLAGS_AT = 32;
-    private static final byte NEW_FLAGS = (byte) 0xfc;
+    private static final byte NEW_FLAGS = (byte) 0xe0;
     private static final int NEW_TYPE = 200;
     private static final byte NEW_SECTION = 9;
 

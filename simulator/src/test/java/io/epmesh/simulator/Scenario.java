@@ -6,7 +6,10 @@ import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;
+import io.epmesh.gossip.Reach;
 import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.Standing;
+import io.epmesh.gossip.replica.Survey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -17,14 +20,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 
 /// Carries out a scenario that a person can read, line by line, on a [SimulatedMesh]. Peers are
-/// numbers from 1, several with commas, `*` is all that run; `#` starts a comment.
+/// numbers from 1, several with commas or as 3-9, `*` is all that run; `#` starts a comment.
 ///
 /// ```
 /// peers N                     first, starts them
-/// run TIME                    500ms, 3s
+/// run TIME                    500ms, 3s, 25h
+/// join P                      only these are seeds; otherwise all are
+/// far P TIME, nat P           a round trip to P takes so long; P accepts no connections
+/// clone P WHOM, wipe P        stops P, and gives it the data of WHOM, or none
 /// put P KEY VALUE, remove P KEY, await-acknowledged (of the last write, 5 s at the most)
 /// own P NAME VALUE            an entry of P's own
 /// cut P, block FROM TO, heal  both ways from all others; one way; all well again
@@ -34,6 +42,9 @@ import org.pcollections.HashTreePMap;
 /// expect P owner WHOM living|orphaned|left
 /// expect P entry WHOM NAME VALUE|none, expect P finding WHOM NAME FINDING
 /// expect P identity kept|taken, expect converged
+/// expect calm                 no running peer was ever orphaned
+/// expect P status converged   all living peers answer a survey, with one digest
+/// expect rate N               in the next 30 s, at most N messages for each peer and second
 /// never P …                   as expect, the other way round
 /// ```
 final class Scenario {
@@ -93,7 +104,12 @@ final class Scenario {
                                             peer.own.plus(
                                                     name(words.get(2)), Bytes.utf8(words.get(3)))));
             case "cut" -> cut(peers(words.get(1)));
-            case "block" -> each(words.get(1), from -> each(words.get(2), to -> block(from, to)));
+            case "block" -> block(peers(words.get(1)), peers(words.get(2)));
+            case "join" -> mesh.transport.join(peers(words.get(1)));
+            case "far" -> each(words.get(1), peer -> peer.distance = nanos(words.get(2)) / 2);
+            case "nat" -> each(words.get(1), mesh.transport::hide);
+            case "clone" -> mesh.replaceDisk(peer(words.get(1)), peer(words.get(2)).disk.copy());
+            case "wipe" -> mesh.replaceDisk(peer(words.get(1)), new SimulatedDisk());
             case "heal" -> mesh.heal();
             case "kill" -> each(words.get(1), mesh::crash);
             case "start" -> each(words.get(1), mesh::start);
@@ -124,18 +140,15 @@ final class Scenario {
     }
 
     private void cut(List<SimulatedPeer> island) {
-        for (SimulatedPeer inside : island) {
-            for (SimulatedPeer outside : mesh.peers) {
-                if (!island.contains(outside)) {
-                    block(inside, outside);
-                    block(outside, inside);
-                }
-            }
-        }
+        List<SimulatedPeer> rest = mesh.peers.stream().filter(it -> !island.contains(it)).toList();
+        block(island, rest);
+        block(rest, island);
     }
 
-    private void block(SimulatedPeer from, SimulatedPeer to) {
-        mesh.block(from, to);
+    private void block(List<SimulatedPeer> senders, List<SimulatedPeer> receivers) {
+        senders.forEach(
+                from -> receivers.forEach(to -> mesh.network.block(from.number, to.number)));
+        mesh.connectionsEnd();
     }
 
     private void judge(SimulatedPeer judge, SimulatedPeer judged) {
@@ -153,6 +166,15 @@ final class Scenario {
             check(mesh.isConverged() == wanted, "dumps", mesh.peers.getFirst().dump());
             return;
         }
+        if (words.getFirst().equals("calm")) {
+            check((mesh.alarms.count() == 0) == wanted, "false alarms:", "" + mesh.alarms.count());
+            return;
+        }
+        if (words.getFirst().equals("rate")) {
+            double rate = rate();
+            check((rate <= Integer.parseInt(words.get(1))) == wanted, "rate:", "" + rate);
+            return;
+        }
         String what = words.getLast();
         each(
                 words.getFirst(),
@@ -164,6 +186,20 @@ final class Scenario {
                                 shown);
                     }
                 });
+    }
+
+    private double rate() {
+        long before = mesh.network.traffic.messages();
+        mesh.run(30 * VirtualTime.SECOND);
+        return (mesh.network.traffic.messages() - before) / 30.0 / mesh.peers.size();
+    }
+
+    private String status(SimulatedPeer peer) {
+        mesh.step(peer, core -> core.survey().ask(Reach.MESH, peer.gossipClock(mesh.now())));
+        mesh.run(Survey.PATIENCE_NANOS);
+        var standings = peer.running().orElseThrow().survey().standings().values();
+        long digests = standings.stream().map(it -> it.map(Standing::digest)).distinct().count();
+        return digests == 1 ? "converged" : standings.toString();
     }
 
     private static void check(boolean holds, String what, String shown) {
@@ -203,6 +239,7 @@ final class Scenario {
                                                     view.findings().get(name(words.get(3)))))
                                     .map(Scenario::lower)
                                     .orElse("none"));
+            case "status" -> List.of(status(observer));
             case "identity" -> List.of(observer.identityTaken ? "taken" : "kept");
             default -> throw new IllegalArgumentException("no such thing: " + words.get(1));
         };
@@ -227,7 +264,14 @@ final class Scenario {
     private List<SimulatedPeer> peers(String numbers) {
         return numbers.equals("*")
                 ? mesh.peers.stream().filter(SimulatedPeer::isRunning).toList()
-                : Arrays.stream(numbers.split(",", -1)).map(this::peer).toList();
+                : Arrays.stream(numbers.split(",", -1)).flatMap(this::range).toList();
+    }
+
+    private Stream<SimulatedPeer> range(String text) {
+        String[] ends = text.split("-", -1);
+        return IntStream.rangeClosed(
+                        Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]))
+                .mapToObj(mesh::peer);
     }
 
     private SimulatedPeer peer(String number) {
@@ -235,6 +279,9 @@ final class Scenario {
     }
 
     private static long nanos(String time) {
+        if (time.endsWith("h")) {
+            return 3_600 * nanos(time.replace('h', 's'));
+        }
         return time.endsWith("ms")
                 ? Long.parseLong(time.substring(0, time.length() - 2)) * VirtualTime.MILLI
                 : Long.parseLong(time.substring(0, time.length() - 1)) * VirtualTime.SECOND;

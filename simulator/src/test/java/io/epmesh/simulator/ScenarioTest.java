@@ -8,6 +8,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The stories of `src/test/resources/scenarios`, each under several seeds.
 class ScenarioTest {
     private static final int SEEDS = 20;
+
+    /// Scenarios that take long.
+    private static final Map<String, Integer> FEWER_SEEDS =
+            Map.of(
+                    "days-apart",
+                    1,
+                    "two-sites",
+                    3,
+                    "hubs",
+                    5,
+                    "behind-nat",
+                    5,
+                    "far-host",
+                    5,
+                    "new-firewall",
+                    5);
 
     static List<String> names() throws IOException, URISyntaxException {
         Path directory =
@@ -35,7 +52,7 @@ class ScenarioTest {
     @ParameterizedTest
     @MethodSource("names")
     void scenario_underManySeeds_ends(String name) {
-        for (int seed = 1; seed <= SEEDS; seed++) {
+        for (int seed = 1; seed <= FEWER_SEEDS.getOrDefault(name, SEEDS); seed++) {
             Scenario.run(name, seed);
         }
     }

@@ -38,10 +38,14 @@ public final class Publisher {
         owners.add(view.id());
     }
 
-    /// An owner without entries is no longer known.
+    /// An owner is no longer known.
     void ownerDropped(PeerId id) {
-        views = views.minus(id);
-        owners.add(id);
+        OwnerView last = views.get(id);
+        if (last != null) {
+            entriesChanged(last, last.entries().keySet());
+            views = views.minus(id);
+            owners.add(id);
+        }
     }
 
     /// Changed keys are added to this set.

@@ -22,9 +22,9 @@ public final class Rings {
     public static final int COUNT = 3;
 
     /// Up to this number of peers, all are beside each other.
-    public static final int EVERYBODY = 12;
+    static final int EVERYBODY = 12;
 
-    public static final Rings EMPTY = new Rings(Collections.nCopies(COUNT, TreePMap.empty()));
+    static final Rings EMPTY = new Rings(Collections.nCopies(COUNT, TreePMap.empty()));
 
     /// By place.
     private final List<TreePMap<Long, PeerId>> rings;
@@ -33,15 +33,11 @@ public final class Rings {
         this.rings = rings;
     }
 
-    public int size() {
+    int size() {
         return rings.getFirst().size();
     }
 
-    public boolean contains(PeerId peer) {
-        return rings.getFirst().containsKey(place(peer, 0));
-    }
-
-    public Rings plus(PeerId peer) {
+    Rings plus(PeerId peer) {
         return each(ring -> rings.get(ring).plus(place(peer, ring), peer));
     }
 
@@ -49,18 +45,26 @@ public final class Rings {
         return each(ring -> rings.get(ring).minus(place(peer, ring)));
     }
 
+    Rings minusAll(Set<PeerId> peers) {
+        Rings rest = this;
+        for (PeerId peer : peers) {
+            rest = rest.minus(peer);
+        }
+        return rest;
+    }
+
     private static Rings each(IntFunction<TreePMap<Long, PeerId>> next) {
         return new Rings(IntStream.range(0, COUNT).mapToObj(next).toList());
     }
 
-    /// The peers beside one on the first `count` rings, whether it is on them or not.
-    public Set<PeerId> beside(PeerId peer, int count) {
-        return select(peer, (ring, _) -> ring < count);
+    /// The peers next to one on any ring, whether it is on the rings or not.
+    Set<PeerId> beside(PeerId peer) {
+        return select(peer, (_, _) -> true);
     }
 
     /// The peers that a peer exchanges news with. There are three on average, since each further
     /// one would add a copy for every peer. If any one peer is lost, news still reaches all others.
-    public Set<PeerId> linked(PeerId peer) {
+    Set<PeerId> linked(PeerId peer) {
         return select(peer, Rings::isLinked);
     }
 

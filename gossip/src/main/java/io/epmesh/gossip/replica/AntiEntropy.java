@@ -4,12 +4,11 @@ import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.OwnerEntries;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Stamp;
-import io.epmesh.gossip.entries.Liveness;
-import io.epmesh.gossip.entries.Neighbours;
 import io.epmesh.gossip.entries.OwnEntries;
 import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.mappings.MappingReplica;
+import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.MappingsState;
@@ -28,7 +27,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +36,7 @@ import java.util.random.RandomGenerator;
 /// Finds differences between peers, and repairs them. Owned by the gossip thread.
 ///
 /// ```
-/// to each neighbour that Liveness asks, and to a few when a pull has brought news:
+/// to each neighbour that is probed, and to a few when a pull has brought news:
 ///   A → B  Summary              digests of both sections, an answer is wanted
 ///   B → A  Summary              the same
 ///   A → B  OwnersPull           where they differ: what A holds, in lines
@@ -49,6 +47,9 @@ import java.util.random.RandomGenerator;
 /// Mappings are compared the same way, by writer. This is push-pull anti-entropy, after Demers et
 /// al., "Epidemic algorithms for replicated database maintenance" (1987).
 final class AntiEntropy {
+    /// How soon to act when peers differ.
+    static final long SOON_NANOS = 50_000_000L;
+
     /// The longest pause between two searches for unknown peers.
     private static final long SEEK_NANOS = 1_000_000_000L;
 
@@ -72,8 +73,8 @@ final class AntiEntropy {
     private final OwnEntries own;
     private final Owners owners;
     private final MappingReplica mappings;
-    private final Liveness liveness;
-    private final Neighbours neighbours;
+    private final Membership membership;
+    private final Lines lines;
     private final Outbox outbox;
     private final RandomGenerator random;
     private final LargeAnswers large = new LargeAnswers();
@@ -90,7 +91,7 @@ final class AntiEntropy {
     /// arrived.
     private final Map<PeerId, Long> unequal = new LinkedHashMap<>();
 
-    /// Those that have had time for that.
+    /// The peers of `unequal` that were asked again after the pause.
     private final Map<PeerId, Long> stillUnequal = new HashMap<>();
 
     /// What another peer holds of an owner.
@@ -103,21 +104,19 @@ final class AntiEntropy {
     }
 
     AntiEntropy(
-            PeerId self,
-            OwnEntries own,
             Owners owners,
             MappingReplica mappings,
-            Liveness liveness,
-            Neighbours neighbours,
+            Membership membership,
+            Lines lines,
             Outbox outbox,
             RandomGenerator random,
             long now) {
-        this.self = self;
-        this.own = own;
+        this.self = owners.self();
+        this.own = owners.own();
         this.owners = owners;
         this.mappings = mappings;
-        this.liveness = liveness;
-        this.neighbours = neighbours;
+        this.membership = membership;
+        this.lines = lines;
         this.outbox = outbox;
         this.random = random;
         this.startedAt = now;
@@ -129,31 +128,23 @@ final class AntiEntropy {
         return new Digest(owners.fingerprint(), mappings.now().fingerprint());
     }
 
-    private Summary question() {
-        return new Summary(true, digest(), Optional.empty(), Optional.empty());
-    }
-
     /// All owners as this peer knows them.
     List<OwnerLine> ownerLines(long now) {
-        return owners.lines(liveness.beat(), now);
+        return lines.all(now);
     }
 
     void tick(long now) {
-        // Version 1 peers send changes only to JGroups members, so this peer asks for them.
-        Set<PeerId> asked = new LinkedHashSet<>();
-        liveness.awaitingBeat(now).forEach(owner -> asked.add(owner.id()));
-        liveness.due(now).ifPresent(asked::add);
-        asked.forEach(this::greet);
+
         if (now - soughtAt >= seekNanos(now)) {
             soughtAt = now;
-            outbox.seek(question());
+            membership.seek(now);
         }
         if (stirred) {
             stirred = false;
-            greet(neighbours.own());
+            greet(membership.neighbours().all(), now);
         }
         if (!unequal.isEmpty() && now - pulledAt >= pause()) {
-            greet(unequal.keySet());
+            greet(unequal.keySet(), now);
             stillUnequal.clear();
             stillUnequal.putAll(unequal);
             unequal.clear();
@@ -166,31 +157,36 @@ final class AntiEntropy {
     private void pullWanted(long now) {
         List<Owner> wanted = new ArrayList<>();
         for (Owner owner : owners.behind()) {
-            if (isWanted(owner, now) && owner.mayPull(now)) {
+            if (owner.mayPull(now)) {
                 wanted.add(owner);
             }
         }
+        if (!wanted.isEmpty()) {
+            verify(wanted.getFirst(), now);
+        }
         if (wanted.size() > GREETED) {
-            List<OwnerLine> lines = wanted.stream().map(owner -> owner.line(now)).toList();
-            outbox.send(someNeighbour(wanted.getFirst()), new OwnersPull(false, false, lines));
+            List<OwnerLine> held = wanted.stream().map(owner -> lines.of(owner, now)).toList();
+            outbox.send(someNeighbour(wanted.getFirst()), new OwnersPull(false, false, held));
         } else {
             for (Owner owner : wanted) {
                 PeerId holder = random.nextBoolean() ? owner.id() : someNeighbour(owner);
-                outbox.send(holder, new OwnersPull(false, false, List.of(owner.line(now))));
+                outbox.send(holder, new OwnersPull(false, false, List.of(lines.of(owner, now))));
             }
         }
     }
 
     /// How long until the next [#tick] is due.
     long nextTickIn(long now) {
-        if (stirred || owners.behind().stream().anyMatch(owner -> isWanted(owner, now))) {
-            return Liveness.TICK_NANOS;
+        if (stirred || !owners.behind().isEmpty()) {
+            return SOON_NANOS;
         }
         if (!unequal.isEmpty()) {
             return Math.max(1, pulledAt + pause() - now);
         }
         // Among others, the search waits for their next question, to wake this peer only once.
-        return owners.isAlone() ? Math.max(1, soughtAt + seekNanos(now) - now) : Liveness.ASK_NANOS;
+        return owners.members().isAlone()
+                ? Math.max(1, soughtAt + seekNanos(now) - now)
+                : Membership.PERIOD_NANOS;
     }
 
     private boolean isLarge() {
@@ -203,39 +199,33 @@ final class AntiEntropy {
     }
 
     private long seekNanos(long now) {
-        return owners.isAlone()
+        return owners.members().isAlone()
                 ? Math.clamp((now - startedAt) / SEEK_SHARE, FIRST_SEEK_NANOS, SEEK_NANOS)
                 : SEEK_NANOS;
     }
 
-    /// Whether to go on asking for its newest entries. If it ended right after it was met, no other
-    /// peer knows it, so nobody would ever say that it is gone.
-    private static boolean isWanted(Owner owner, long now) {
-        return owner.isBehind()
-                && !owner.isEnded()
-                && (owner.phase() != Owner.Phase.MET
-                        || owner.silentNanos(now) < Liveness.SILENT_NANOS);
+    /// If an owner ended right after it was met, no other peer knows it, so none would probe it.
+    private void verify(Owner owner, long now) {
+        long silence = owners.members().find(owner.id()).orElseThrow().age(now);
+        if (!owner.isLiving() && silence > Membership.DETECTION_NANOS) {
+            membership.probe(owner.id(), now);
+        }
     }
 
     /// The owner may be unreachable while others have its news.
     private PeerId someNeighbour(Owner owner) {
-        List<PeerId> others = new ArrayList<>(neighbours.own());
+        List<PeerId> others = new ArrayList<>(membership.neighbours().all());
         others.remove(owner.id());
         return others.isEmpty() ? owner.id() : others.get(random.nextInt(others.size()));
     }
 
     /// Compares state with some of these peers.
-    private void greet(Set<PeerId> peers) {
+    private void greet(Set<PeerId> peers, long now) {
         List<PeerId> some = new ArrayList<>(peers);
         while (some.size() > GREETED) {
             some.remove(random.nextInt(some.size()));
         }
-        some.forEach(this::greet);
-    }
-
-    /// Compares state with one peer.
-    void greet(PeerId peer) {
-        outbox.send(peer, question());
+        some.forEach(peer -> membership.greet(peer, now));
     }
 
     /// Notes that neighbours may lack news that no flood brings them.
@@ -265,7 +255,7 @@ final class AntiEntropy {
         boolean lasts = before != null && before == difference;
         if (isSurvey || (hasWaited && (lasts || !isLarge()))) {
             pulledAt = now;
-            outbox.send(peer, new OwnersPull(true, true, owners.lines(liveness.beat(), now)));
+            outbox.send(peer, new OwnersPull(true, true, lines.all(now)));
         } else {
             pulledAt = hasWaited ? now : pulledAt;
             unequal.put(peer, difference);
@@ -280,7 +270,7 @@ final class AntiEntropy {
     /// Asks a peer that holds newer entries of an owner for them.
     void pull(Owner owner, PeerId holder, long now) {
         if (owner.mayPull(now)) {
-            outbox.send(holder, new OwnersPull(false, false, List.of(owner.line(now))));
+            outbox.send(holder, new OwnersPull(false, false, List.of(lines.of(owner, now))));
         }
     }
 
@@ -318,7 +308,7 @@ final class AntiEntropy {
             Optional<Owner> known = owners.find(theirs.owner());
             if (known.isPresent()) {
                 Owner owner = known.get();
-                OwnerLine ours = owner.line(now);
+                OwnerLine ours = lines.of(owner, now);
                 if (isNewer(ours, theirs)) {
                     send(asker, owner, Held.in(theirs), now);
                 } else if (isFresher(ours, theirs)) {
@@ -342,7 +332,7 @@ final class AntiEntropy {
 
     private void sendUnlisted(Header asker, Set<PeerId> listed, long now) {
         for (Owner owner : owners.all()) {
-            if (!listed.contains(owner.id()) && owner.stamp().isAfter(Stamp.NONE)) {
+            if (!listed.contains(owner.id()) && owner.isKnown()) {
                 send(asker, owner, Held.NOTHING, now);
             }
         }
@@ -353,7 +343,7 @@ final class AntiEntropy {
 
     private void send(Header asker, Owner owner, Held held, long now) {
         if (large.maySend(asker, Optional.of(owner.id()), held, owner.bytes(), now)) {
-            outbox.send(asker.sender(), Owners.state(owner, now));
+            outbox.send(asker.sender(), lines.state(owner, now));
         }
     }
 
@@ -378,7 +368,7 @@ final class AntiEntropy {
 
     private void sendOwnState(Header asker, Held held, long now) {
         if (large.maySend(asker, Optional.of(self), held, own.bytes(), now)) {
-            outbox.send(asker.sender(), owners.ownState(liveness.beat()));
+            outbox.send(asker.sender(), lines.ownState());
         }
     }
 

@@ -6,12 +6,8 @@ import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.Vitals;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.gossip.entries.Flood;
-import io.epmesh.gossip.entries.Liveness;
-import io.epmesh.gossip.entries.Neighbours;
 import io.epmesh.gossip.entries.OwnEntries;
 import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
@@ -19,6 +15,9 @@ import io.epmesh.gossip.entries.Publisher;
 import io.epmesh.gossip.mappings.MappingReplica;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
+import io.epmesh.gossip.membership.Broadcast;
+import io.epmesh.gossip.membership.Member;
+import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message;
@@ -29,7 +28,6 @@ import io.epmesh.gossip.wire.Message.Judgement;
 import io.epmesh.gossip.wire.Message.MappingWrites;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.MappingsState;
-import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.News;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerLine;
@@ -37,6 +35,8 @@ import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Part;
 import io.epmesh.gossip.wire.Message.Ping;
+import io.epmesh.gossip.wire.Message.Poll;
+import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Unknown;
 import io.epmesh.gossip.wire.Message.Witness;
@@ -50,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.pcollections.PMap;
@@ -65,14 +66,16 @@ public final class Replica {
     private final Owners owners;
     private final Parts parts = new Parts();
     private final Outbox outbox;
-    private final Flood flood;
-    private final Liveness liveness;
+    private final Membership membership;
+    private final Broadcast broadcast;
+    private final VersionOne versionOne;
+    private final Lines lines;
     private final MappingReplica mappings;
     private final AntiEntropy antiEntropy;
     private final Survey survey;
     private final Writes writes;
     private final Counters counters = new Counters();
-    private boolean foreignSelf;
+    private long tickAt;
 
     /// Creates a peer that knows no others yet.
     ///
@@ -98,23 +101,32 @@ public final class Replica {
         this.own = owners.own();
         this.publisher = owners.publisher();
         this.owners = owners;
-        this.outbox = new Outbox(parts, this::header, owners::takesBundles);
-        Neighbours neighbours = new Neighbours(self, owners);
-        this.flood = new Flood(self, owners, neighbours, outbox);
-        this.liveness = new Liveness(owners, neighbours, outbox, random, now);
+        this.outbox = new Outbox(parts, this::header, this::takesBundles);
+        this.membership =
+                new Membership(
+                        owners.members(),
+                        own.stamp().incarnation(),
+                        outbox,
+                        new Payload(),
+                        random,
+                        now);
+        this.broadcast = membership.broadcast();
+        this.versionOne = new VersionOne(owners.members(), membership, outbox, now);
+        this.lines = new Lines(owners, membership, versionOne, outbox);
         this.mappings = new MappingReplica(restored, publisher.mappingsChanged());
         this.antiEntropy =
-                new AntiEntropy(
-                        self, own, owners, mappings, liveness, neighbours, outbox, random, now);
-        this.survey = new Survey(self, owners, neighbours, mappings, antiEntropy, outbox, vitals);
+                new AntiEntropy(owners, mappings, membership, lines, outbox, random, now);
+        this.survey = new Survey(owners, membership, mappings, antiEntropy, outbox, vitals);
         this.writes = new Writes(random);
+        this.tickAt = now;
+        owners.members().listen(versionOne);
         publisher.mappingsChanged().addAll(restored.byKey().keySet());
         publisher.ownerChanged(own.view(self));
     }
 
     /// {@return what to do now; nothing is returned twice}
     public Ready ready() {
-        flood.flush();
+        broadcast.flush();
         Optional<Writes.Batch> batch = writes.stage(mappings.now());
         return new Ready(
                 batch,
@@ -122,7 +134,7 @@ public final class Replica {
                 outbox.drain(),
                 writes.drainAnswers(),
                 publisher.publish(mappings.now().byKey()),
-                foreignSelf);
+                lines.foreignSelf());
     }
 
     /// Replaces this peer's own entries.
@@ -132,7 +144,7 @@ public final class Replica {
                     Set<Key> changed = new HashSet<>(delta.puts().keySet());
                     changed.addAll(delta.removed());
                     publisher.entriesChanged(own.view(self), changed);
-                    flood.begin(delta);
+                    announce(delta);
                 });
     }
 
@@ -141,7 +153,7 @@ public final class Replica {
         Set<Key> gone = Set.copyOf(own.entries().keySet());
         own.leave();
         publisher.entriesChanged(own.view(self), gone);
-        flood.begin(owners.ownState(liveness.beat()));
+        announce(lines.ownState());
     }
 
     /// Writes mappings. The answer comes when they are durable.
@@ -153,7 +165,7 @@ public final class Replica {
     public void durable(long batch) {
         List<MappingWrite> done = writes.durable(batch);
         mappings.apply(done);
-        flood.begin(new MappingWrites(done));
+        announce(new MappingWrites(done));
     }
 
     /// A batch of [#ready] did not reach the disk, and will not.
@@ -181,14 +193,14 @@ public final class Replica {
             return new WriteOutcome.Refused("peer %s is not known here".formatted(peer));
         }
         Owner owner = known.get();
-        if (owner.isLiving()) {
+        if (owners.members().state(peer).isUp()) {
             return new WriteOutcome.Refused(
                     "peer %s is running. To remove it, run 'epmesh leave' on its host"
                             .formatted(peer));
         }
         if (owner.isOrphaned()) {
-            owners.forget(owner);
-            flood.begin(Owners.state(owner, now));
+            owners.forget(owner, now);
+            announce(lines.state(owner, now));
         }
         return new WriteOutcome.Done();
     }
@@ -209,15 +221,15 @@ public final class Replica {
                     long round = Math.max(last.round() + 1, own.stamp().incarnation());
                     Verdict verdict = new Verdict(seen, round, self, findings);
                     if (owners.judge(owner, verdict)) {
-                        flood.begin(new Judgement(peer, owner.stamp(), verdict));
+                        announce(new Judgement(peer, owner.stamp(), verdict));
                     }
                 });
     }
 
     /// A peer looks for the mesh by other means than gossip, as peers of version 1 do.
-    public void asked(PeerId peer) {
+    public void asked(PeerId peer, long now) {
         if (owners.find(peer).filter(Owner::isLiving).isEmpty()) {
-            antiEntropy.greet(peer);
+            membership.greet(peer, now);
         }
     }
 
@@ -229,12 +241,12 @@ public final class Replica {
 
     /// A connection to or from a peer has ended, or could not be opened.
     public void missed(PeerId peer, long now) {
-        liveness.missed(peer, now);
+        membership.missed(peer, now);
     }
 
     /// The network has evidence that the process of a peer has ended.
     public void suspected(PeerId peer, long now) {
-        liveness.refused(peer, now);
+        membership.refused(peer, now);
     }
 
     /// {@return the survey of other peers}
@@ -242,9 +254,10 @@ public final class Replica {
         return survey;
     }
 
-    /// When each of the others was last known to be running.
-    public Map<PeerId, Long> heardAt(long now) {
-        return owners.heardAt(now);
+    /// When each member was last heard. The result does not change, and any thread may read it.
+    public Function<PeerId, Optional<Long>> heardAt() {
+        Map<PeerId, Member> table = owners.members().table();
+        return id -> Optional.ofNullable(table.get(id)).map(Member::heardAt);
     }
 
     /// {@return the digest of all replicated state}
@@ -272,28 +285,38 @@ public final class Replica {
         return counters.unknownCount();
     }
 
-    /// Time has passed: as much as [#nextTickIn] returned, unless this peer was held up.
+    /// Time has passed.
     ///
-    /// @param due when this should have been called
+    /// @param due what [#nextTick] returned; long before `now` if this peer was held up
     public void tick(long due, long now) {
-        liveness.late(now - due, now);
-        liveness.tick(now);
+        membership.tick(due, now);
+        versionOne.tick(now);
         parts.expire(now);
         antiEntropy.tick(now);
+        survey.tick(now);
+        tickAt = now + Membership.PERIOD_NANOS;
     }
 
-    /// How long until the next [#tick] is due, if nothing else happens.
-    public long nextTickIn(long now) {
-        return Math.min(antiEntropy.nextTickIn(now), liveness.nextTickIn(now));
+    /// When the next [#tick] is due. Ask after each step.
+    public long nextTick(long now) {
+        long in =
+                Math.min(
+                        Math.min(membership.nextTickIn(now), versionOne.nextTickIn(now)),
+                        Math.min(antiEntropy.nextTickIn(now), survey.nextTickIn(now)));
+        // A tick that is near stays, or each message would put it off.
+        if (tickAt - now > Math.min(in, AntiEntropy.SOON_NANOS)) {
+            tickAt = now + Math.max(0, in);
+        }
+        return tickAt;
     }
 
     /// A message has arrived.
     public void received(byte[] bytes, long now) {
-        liveness.wake(now);
+        membership.wake(now);
         try {
             Envelope envelope = MessageCodec.decode(bytes);
             if (envelope.message() instanceof Part part) {
-                hear(envelope.header(), now);
+                lines.read(envelope.header(), now);
                 Optional<byte[]> whole = parts.collect(envelope.header(), part, now);
                 if (whole.isPresent()) {
                     take(MessageCodec.decode(whole.get()), now);
@@ -309,9 +332,8 @@ public final class Replica {
     private void take(Envelope envelope, long now) throws MalformedMessageException {
         Header header = envelope.header();
         PeerId sender = header.sender();
-        hear(header, now);
-        if (sender.equals(self)) {
-            return; // an echo, or another peer with the same id
+        if (!lines.read(header, now)) {
+            return;
         }
         take(header, envelope.message(), now);
         owners.find(sender)
@@ -323,18 +345,18 @@ public final class Replica {
         PeerId sender = header.sender();
         switch (message) {
             case Alive _ -> {}
-            case Ping ping -> liveness.pinged(sender, ping, now);
+            case Ping ping -> membership.pinged(sender, ping);
             case Witness witness -> witness.lines().forEach(line -> learn(header, line, now));
             case Summary summary -> {
-                if (summary.answerWanted() && summary.question().isEmpty()) {
-                    owners.find(sender).ifPresent(owner -> owner.contact().questioned(now));
+                if (summary.question().isEmpty()) {
+                    membership.probed(sender, summary, now);
                 }
                 survey.heard(sender, summary, now);
                 antiEntropy.compare(sender, summary, now);
             }
             case OwnersPull pull -> {
                 survey.heard(sender, pull, now);
-                pull.lines().forEach(line -> hearOf(header, line, now));
+                pull.lines().forEach(line -> lines.read(header, line, now));
                 antiEntropy.answer(header, pull, now);
             }
             case OwnerDelta delta -> news(header, new News(sender, delta), now);
@@ -350,6 +372,8 @@ public final class Replica {
                     antiEntropy.stir();
                 }
             }
+            case Poll poll -> survey.heard(sender, poll, now);
+            case PollAnswer answer -> survey.heard(answer, now);
             case News news -> news(header, news, now);
             case Bundle bundle -> {
                 for (Message each : bundle.messages()) {
@@ -370,16 +394,19 @@ public final class Replica {
                 switch (news.news()) {
                     case OwnerDelta delta -> ownerDelta(header.sender(), news.origin(), delta, now);
                     case OwnerState state -> {
-                        hearOf(header, state.line(), now);
+                        lines.read(header, state.line(), now);
                         yield owners.find(state.line().owner())
-                                .filter(owner -> owners.take(owner, state))
+                                .filter(owner -> owners.take(owner, state, now))
                                 .isPresent();
                     }
                     case MappingWrites writes -> mappingWrites(header.sender(), writes, now);
                     case Judgement judgement -> judgement(judgement);
                     default -> false; // from a later version
                 };
-        flood.arrived(news, header.sender(), isNew);
+        if (isNew) {
+            broadcast.spread(news, news.origin());
+        }
+        broadcast.arrived(news, header.sender());
     }
 
     private boolean mappingWrites(PeerId sender, MappingWrites taken, long now) {
@@ -390,62 +417,13 @@ public final class Replica {
         return mappings.now().fingerprint() != before;
     }
 
-    private void hear(Header header, long now) {
-        if (header.sender().equals(self)) {
-            checkSelf(header.stamp(), header.beat());
-            return;
-        }
-        owners.meet(header.sender(), now, now)
-                .ifPresent(owner -> {
-                    owners.announce(owner, header.stamp());
-                    if (!owner.beat().isAfter(header.beat())) {
-                        owners.speaks(owner, header.speaks());
-                    }
-                    boolean wasLiving = owner.isLiving();
-                    liveness.heard(owner, header.beat(), now);
-                    if (!wasLiving && owner.isLiving()) {
-                        antiEntropy.greet(owner.id()); // it may have been in another partition
-                    }
-                });
-    }
-
     /// Applies what `teller` says about an owner, and asks for entries that it has and this peer
     /// has not.
     private void learn(Header teller, OwnerLine line, long now) {
-        hearOf(teller, line, now);
+        lines.read(teller, line, now);
         owners.find(line.owner())
                 .filter(owner -> owner.isBehind() && line.stamp().isAfter(owner.stamp()))
                 .ifPresent(owner -> antiEntropy.pull(owner, teller.sender(), now));
-    }
-
-    /// Applies what `teller` says about an owner, except that it has newer entries.
-    private void hearOf(Header teller, OwnerLine line, long now) {
-        if (line.owner().equals(self)) {
-            checkSelf(line.announced(), line.beat());
-            checkSelf(line.stamp(), line.beat());
-            if (line.is(Mark.GONE)) {
-                liveness.accusedSelf(line.beat());
-            }
-            return;
-        }
-        long at = now - line.ageMillis() * 1_000_000;
-        OwnerLine said = teller.isOld() ? line.saidByTheOld() : line;
-        boolean isThere = !said.is(Mark.GONE) && !said.is(Mark.DOUBTED);
-        owners.meet(line.owner(), isThere ? now : at, now)
-                .ifPresent(owner -> {
-                    owners.announce(owner, line.announced());
-                    if (!teller.isOld() && line.beat().isAfter(owner.beat())) {
-                        owners.speaks(owner, line.is(Mark.OLD) ? 1 : MessageCodec.VERSION);
-                    }
-                    liveness.told(teller.sender(), owner, said, at, now);
-                });
-    }
-
-    /// A state under this peer's id that it did not write means that another peer uses the id.
-    private void checkSelf(Stamp seen, Beat beat) {
-        if (seen.isAfter(own.stamp()) || beat.isAfter(liveness.beat())) {
-            foreignSelf = true;
-        }
     }
 
     private boolean ownerDelta(PeerId teller, PeerId origin, OwnerDelta delta, long now) {
@@ -463,12 +441,12 @@ public final class Replica {
 
     /// Applies the answer to a pull. If the owner itself sent it, other peers may not know it yet.
     private void ownerState(Header teller, OwnerState state, long now) {
-        hearOf(teller, state.line(), now);
+        lines.read(teller, state.line(), now);
         owners.find(state.line().owner())
-                .filter(owner -> owners.take(owner, state))
+                .filter(owner -> owners.take(owner, state, now))
                 .ifPresent(owner -> {
                     if (owner.id().equals(teller.sender())) {
-                        flood.arrived(new News(owner.id(), state), owner.id(), true);
+                        broadcast.spread(new News(owner.id(), state), owner.id());
                     } else {
                         antiEntropy.stir();
                     }
@@ -483,6 +461,30 @@ public final class Replica {
     }
 
     private Header header() {
-        return new Header(self, liveness.beat(), own.stamp().version());
+        return lines.header();
+    }
+
+    private boolean takesBundles(PeerId peer) {
+        return versionOne.takesBundles(peer);
+    }
+
+    /// Sends this peer's news to all others.
+    private void announce(Message news) {
+        broadcast.spread(new News(self, news), self);
+        versionOne.tell(news);
+    }
+
+    private final class Payload implements Membership.Payload {
+        @Override
+        public Digest digest() {
+            return antiEntropy.digest();
+        }
+
+        @Override
+        public Optional<OwnerLine> line(PeerId id, long now) {
+            return id.equals(self)
+                    ? Optional.of(lines.own())
+                    : owners.find(id).map(owner -> lines.of(owner, now));
+        }
     }
 }

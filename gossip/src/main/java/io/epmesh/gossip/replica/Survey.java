@@ -7,14 +7,17 @@ import io.epmesh.gossip.Reach;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.Standing;
 import io.epmesh.gossip.Vitals;
-import io.epmesh.gossip.entries.Neighbours;
 import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.mappings.MappingReplica;
+import io.epmesh.gossip.membership.Membership;
+import io.epmesh.gossip.membership.Neighbours;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnersPull;
+import io.epmesh.gossip.wire.Message.Poll;
+import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Outbox;
 import java.time.Duration;
@@ -40,12 +43,16 @@ import java.util.stream.Stream;
 ///
 /// The pulls are those of [AntiEntropy], which are sent anyway. They show what each peer lacks.
 public final class Survey {
-    /// How long an answer may take to count.
-    public static final long PATIENCE_NANOS = 600_000_000L;
+    /// How long an answer may take to count: a round trip of a second, after the wait for a poll.
+    public static final long PATIENCE_NANOS = 1_500_000_000L;
+
+    /// Members that have not answered by then are asked through others.
+    private static final long POLL_NANOS = 300_000_000L;
 
     private final PeerId self;
     private final Owners owners;
     private final Neighbours neighbours;
+    private final Polls polls;
     private final MappingReplica mappings;
     private final AntiEntropy antiEntropy;
     private final Outbox outbox;
@@ -61,17 +68,19 @@ public final class Survey {
     /// Whom it went to.
     private Set<PeerId> askedOf = Set.of();
 
+    private boolean polled;
+
     Survey(
-            PeerId self,
             Owners owners,
-            Neighbours neighbours,
+            Membership membership,
             MappingReplica mappings,
             AntiEntropy antiEntropy,
             Outbox outbox,
             Supplier<Vitals> vitals) {
-        this.self = self;
+        this.self = owners.self();
         this.owners = owners;
-        this.neighbours = neighbours;
+        this.neighbours = membership.neighbours();
+        this.polls = new Polls(self, membership.broadcast(), outbox);
         this.mappings = mappings;
         this.antiEntropy = antiEntropy;
         this.outbox = outbox;
@@ -126,17 +135,36 @@ public final class Survey {
         Summary summary = new Summary(true, question.digest(), Optional.of(now), Optional.empty());
         askedOf =
                 switch (reach) {
-                    case NEIGHBOURS -> Set.copyOf(neighbours.own());
+                    case NEIGHBOURS -> Set.copyOf(neighbours.all());
                     case MESH ->
-                            owners.living().stream()
+                            owners.all().stream()
+                                    .filter(Owner::isLiving)
                                     .map(Owner::id)
                                     .collect(Collectors.toUnmodifiableSet());
                 };
-        askedOf.forEach(peer -> outbox.send(peer, summary));
+        askedOf.stream()
+                .filter(peer -> !neighbours.unreachable().contains(peer))
+                .forEach(peer -> outbox.send(peer, summary));
+        polled = reach == Reach.NEIGHBOURS;
+    }
+
+    void tick(long now) {
+        if (nextTickIn(now) <= 0) {
+            polled = true;
+            List<PeerId> silent =
+                    askedAndLiving().filter(peer -> !answers.containsKey(peer)).sorted().toList();
+            if (!silent.isEmpty()) {
+                polls.ask(now, silent);
+            }
+        }
+    }
+
+    long nextTickIn(long now) {
+        return asked.isEmpty() || polled ? Long.MAX_VALUE : asked.get().at() + POLL_NANOS - now;
     }
 
     /// Ends the survey, complete or not.
-    public void end() {
+    void end() {
         answers.forEach((peer, answer) -> {
             if (answer.digest.isPresent() && answer.told.isEmpty()) {
                 terse.add(peer);
@@ -148,17 +176,29 @@ public final class Survey {
 
     void heard(PeerId sender, Summary theirs, long now) {
         if (theirs.answerWanted()) {
-            Optional<Long> question = theirs.question();
-            outbox.send(
-                    sender,
-                    new Summary(
-                            false,
-                            antiEntropy.digest(),
-                            question,
-                            question.map(_ -> vitals.get())));
+            theirs.question().ifPresent(question -> outbox.send(sender, answer(question)));
         } else {
             asked.ifPresent(question -> take(question, sender, theirs, now));
         }
+    }
+
+    void heard(PeerId sender, Poll poll, long now) {
+        if (polls.arrived(sender, poll, now)) {
+            polls.sendBack(new PollAnswer(poll.origin(), self, answer(poll.question())));
+        }
+    }
+
+    void heard(PollAnswer answer, long now) {
+        if (answer.origin().equals(self)) {
+            asked.ifPresent(question -> take(question, answer.member(), answer.summary(), now));
+        } else {
+            polls.sendBack(answer);
+        }
+    }
+
+    private Summary answer(long question) {
+        return new Summary(
+                false, antiEntropy.digest(), Optional.of(question), Optional.of(vitals.get()));
     }
 
     /// The answer to a survey counts more than other summaries.
@@ -248,7 +288,7 @@ public final class Survey {
     }
 
     /// Whether all that were asked have answered in full, or are gone.
-    public boolean isComplete() {
+    boolean isComplete() {
         Digest ours = asked.orElseThrow().digest();
         return askedAndLiving().allMatch(peer -> isComplete(peer, ours));
     }

@@ -17,13 +17,13 @@ import io.epmesh.gossip.Standing;
 import io.epmesh.gossip.UnavailableException;
 import io.epmesh.gossip.Vitals;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.gossip.entries.Liveness;
 import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.mappings.JournalCodec;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
+import io.epmesh.gossip.replica.PendingSurveys;
 import io.epmesh.gossip.replica.Ready;
 import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.wire.MalformedMessageException;
@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.pcollections.PMap;
 
@@ -45,7 +46,7 @@ import org.pcollections.PMap;
 /// bounded queue, and does what the core wants done. Any thread may call any method; only [#close]
 /// and [#awaitJournal] wait for network or disk.
 public final class Gossip implements AutoCloseable {
-    private static final long HEARD_NANOS = 500_000_000L;
+
     private static final long CLOSE_MILLIS = 2_000;
 
     /// Receives events, usually on the gossip thread. Must return quickly and never block.
@@ -91,8 +92,8 @@ public final class Gossip implements AutoCloseable {
     private final AtomicLong tickets = new AtomicLong();
     private final Thread thread;
 
-    /// Replaced by the gossip thread now and then, never modified.
-    private volatile Map<PeerId, Long> heardAt = Map.of();
+    /// Replaced by the gossip thread after each step.
+    private volatile Function<PeerId, Optional<Long>> heardAt = _ -> Optional.empty();
 
     private volatile Snapshot snapshot;
     private volatile boolean stopped;
@@ -185,15 +186,12 @@ public final class Gossip implements AutoCloseable {
         return snapshot;
     }
 
-    /// How long ago another peer was last known to be running, to within about two seconds.
+    /// How long ago another peer was last heard, by this peer or by one that reported it.
     ///
     /// @param peer any other peer
     /// @return empty until it is heard of
     public Optional<Duration> silence(PeerId peer) {
-        Long at = heardAt.get(peer);
-        return at == null
-                ? Optional.empty()
-                : Optional.of(Duration.ofNanos(Math.max(0, System.nanoTime() - at)));
+        return heardAt.apply(peer).map(at -> Duration.ofNanos(Math.max(0, System.nanoTime() - at)));
     }
 
     /// This peer's own entries have changed. Never lost: the gossip thread reads them.
@@ -281,7 +279,7 @@ public final class Gossip implements AutoCloseable {
     ///
     /// @param reach whom to ask at least
     /// @return the standing of this peer and of those asked, empty for those that did not answer in
-    ///   600 ms; fails with [UnavailableException] if this peer cannot ask
+    ///   1.5 s; fails with [UnavailableException] if this peer cannot ask
     public CompletionStage<Map<PeerId, Optional<Standing>>> standings(Reach reach) {
         CompletableFuture<Map<PeerId, Optional<Standing>>> answer = new CompletableFuture<>();
         inbox.ask(
@@ -328,7 +326,7 @@ public final class Gossip implements AutoCloseable {
     private void run() {
         try {
             long tickAt = System.nanoTime();
-            long heardTakenAt = tickAt;
+
             while (!stopped) {
                 long wait = surveys.dueIn(System.nanoTime(), tickAt - System.nanoTime());
                 inbox.take(replica, Math.min(wait, tickAt - System.nanoTime()), pulse);
@@ -336,18 +334,11 @@ public final class Gossip implements AutoCloseable {
                 if (ownDirty.getAndSet(false)) {
                     replica.own(own.entries());
                 }
-                boolean due = now - tickAt >= 0;
-                if (due) {
+                if (now - tickAt >= 0) {
                     replica.tick(tickAt, now);
-                    if (now - heardTakenAt >= HEARD_NANOS) {
-                        heardTakenAt = now;
-                        heardAt = replica.heardAt(now);
-                    }
                 }
-                long next = now + replica.nextTickIn(now);
-                // A tick that is near stays, or each message would put it off.
-                boolean near = !due && tickAt - now <= Liveness.TICK_NANOS;
-                tickAt = near && next - tickAt > 0 ? tickAt : next;
+                tickAt = replica.nextTick(now);
+                heardAt = replica.heardAt();
                 carryOut(replica.ready(), now);
             }
         } catch (InterruptedException e) {
@@ -360,7 +351,7 @@ public final class Gossip implements AutoCloseable {
         replica.refuseWaiting(Inbox.STOPPED).forEach(this::answer);
         writes.values()
                 .forEach(waiting -> waiting.complete(new WriteOutcome.Unknown(Inbox.STOPPED)));
-        surveys.abandon();
+        surveys.abandon(Inbox.STOPPED);
         pulse.waiting();
     }
 
@@ -378,6 +369,8 @@ public final class Gossip implements AutoCloseable {
             sent.count(packet.bytes().unsafeArray());
             switch (packet) {
                 case Packet.To to -> network.send(to.peer(), to.bytes().unsafeArray());
+                case Packet.ToRun to ->
+                        network.send(to.peer(), to.incarnation(), to.bytes().unsafeArray());
                 case Packet.ToStranger to -> network.sendToStranger(to.bytes().unsafeArray());
             }
         }
@@ -428,7 +421,7 @@ public final class Gossip implements AutoCloseable {
 
         @Override
         public void asked(PeerId peer) {
-            inbox.tell((core, _) -> core.asked(peer));
+            inbox.tell((core, now) -> core.asked(peer, now));
         }
 
         @Override

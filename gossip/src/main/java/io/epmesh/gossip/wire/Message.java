@@ -31,11 +31,6 @@ public sealed interface Message {
         public Stamp stamp() {
             return new Stamp(beat.incarnation(), version);
         }
-
-        /// Whether the sender speaks version 1: it needs beats, and forwards nothing.
-        public boolean isOld() {
-            return speaks < 2;
-        }
     }
 
     /// Only the header.
@@ -53,14 +48,46 @@ public sealed interface Message {
     /// @param digest by section; the receiver ignores sections that it does not know
     /// @param question returned with the answer; only the asker knows its meaning
     /// @param vitals the sender's vitals; only in answers
+    /// @param probe absent in surveys, and from earlier versions
     record Summary(
-            boolean answerWanted, Digest digest, Optional<Long> question, Optional<Vitals> vitals)
+            boolean answerWanted,
+            Digest digest,
+            Optional<Long> question,
+            Optional<Vitals> vitals,
+            Optional<Probe> probe)
             implements Message {
         /// A summary that neither asks nor answers.
         public Summary(Digest digest) {
-            this(false, digest, Optional.empty(), Optional.empty());
+            this(false, digest, Optional.empty());
+        }
+
+        /// A probe, or its answer.
+        public Summary(boolean answerWanted, Digest digest, Optional<Probe> probe) {
+            this(answerWanted, digest, Optional.empty(), Optional.empty(), probe);
+        }
+
+        /// A survey's question, or its answer.
+        public Summary(
+                boolean answerWanted,
+                Digest digest,
+                Optional<Long> question,
+                Optional<Vitals> vitals) {
+            this(answerWanted, digest, question, vitals, Optional.empty());
         }
     }
+
+    /// What membership adds to a [Summary].
+    ///
+    /// @param number returned with the answer; only the asker knows its meaning
+    /// @param relies the sender wants the receiver as a neighbour, whatever the rings say
+    /// @param seeks the question went to an address, not to a member; returned with the answer
+    record Probe(long number, boolean relies, boolean seeks) {}
+
+    /// A survey's question, broadcast for the members that its origin does not reach.
+    record Poll(PeerId origin, long question, List<PeerId> asked) implements Message {}
+
+    /// An answer on its way back along the path of its [Poll].
+    record PollAnswer(PeerId origin, PeerId member, Summary summary) implements Message {}
 
     /// Asks for what is newer than `lines`.
     ///
@@ -131,13 +158,13 @@ public sealed interface Message {
             return marks.contains(mark);
         }
 
-        /// A line of a version 1 peer, as this version would send it. Version 1 marks no doubts,
-        /// but it hears all peers twice a second, so a long silence is a doubt.
-        public OwnerLine saidByTheOld() {
-            if (ageMillis < 3_300) {
-                return this;
-            }
-            Set<Mark> more = EnumSet.of(Mark.DOUBTED);
+        /// When the owner was last heard, by the receiver's clock.
+        public long heardAt(long now) {
+            return now - ageMillis * 1_000_000;
+        }
+
+        public OwnerLine with(Mark mark) {
+            Set<Mark> more = EnumSet.of(mark);
             more.addAll(marks);
             return new OwnerLine(owner, stamp, more, beat, version, ageMillis, verdict);
         }
@@ -152,7 +179,7 @@ public sealed interface Message {
     enum Mark {
         /// The sender holds no entries of that stamp, since there are too many.
         QUARANTINED(1),
-        /// It was gone after that beat, or is accused of it. Only a later beat refutes that.
+        /// It is suspect or dead as of that beat. Only a later beat refutes that.
         GONE(2),
         /// The sender is not sure whether it is running.
         DOUBTED(4),

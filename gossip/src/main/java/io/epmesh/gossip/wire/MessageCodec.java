@@ -2,13 +2,11 @@ package io.epmesh.gossip.wire;
 
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Bytes;
-import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Stamp;
-import io.epmesh.gossip.Vitals;
 import io.epmesh.gossip.wire.Message.Alive;
 import io.epmesh.gossip.wire.Message.Bundle;
 import io.epmesh.gossip.wire.Message.Header;
@@ -24,17 +22,17 @@ import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Part;
 import io.epmesh.gossip.wire.Message.Ping;
+import io.epmesh.gossip.wire.Message.Poll;
+import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Unknown;
 import io.epmesh.gossip.wire.Message.Witness;
 import io.epmesh.gossip.wire.Message.WriterLine;
 import java.util.Collection;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -70,6 +68,8 @@ public final class MessageCodec {
     private static final int JUDGEMENT = 12;
     private static final int NEWS = 13;
     private static final int BUNDLE = 14;
+    private static final int POLL = 15;
+    private static final int POLL_ANSWER = 16;
 
     /// Type names by number; 0 stands for types of a later version.
     public static final List<String> TYPES =
@@ -88,17 +88,13 @@ public final class MessageCodec {
                     "part",
                     "judgement",
                     "news",
-                    "bundle");
+                    "bundle",
+                    "poll",
+                    "poll-answer");
 
     private static final int TYPE_AT = 3;
 
-    private static final int SECTION_OWNERS = 1;
-    private static final int SECTION_MAPPINGS = 2;
-    private static final int SECTION_QUESTION = 3;
-    private static final int SECTION_UPTIME = 4;
-    private static final int SECTION_RESIDENT = 5;
-    private static final int SECTION_WALL = 6;
-
+    private static final int PEER_BYTES = 16;
     private static final int OWNER_LINE_BYTES = 16 + 16 + 1 + 16 + 8 + 4 + 16 + 8 + 16;
     private static final int WRITER_LINE_BYTES = 16 + 8 + 8;
     private static final int PUT_BYTES = 2 + 2 + 2;
@@ -142,7 +138,14 @@ public final class MessageCodec {
             case Alive _, Unknown _ -> {}
             case Ping ping -> beat(out.peer(ping.target()), ping.known());
             case Witness witness -> lines(out, witness.lines());
-            case Summary summary -> summary(out, summary);
+            case Summary summary -> SummaryCodec.write(out, summary);
+            case Poll poll -> {
+                out.peer(poll.origin()).i64(poll.question()).u32(poll.asked().size());
+                poll.asked().forEach(out::peer);
+            }
+            case PollAnswer answer ->
+                    SummaryCodec.write(
+                            out.peer(answer.origin()).peer(answer.member()), answer.summary());
             case OwnersPull pull ->
                     lines(out.u8((pull.all() ? 1 : 0) | (pull.mayAskBack() ? 2 : 0)), pull.lines());
             case OwnerDelta delta -> delta(out, delta);
@@ -193,7 +196,13 @@ public final class MessageCodec {
             case ALIVE -> new Alive();
             case PING -> new Ping(in.peer(), beat(in));
             case WITNESS -> new Witness(lines(in));
-            case SUMMARY -> summary(in);
+            case SUMMARY -> SummaryCodec.read(in);
+            case POLL ->
+                    new Poll(
+                            in.peer(),
+                            in.i64(),
+                            in.list(Limits.OWNERS, PEER_BYTES, WireReader::peer));
+            case POLL_ANSWER -> new PollAnswer(in.peer(), in.peer(), SummaryCodec.read(in));
             case OWNERS_PULL -> {
                 int flags = in.u8();
                 yield new OwnersPull((flags & 1) != 0, (flags & 2) != 0, lines(in));
@@ -256,6 +265,8 @@ public final class MessageCodec {
             case Judgement _ -> JUDGEMENT;
             case News _ -> NEWS;
             case Bundle _ -> BUNDLE;
+            case Poll _ -> POLL;
+            case PollAnswer _ -> POLL_ANSWER;
             case Unknown unknown -> unknown.type();
         };
     }
@@ -274,48 +285,6 @@ public final class MessageCodec {
 
     private static Stamp stamp(WireReader in) throws MalformedMessageException {
         return new Stamp(in.count64("incarnation"), in.count64("version"));
-    }
-
-    private static void summary(WireWriter out, Summary summary) {
-        Map<Integer, Long> sections = new LinkedHashMap<>();
-        sections.put(SECTION_OWNERS, summary.digest().owners());
-        sections.put(SECTION_MAPPINGS, summary.digest().mappings());
-        summary.question().ifPresent(it -> sections.put(SECTION_QUESTION, it));
-        summary.vitals()
-                .ifPresent(it -> {
-                    sections.put(SECTION_UPTIME, it.uptimeMillis());
-                    sections.put(SECTION_RESIDENT, it.residentBytes());
-                    sections.put(SECTION_WALL, it.wallMillis());
-                });
-        out.u8(summary.answerWanted() ? 1 : 0).u32(sections.size());
-        sections.forEach((section, value) -> out.u8(section).i64(value));
-    }
-
-    private static Summary summary(WireReader in) throws MalformedMessageException {
-        boolean answerWanted = (in.u8() & 1) != 0;
-        Map<Integer, Long> sections = new HashMap<>();
-        in.list(255, 9, r -> sections.put(r.u8(), r.i64()));
-        Long owners = sections.get(SECTION_OWNERS);
-        Long mappings = sections.get(SECTION_MAPPINGS);
-        if (owners == null || mappings == null) {
-            throw new MalformedMessageException(
-                    "summary sections: " + sections.keySet() + " (expected: 1 and 2 among them)");
-        }
-        return new Summary(
-                answerWanted,
-                new Digest(owners, mappings),
-                Optional.ofNullable(sections.get(SECTION_QUESTION)),
-                vitals(sections));
-    }
-
-    /// A later version may leave some of them out. Then none of them counts.
-    private static Optional<Vitals> vitals(Map<Integer, Long> sections) {
-        Long uptime = sections.get(SECTION_UPTIME);
-        Long resident = sections.get(SECTION_RESIDENT);
-        Long wall = sections.get(SECTION_WALL);
-        return uptime == null || resident == null || wall == null
-                ? Optional.empty()
-                : Optional.of(new Vitals(uptime, resident, wall));
     }
 
     private static void lines(WireWriter out, Collection<OwnerLine> lines) {

@@ -21,6 +21,7 @@ public final class Outbox {
     private final Supplier<Header> header;
     private final Predicate<PeerId> takesBundles;
     private final Map<PeerId, List<Message>> letters = new LinkedHashMap<>();
+    private final Map<Header, Message> replies = new LinkedHashMap<>();
     private Optional<Message> toStranger = Optional.empty();
 
     /// @param takesBundles whether a peer is known to speak version 2
@@ -32,6 +33,11 @@ public final class Outbox {
 
     public void send(PeerId to, Message message) {
         letters.computeIfAbsent(to, _ -> new ArrayList<>()).add(message);
+    }
+
+    /// Sends to the run that wrote a header. A clone with the same id may be running too.
+    public void reply(Header to, Message message) {
+        replies.put(to, message);
     }
 
     /// Sends to an unknown peer, at an address that the network picks.
@@ -51,6 +57,11 @@ public final class Outbox {
             }
         });
         toStranger.ifPresent(message -> pack(message, now, Packet.ToStranger::new, packets));
+        replies.forEach((to, message) -> {
+            long run = to.beat().incarnation();
+            pack(message, now, bytes -> new Packet.ToRun(to.sender(), run, bytes), packets);
+        });
+        replies.clear();
         letters.clear();
         toStranger = Optional.empty();
         return packets;

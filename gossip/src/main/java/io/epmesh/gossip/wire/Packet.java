@@ -18,4 +18,7 @@ public sealed interface Packet {
     ///
     /// @param bytes the message
     record ToStranger(Bytes bytes) implements Packet {}
+
+    /// A message to one run of a peer, even if a later run is known.
+    record ToRun(PeerId peer, long incarnation, Bytes bytes) implements Packet {}
 }

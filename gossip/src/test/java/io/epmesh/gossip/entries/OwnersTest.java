@@ -13,6 +13,8 @@ import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.entries.Owners.Arrival;
+import io.epmesh.gossip.membership.MemberState.Alive;
+import io.epmesh.gossip.membership.MemberState.Dead;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerLine;
@@ -32,7 +34,6 @@ class OwnersTest {
     private static final Key Y = new Key(1, Bytes.utf8("y"));
     private static final Bytes V = Bytes.utf8("v");
     private static final long NOW = 1_000_000_000_000L;
-    private static final long LONG_AGO = NOW - Liveness.SILENT_NANOS;
 
     private final Owners owners = owners(SELF);
 
@@ -79,7 +80,7 @@ class OwnersTest {
     void take_stateOfALowerStamp_isIgnoredForEver() {
         Owner owner = living(owners, new Stamp(5, 9), Map.of(X, V));
         for (Stamp lower : List.of(new Stamp(5, 9), new Stamp(5, 8), new Stamp(4, 99))) {
-            owners.take(owner, state(lower, Map.of(Y, V), Verdict.NONE));
+            owners.take(owner, state(lower, Map.of(Y, V), Verdict.NONE), NOW);
             assertThat(owner.entries()).isEqualTo(HashTreePMap.singleton(X, V));
         }
     }
@@ -87,10 +88,10 @@ class OwnersTest {
     @Test
     void take_stateOfALaterIncarnation_isNotLivingUntilItIsHeard() {
         Owner owner = living(owners, new Stamp(5, 9), Map.of(X, V));
-        owners.take(owner, state(new Stamp(6, 1), Map.of(Y, V), Verdict.NONE));
+        owners.take(owner, state(new Stamp(6, 1), Map.of(Y, V), Verdict.NONE), NOW);
         assertThat(owner.isLiving()).isFalse();
-        owner.hear(new Beat(6, 1));
-        assertThat(owners.revive(owner)).isTrue();
+        hear(owners, owner, new Beat(6, 1));
+        assertThat(owner.isLiving()).isTrue();
     }
 
     /// A clone started with the entries of its original, one of which had been found gone. The
@@ -103,7 +104,7 @@ class OwnersTest {
         all.judge(owner, verdict(5, 1, 1, SELF));
         publisher.publish(HashTreePMap.empty());
 
-        all.take(owner, state(new Stamp(6, 1), Map.of(X, V), Verdict.NONE));
+        all.take(owner, state(new Stamp(6, 1), Map.of(X, V), Verdict.NONE), NOW);
 
         assertThat(owner.view().findings()).isEmpty();
         assertThat(publisher.publish(HashTreePMap.empty()).orElseThrow().changes().owners())
@@ -113,17 +114,17 @@ class OwnersTest {
     @Test
     void forget_orphan_leavesNothingUntilALaterIncarnation() {
         Owner owner = orphan(owners, new Stamp(5, 9), Map.of(X, V));
-        owners.forget(owner);
+        owners.forget(owner, NOW);
         assertThat(owner.stamp()).isEqualTo(new Stamp(5, Stamp.LEFT));
         assertThat(owner.view().phase()).isEqualTo(Phase.LEFT);
         assertThat(owner.entries()).isEmpty();
-        owners.take(owner, state(new Stamp(5, 10), Map.of(X, V), Verdict.NONE));
+        owners.take(owner, state(new Stamp(5, 10), Map.of(X, V), Verdict.NONE), NOW);
         assertThat(owners.take(owner, delta(5, 9, 10, Map.of(X, V), List.of())))
                 .isEqualTo(Arrival.KNOWN);
-        owner.hear(new Beat(5, 99));
-        assertThat(owners.revive(owner)).isFalse();
+        hear(owners, owner, new Beat(5, 99));
+        assertThat(owner.isLiving()).isFalse();
         assertThat(owner.entries()).isEmpty();
-        owners.take(owner, state(new Stamp(6, 1), Map.of(X, V), Verdict.NONE));
+        owners.take(owner, state(new Stamp(6, 1), Map.of(X, V), Verdict.NONE), NOW);
         assertThat(owner.view().phase()).isEqualTo(Phase.ORPHANED);
         assertThat(owner.entries()).containsOnlyKeys(X);
     }
@@ -158,8 +159,8 @@ class OwnersTest {
     void verdict_ofOwnerHeardAgain_isVoid() {
         Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
         owners.judge(owner, verdict(5, 1, 1, SELF));
-        owner.hear(new Beat(5, 1_000));
-        assertThat(owners.revive(owner)).isTrue();
+        hear(owners, owner, new Beat(5, 1_000));
+        assertThat(owner.isLiving()).isTrue();
         assertThat(owner.verdict()).isEqualTo(Verdict.NONE);
         assertThat(owner.view().findings()).isEmpty();
     }
@@ -167,7 +168,7 @@ class OwnersTest {
     @Test
     void verdict_inAStateOfEqualStamp_isTaken() {
         Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
-        owners.take(owner, state(owner.stamp(), Map.of(X, V), verdict(5, 1, 3, SELF)));
+        owners.take(owner, state(owner.stamp(), Map.of(X, V), verdict(5, 1, 3, SELF)), NOW);
         assertThat(owner.view().findings()).isEqualTo(HashTreePMap.singleton(X, Finding.GONE));
     }
 
@@ -175,19 +176,11 @@ class OwnersTest {
     void revive_withNewerEntriesAnnounced_waitsForThem() {
         Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
         owner.announce(new Stamp(5, 3));
-        owner.hear(new Beat(5, 1_000));
-        assertThat(owners.revive(owner)).isFalse();
+        hear(owners, owner, new Beat(5, 1_000));
+        assertThat(owner.isLiving()).isFalse();
         assertThat(owners.take(owner, delta(5, 2, 3, Map.of(), List.of())))
                 .isEqualTo(Arrival.APPLIED);
         assertThat(owner.isLiving()).isTrue();
-    }
-
-    @Test
-    void hear_beatThatIsNotNewer_changesNothing() {
-        Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
-        assertThat(owner.hear(owner.beat())).isFalse();
-        assertThat(owner.hear(new Beat(4, 9_999))).isFalse();
-        assertThat(owner.silentNanos(NOW)).isEqualTo(Liveness.SILENT_NANOS);
     }
 
     @Test
@@ -198,54 +191,16 @@ class OwnersTest {
     }
 
     @Test
-    void meet_beyondTheLimit_isNothing() {
-        for (int i = 0; i < Limits.OWNERS; i++) {
-            orphan(owners, new PeerId(1, i), new Stamp(5, 1), Map.of());
-        }
-        assertThat(owners.meet(OTHER, NOW, NOW)).isEmpty();
-        assertThat(owners.meet(new PeerId(1, 0), NOW, NOW)).as("a known one").isPresent();
-    }
-
-    @Test
-    void meet_beyondTheLimit_takesThePlaceOfTheOneThatLeftLongestAgo() {
-        PeerId longest = new PeerId(1, 700);
-        for (int i = 0; i < Limits.OWNERS; i++) {
-            PeerId id = new PeerId(1, i);
-            left(id, id.equals(longest) ? LONG_AGO - 1 : LONG_AGO);
-        }
-        owners.forget(orphan(owners, new PeerId(1, 1), new Stamp(6, 1), Map.of()));
-        assertThat(owners.meet(OTHER, NOW, NOW)).isPresent();
-        assertThat(owners.find(longest)).isEmpty();
-        assertThat(owners.find(new PeerId(1, 0))).isPresent();
-    }
-
-    /// Otherwise two peers that lack different owners would exchange them forever.
-    @Test
-    void meet_beyondTheLimit_isNothingForOneThatLeftEarlierThanAllOthers() {
-        for (int i = 0; i < Limits.OWNERS; i++) {
-            left(new PeerId(1, i), LONG_AGO);
-        }
-        assertThat(owners.meet(OTHER, LONG_AGO - 1, NOW)).isEmpty();
-        assertThat(owners.find(new PeerId(1, 0))).isPresent();
-    }
-
-    @Test
-    void meet_silentForAWeek_isNothing() {
-        assertThat(owners.meet(OTHER, NOW - GonePeers.FORGOTTEN_NANOS, NOW)).isEmpty();
-        assertThat(owners.meet(OTHER, NOW - GonePeers.FORGOTTEN_NANOS + 1, NOW)).isPresent();
-    }
-
-    @Test
     void take_stateBeyondTheLimits_isQuarantinedWholeAndComesBack() {
         Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
-        owners.take(owner, state(new Stamp(5, 3), tooMany(), Verdict.NONE));
+        owners.take(owner, state(new Stamp(5, 3), tooMany(), Verdict.NONE), NOW);
         assertThat(owner.view())
                 .returns(true, OwnerView::quarantined)
                 .returns(Phase.LIVING, OwnerView::phase)
                 .returns(new Stamp(5, 3), OwnerView::stamp);
         assertThat(owner.entries()).isEmpty();
-        assertThat(owner.line(NOW).is(Message.Mark.QUARANTINED)).isTrue();
-        owners.take(owner, state(new Stamp(5, 4), Map.of(Y, V), Verdict.NONE));
+        assertThat(owner.line(Set.of(), 0).is(Message.Mark.QUARANTINED)).isTrue();
+        owners.take(owner, state(new Stamp(5, 4), Map.of(Y, V), Verdict.NONE), NOW);
         assertThat(owner.view().quarantined()).isFalse();
         assertThat(owner.entries()).containsOnlyKeys(Y);
     }
@@ -279,19 +234,11 @@ class OwnersTest {
         Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
         Owners others = owners(SELF);
         Owner seen = orphan(others, new Stamp(5, 3), tooMany());
-        owners.take(owner, Owners.state(seen, NOW));
+        owners.take(
+                owner, new OwnerState(seen.line(Set.of(), 0), seen.entries(), Verdict.NONE), NOW);
         assertThat(owner.isQuarantined()).isTrue();
         assertThat(owner.stamp()).isEqualTo(new Stamp(5, 3));
         assertThat(owner.entries()).isEmpty();
-    }
-
-    @Test
-    void lines_holdThisPeerFirstAndNoneWhoseEntriesAreUnknown() {
-        owners.meet(new PeerId(0, 3), NOW, NOW);
-        orphan(owners, new Stamp(5, 2), Map.of(X, V));
-        assertThat(owners.lines(new Beat(7, 1), NOW))
-                .extracting(OwnerLine::owner)
-                .containsExactly(SELF, OTHER);
     }
 
     @Test
@@ -307,15 +254,15 @@ class OwnersTest {
         Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
         Map<Long, String> seen = new HashMap<>();
         seen.put(owners.fingerprint(), "living");
-        owners.orphan(owner, NOW);
+        owners.members().merge(OTHER, new Dead(owner.beat()), NOW);
         seen.put(owners.fingerprint(), "orphaned");
         owners.judge(owner, verdict(5, 1, 1, SELF));
         seen.put(owners.fingerprint(), "judged");
-        owners.take(owner, state(new Stamp(5, 3), Map.of(X, V), Verdict.NONE));
+        owners.take(owner, state(new Stamp(5, 3), Map.of(X, V), Verdict.NONE), NOW);
         seen.put(owners.fingerprint(), "newer");
-        owners.take(owner, state(new Stamp(5, 4), tooMany(), Verdict.NONE));
+        owners.take(owner, state(new Stamp(5, 4), tooMany(), Verdict.NONE), NOW);
         seen.put(owners.fingerprint(), "quarantined");
-        owners.forget(owner);
+        owners.forget(owner, NOW);
         seen.put(owners.fingerprint(), "left");
         assertThat(seen).hasSize(6);
     }
@@ -328,12 +275,6 @@ class OwnersTest {
         return entries;
     }
 
-    private void left(PeerId id, long at) {
-        Owner owner = owners.meet(id, at, NOW).orElseThrow();
-        owner.hear(new Beat(5, 10));
-        owners.take(owner, state(new Stamp(5, Stamp.LEFT), Map.of(), Verdict.NONE));
-    }
-
     private static Owners owners(PeerId self) {
         return new Owners(self, 7);
     }
@@ -344,8 +285,8 @@ class OwnersTest {
 
     private static Owner living(Owners owners, PeerId id, Stamp stamp, Map<Key, Bytes> entries) {
         Owner owner = orphan(owners, id, stamp, entries);
-        owner.hear(new Beat(stamp.incarnation(), 11));
-        assertThat(owners.revive(owner)).isTrue();
+        hear(owners, owner, new Beat(stamp.incarnation(), 11));
+        assertThat(owner.isLiving()).isTrue();
         return owner;
     }
 
@@ -354,10 +295,11 @@ class OwnersTest {
     }
 
     private static Owner orphan(Owners owners, PeerId id, Stamp stamp, Map<Key, Bytes> entries) {
-        Owner owner = owners.meet(id, LONG_AGO, LONG_AGO).orElseThrow();
-        owner.hear(new Beat(stamp.incarnation(), 10));
-        owner.end(owner.beat());
-        owners.take(owner, state(stamp, entries, Verdict.NONE));
+        Dead dead = new Dead(new Beat(stamp.incarnation(), 10));
+        owners.members().admit(id, dead, NOW, NOW);
+        owners.members().merge(id, dead, NOW);
+        Owner owner = owners.find(id).orElseThrow();
+        owners.take(owner, state(stamp, entries, Verdict.NONE), NOW);
         assertThat(owner.isOrphaned()).isTrue();
         return owner;
     }
@@ -386,5 +328,9 @@ class OwnersTest {
                 round,
                 verifier,
                 HashTreePMap.singleton(X, Finding.GONE));
+    }
+
+    private static void hear(Owners owners, Owner owner, Beat beat) {
+        owners.members().merge(owner.id(), new Alive(beat), NOW);
     }
 }

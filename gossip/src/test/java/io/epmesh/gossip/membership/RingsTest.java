@@ -25,9 +25,7 @@ class RingsTest {
     void beside_few_isEverybodyElse() {
         Set<PeerId> peers = peers(Rings.EVERYBODY);
         for (PeerId peer : peers) {
-            assertThat(rings(peers).beside(peer, Rings.COUNT))
-                    .hasSize(Rings.EVERYBODY - 1)
-                    .doesNotContain(peer);
+            assertThat(rings(peers).beside(peer)).hasSize(Rings.EVERYBODY - 1).doesNotContain(peer);
         }
     }
 
@@ -69,7 +67,7 @@ class RingsTest {
                 Stream.iterate(new PeerId(0, 1), it -> new PeerId(0, it.low() + 1))
                         .limit(20)
                         .collect(Collectors.toSet());
-        assertThat(rings(peers).beside(new PeerId(0, 1), Rings.COUNT))
+        assertThat(rings(peers).beside(new PeerId(0, 1)))
                 .extracting(PeerId::low)
                 .containsExactly(5L, 9L, 12L, 15L);
         assertThat(rings(peers).linked(new PeerId(0, 2)))
@@ -113,7 +111,7 @@ class RingsTest {
     }
 
     private static Map<PeerId, Set<PeerId>> mesh(Set<PeerId> peers) {
-        return mesh(peers, (rings, peer) -> rings.beside(peer, Rings.COUNT));
+        return mesh(peers, (rings, peer) -> rings.beside(peer));
     }
 
     private static Map<PeerId, Set<PeerId>> mesh(

@@ -12,8 +12,8 @@ import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.Stamp;
-import io.epmesh.gossip.entries.Liveness;
 import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.Mark;
@@ -52,7 +52,7 @@ class LateWitnessTest {
                 new Beat(1, 10),
                 new OwnerState(line(stamp, 10, 0), entries(), Verdict.NONE));
         while (view().phase() == Phase.LIVING) {
-            clock += Liveness.STALL_NANOS / 2;
+            clock += Membership.PERIOD_NANOS;
             replica.tick(clock, clock);
             step();
         }

@@ -11,8 +11,8 @@ import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.Stamp;
-import io.epmesh.gossip.entries.Liveness;
 import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Alive;
@@ -57,7 +57,7 @@ class StaleRevivalTest {
         receive(OWNER, 10, 2, new OwnerState(line(2, 10, 2), entries(GONE, KEPT), Verdict.NONE));
         receive(WITNESS, 1, 1, new Alive());
         while (view().phase() == Phase.LIVING) {
-            clock += Liveness.STALL_NANOS / 2;
+            clock += Membership.PERIOD_NANOS;
             replica.tick(clock, clock);
             step();
         }

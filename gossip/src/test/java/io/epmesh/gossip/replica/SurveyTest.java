@@ -17,7 +17,6 @@ import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.membership.Rings;
-import io.epmesh.gossip.runtime.PendingSurveys;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.OwnerLine;
@@ -54,8 +53,8 @@ class SurveyTest {
     void meet() {
         a.own(HashTreePMap.singleton(X, V));
         b.own(HashTreePMap.singleton(X, V));
-        a.asked(B);
-        b.asked(A);
+        a.asked(B, now);
+        b.asked(A, now);
         exchange();
         assertThat(a.digest()).isEqualTo(b.digest());
     }
@@ -127,8 +126,8 @@ class SurveyTest {
         PeerId c = new PeerId(3, 3);
         Replica other = peer(c, new Vitals(0, 0, 0));
         other.own(HashTreePMap.singleton(X, V));
-        other.asked(A);
-        other.asked(B);
+        other.asked(A, now);
+        other.asked(B, now);
         Map<PeerId, Replica> all = Map.of(A, a, B, b, c, other);
         for (int i = 0; i < 10; i++) {
             all.values().forEach(from -> from.ready().packets().forEach(it -> deliver(it, all)));
@@ -136,6 +135,8 @@ class SurveyTest {
         assertThat(a.digest()).isEqualTo(b.digest());
         b.suspected(c, now);
         now += 400 * MILLI; // b no longer reaches it, a does
+        b.tick(now, now);
+        now += 400 * MILLI;
         b.tick(now, now);
         b.ready();
         a.survey().ask(Reach.MESH, now);
@@ -177,7 +178,7 @@ class SurveyTest {
         PeerId silent = new PeerId(3, 3);
         Replica other = peer(silent, new Vitals(0, 0, 0));
         other.own(HashTreePMap.singleton(X, V));
-        other.asked(A);
+        other.asked(A, now);
         for (int i = 0; i < 4; i++) {
             pass(other, a);
             pass(a, other);

@@ -25,6 +25,9 @@ import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Part;
 import io.epmesh.gossip.wire.Message.Ping;
+import io.epmesh.gossip.wire.Message.Poll;
+import io.epmesh.gossip.wire.Message.PollAnswer;
+import io.epmesh.gossip.wire.Message.Probe;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Witness;
 import io.epmesh.gossip.wire.Message.WriterLine;
@@ -139,6 +142,13 @@ public final class GoldenMessages {
         OwnerDelta delta = new OwnerDelta(5, 12, 13, Map.of(X, Bytes.utf8("v1")), List.of());
         messages.put("news", new News(B, delta));
         messages.put("bundle", new Bundle(List.of(new Alive(), new News(B, delta))));
+        messages.put(
+                "summary-probe", new Summary(true, digest, Optional.of(new Probe(7, true, true))));
+        messages.put("poll", new Poll(B, -7, List.of(C)));
+        messages.put(
+                "poll-answer",
+                new PollAnswer(
+                        B, C, new Summary(false, digest, Optional.of(-7L), Optional.empty())));
         return messages;
     }
 }

@@ -4,6 +4,7 @@ import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.naming.PeerEntry;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -57,8 +58,10 @@ final class PeersCommand implements Command {
     }
 
     private static String heard(PeerEntry entry) {
-        return entry.self()
-                ? ""
-                : entry.lastHeard().map(age -> age.toMillis() + " ms ago").orElse("never");
+        return entry.self() ? "" : entry.lastHeard().map(PeersCommand::ago).orElse("never");
+    }
+
+    private static String ago(Duration age) {
+        return age.toMinutes() == 0 ? age.toMillis() + " ms ago" : age.toMinutes() + " min ago";
     }
 }

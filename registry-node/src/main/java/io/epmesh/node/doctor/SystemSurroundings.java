@@ -77,7 +77,8 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
 
     @Override
     public boolean isKnown(int port, String name) {
-        try (MeshClient client = MeshClient.connect(LOOPBACK.getHostAddress(), port, PATIENCE)) {
+        try (MeshClient client =
+                MeshClient.connect(LOOPBACK.getHostAddress(), port, MeshClient.TIMEOUT)) {
             return name.contains("@")
                     ? client.lookup(name).isPresent()
                     : client.names(Scope.MESH, Optional.empty()).stream()

@@ -60,7 +60,7 @@ public final class Convergence {
         this.joinProblems = joinProblems;
     }
 
-    /// Asks all peers. The answer takes up to 1.2 s, half of that to wait for a survey under way.
+    /// Asks all peers. The answer takes up to 3 s, half of that to wait for a survey under way.
     CompletionStage<Status> ask() {
         askedAt = System.nanoTime();
         return look().thenApply(status -> status.with(joinProblems.get()));

@@ -15,7 +15,8 @@ import java.util.Optional;
 /// @param version its software version; empty until it has described itself
 /// @param incarnation rises at each start
 /// @param names number of its registrations
-/// @param lastHeard time since its last beat, zero for itself; empty: not heard in this run
+/// @param lastHeard time since it was last heard or reported, which may be long for a peer that is
+///   no neighbour; zero for itself; empty: not heard in this run
 /// @param self whether it is the peer that answers
 public record PeerEntry(
         String id,

@@ -13,10 +13,12 @@ import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.entries.Publisher;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.mappings.Mappings;
+import io.epmesh.gossip.membership.Member;
+import io.epmesh.gossip.membership.MemberState.Alive;
+import io.epmesh.gossip.membership.Members;
 import io.epmesh.gossip.membership.Rings;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
-import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Verdict;
 import java.util.AbstractMap;
 import java.util.Collection;
@@ -36,7 +38,8 @@ public final class MeshAtRest {
     private static final PeerId NOBODY = new PeerId(0, 0);
 
     private final Owners all = new Owners(NOBODY, 1);
-    private final Rings running;
+    private final Rings rings;
+    private final PMap<PeerId, Member> members;
     private final TreePMap<PeerId, Owner> owners;
     private final PMap<PeerId, Snapshot.OwnerView> views;
     private final long sum;
@@ -49,21 +52,23 @@ public final class MeshAtRest {
         Map<PeerId, Owner> sorted = new TreeMap<>();
         peers.forEach(peer -> sorted.put(peer.peer(), meet(peer)));
         this.owners = TreePMap.from(sorted);
-        this.running = all.running().minus(NOBODY);
+        this.rings = all.members().rings().minus(NOBODY);
+        this.members = all.members().table();
         this.views =
                 all.publisher().publish(Mappings.EMPTY.byKey()).orElseThrow().snapshot().owners();
         this.sum = sorted.values().stream().mapToLong(Owner::print).sum();
     }
 
     private Owner meet(Identity peer) {
-        Owner owner = all.meet(peer.peer(), now, now).orElseThrow();
+
         Stamp stamp = new Stamp(peer.incarnation(), 1);
         Beat beat = new Beat(peer.incarnation(), 1);
-        owner.speaks(MessageCodec.VERSION);
-        owner.announce(stamp);
-        owner.hear(beat);
+        all.members().admit(peer.peer(), new Alive(beat), now, now);
+        all.announce(peer.peer(), stamp);
+        all.members().merge(peer.peer(), new Alive(beat), now);
+        Owner owner = all.find(peer.peer()).orElseThrow();
         OwnerLine line = new OwnerLine(owner.id(), stamp, Set.of(), beat, 1, 0, Verdict.NONE);
-        all.take(owner, new OwnerState(line, Map.of(), Verdict.NONE));
+        all.take(owner, new OwnerState(line, Map.of(), Verdict.NONE), now);
         return owner;
     }
 
@@ -71,19 +76,19 @@ public final class MeshAtRest {
     ///
     /// @param identity of the peer
     /// @param random as in [Replica]
-    public Replica replica(Identity identity, RandomGenerator random) {
+    /// @param delay until its first probe, so that the peers do not probe in step
+    public Replica replica(Identity identity, RandomGenerator random, long delay) {
         PeerId self = identity.peer();
         return new Replica(
                 new Owners(
-                        self,
+                        new Members(self, members.minus(self), rings),
                         new OwnEntries(identity.incarnation()),
                         new Publisher(self, views),
                         new Others(owners.minus(self)),
-                        running,
                         sum - requireNonNull(owners.get(self)).print()),
                 Mappings.EMPTY,
                 random,
-                now,
+                now + delay,
                 () -> new Vitals(0, 0, 0));
     }
 
@@ -132,13 +137,11 @@ public final class MeshAtRest {
     }
 
     private Owner copy(Owner owner) {
-        Owner copy = new Owner(owner.id(), now, now);
-        copy.speaks(owner.speaks());
+        Owner copy = new Owner(owner.id(), now);
         copy.announce(owner.stamp());
-        copy.hear(owner.beat());
+
         copy.replace(owner.stamp(), owner.entries());
-        copy.revive();
-        copy.print(owner.print());
+        copy.follow(new Alive(owner.beat()));
         return copy;
     }
 }

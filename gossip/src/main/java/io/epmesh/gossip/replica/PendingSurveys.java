@@ -1,11 +1,9 @@
-package io.epmesh.gossip.runtime;
+package io.epmesh.gossip.replica;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Reach;
 import io.epmesh.gossip.Standing;
 import io.epmesh.gossip.UnavailableException;
-import io.epmesh.gossip.replica.Replica;
-import io.epmesh.gossip.replica.Survey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,14 +67,11 @@ public final class PendingSurveys {
         return !asked.isEmpty();
     }
 
-    void abandon() {
-        asked.forEach(PendingSurveys::abandon);
-        waiting.forEach(PendingSurveys::abandon);
+    /// Fails all callers.
+    public void abandon(String reason) {
+        waiting.addAll(asked);
+        waiting.forEach(it -> it.completeExceptionally(new UnavailableException(reason)));
         asked = List.of();
         waiting.clear();
-    }
-
-    private static void abandon(CompletableFuture<Map<PeerId, Optional<Standing>>> answer) {
-        answer.completeExceptionally(new UnavailableException(Inbox.STOPPED));
     }
 }

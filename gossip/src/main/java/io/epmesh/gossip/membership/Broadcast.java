@@ -1,0 +1,90 @@
+package io.epmesh.gossip.membership;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.wire.Message;
+import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.Witness;
+import io.epmesh.gossip.wire.Outbox;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/// Floods news and reports on members along the [Neighbours]. A peer that learns something forwards
+/// it once, to the neighbours that are not known to have it. Anti-entropy finds what this misses.
+/// Owned by the gossip thread.
+public final class Broadcast {
+    private final Neighbours neighbours;
+    private final Outbox outbox;
+
+    /// What waits to be sent, with its receivers. A copy that arrives meanwhile saves one.
+    private final Map<Message, Set<PeerId>> news = new LinkedHashMap<>();
+
+    private final Map<PeerId, Set<PeerId>> reports = new LinkedHashMap<>();
+
+    Broadcast(Neighbours neighbours, Outbox outbox) {
+        this.neighbours = neighbours;
+        this.outbox = outbox;
+    }
+
+    /// Sends a message of `origin` on its way, at the end of this step.
+    public void spread(Message message, PeerId origin) {
+        Set<PeerId> receivers = new TreeSet<>(neighbours.fanOut());
+        receivers.remove(origin);
+        news.put(message, receivers);
+    }
+
+    /// A copy has arrived. Its sender needs none, nor do the members that it sends copies to.
+    public void arrived(Message message, PeerId sender) {
+        Set<PeerId> receivers = news.get(message);
+        if (receivers != null) {
+            receivers.remove(sender);
+            receivers.removeAll(neighbours.coveredBy(sender));
+        }
+    }
+
+    public void flush() {
+        news.forEach((message, receivers) -> receivers.forEach(to -> outbox.send(to, message)));
+        news.clear();
+    }
+
+    /// Reports the state of `subject` to all peers.
+    void report(PeerId subject) {
+        neighbours.fanOut().forEach(to -> report(subject, to));
+    }
+
+    void report(PeerId subject, PeerId to) {
+        reports.computeIfAbsent(subject, _ -> new TreeSet<>()).add(to);
+    }
+
+    /// `sender` has reported the same. Links may be failing, so nothing is assumed about others.
+    void agreed(PeerId subject, PeerId sender) {
+        Set<PeerId> receivers = reports.get(subject);
+        if (receivers != null) {
+            receivers.remove(sender);
+        }
+    }
+
+    boolean hasReports() {
+        return !reports.isEmpty();
+    }
+
+    /// Sends each receiver its reports in one message.
+    void flushReports(Function<PeerId, Optional<OwnerLine>> lines) {
+        Map<PeerId, List<OwnerLine>> byReceiver = new TreeMap<>();
+        reports.forEach((subject, receivers) -> {
+            Optional<OwnerLine> line = lines.apply(subject);
+            for (PeerId to : receivers) {
+                line.ifPresent(
+                        it -> byReceiver.computeIfAbsent(to, _ -> new ArrayList<>()).add(it));
+            }
+        });
+        reports.clear();
+        byReceiver.forEach((to, some) -> outbox.send(to, new Witness(some)));
+    }
+}

@@ -1,0 +1,60 @@
+package io.epmesh.gossip.membership;
+
+import io.epmesh.gossip.Beat;
+
+/// Whether a member is running, as of one of its beats. The states are those of SWIM (Das, Gupta,
+/// Motivala; 2002), and a [Beat] is what that paper calls an incarnation number.
+///
+/// ```
+///           a probe fails,            the suspicion
+///           here or elsewhere         times out
+///   Alive ───────────────► Suspect ───────────────► Dead        any ──► Left, until a later run
+///     ▲                       │                       │
+///     └───────────────────────┴───────────────────────┘
+///             the member refutes with a later beat
+/// ```
+public sealed interface MemberState {
+
+    Beat beat();
+
+    /// No probe has failed since that beat.
+    record Alive(Beat beat) implements MemberState {}
+
+    /// A probe has failed since that beat.
+    ///
+    /// @param refused its host refused a connection, so the process has probably ended
+    record Suspect(Beat beat, boolean refused) implements MemberState {}
+
+    /// It did not refute a suspicion in time.
+    record Dead(Beat beat) implements MemberState {}
+
+    /// It left, or was forgotten. Nothing follows in the same incarnation.
+    record Left(Beat beat) implements MemberState {}
+
+    /// Whether the member counts as running. A suspect still does.
+    default boolean isUp() {
+        return this instanceof Alive || this instanceof Suspect;
+    }
+
+    /// The state after a report. This is the only way in which a state changes: the later beat
+    /// wins, and at the same beat the worse news. Only `Alive` brings a member back.
+    default MemberState merge(MemberState report) {
+        boolean isLater = report.beat().isAfter(beat());
+        boolean isSameRun = report.beat().incarnation() == beat().incarnation();
+        if (isSameRun && (this instanceof Left || report instanceof Left)) {
+            return new Left(isLater ? report.beat() : beat());
+        }
+        if (isLater) {
+            return report instanceof Suspect && !isUp() ? new Dead(report.beat()) : report;
+        }
+        return report.beat().equals(beat()) && report.severity() > severity() ? report : this;
+    }
+
+    private int severity() {
+        return switch (this) {
+            case Alive _ -> 0;
+            case Suspect suspect -> suspect.refused() ? 2 : 1;
+            case Dead _, Left _ -> 3;
+        };
+    }
+}

@@ -1,0 +1,158 @@
+package io.epmesh.gossip.membership;
+
+import static java.util.Objects.requireNonNull;
+
+import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Limits;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.membership.MemberState.Dead;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.pcollections.PMap;
+import org.pcollections.TreePMap;
+
+/// The table of all other members. Owned by the gossip thread.
+public final class Members {
+    /// The state of a member that nothing is known about. Every report overrides it.
+    public static final MemberState UNKNOWN = new Dead(Beat.NONE);
+
+    private static final Logger LOG = System.getLogger(Members.class.getName());
+
+    private final PeerId self;
+    private final List<Listener> listeners = new ArrayList<>();
+    private PMap<PeerId, Member> table;
+
+    /// Invariant: has this peer and exactly the members that are up.
+    private Rings rings;
+
+    private long ignored;
+
+    /// Follows the table.
+    public interface Listener {
+        /// A member is new, or its state has changed.
+        default void changed(Member member, MemberState before, long now) {}
+
+        /// A member that was not up is no longer known.
+        void reaped(PeerId id);
+    }
+
+    /// Knows no others yet.
+    public Members(PeerId self) {
+        this(self, TreePMap.empty(), Rings.EMPTY.plus(self));
+    }
+
+    /// Starts with members that are known already.
+    public Members(PeerId self, PMap<PeerId, Member> table, Rings rings) {
+        this.self = self;
+        this.table = table;
+        this.rings = rings;
+    }
+
+    public PeerId self() {
+        return self;
+    }
+
+    public void listen(Listener listener) {
+        listeners.add(listener);
+    }
+
+    public Optional<Member> find(PeerId id) {
+        return Optional.ofNullable(table.get(id));
+    }
+
+    public MemberState state(PeerId id) {
+        return find(id).map(Member::state).orElse(UNKNOWN);
+    }
+
+    /// The members at this moment. Immutable.
+    public PMap<PeerId, Member> table() {
+        return table;
+    }
+
+    public boolean isAlone() {
+        return rings.size() == 1;
+    }
+
+    public Rings rings() {
+        return rings;
+    }
+
+    /// Adds an unknown member, unless it is due to be reaped or there is no room.
+    ///
+    /// @param reported decides only that; the member starts as [#UNKNOWN]
+    /// @return whether the member is in the table
+    public boolean admit(PeerId id, MemberState reported, long heardAt, long now) {
+        if (!table.containsKey(id)) {
+            Member candidate = new Member(id, reported, heardAt, heardAt);
+            if (candidate.isExpired(now) || !makeRoom(candidate, now)) {
+                return false;
+            }
+            put(new Member(id, UNKNOWN, heardAt, heardAt), UNKNOWN, now);
+        }
+        return true;
+    }
+
+    /// Records that a member was running at `at`.
+    void heard(PeerId id, long at) {
+        Member known = table.get(id);
+        if (known != null && at - known.heardAt() > 0) {
+            table = table.plus(id, new Member(id, known.state(), known.since(), at));
+        }
+    }
+
+    /// Merges a report into the state of a member of the table.
+    public void merge(PeerId id, MemberState report, long now) {
+        Member known = requireNonNull(table.get(id));
+        MemberState next = known.state().merge(report);
+        if (next.equals(known.state())) {
+            return;
+        }
+        long since = known.since();
+        if (next.isUp() != known.isUp()) {
+            since = now;
+            rings = next.isUp() ? rings.plus(id) : rings.minus(id);
+        }
+        put(new Member(id, next, since, known.heardAt()), known.state(), now);
+    }
+
+    private void put(Member member, MemberState before, long now) {
+        LOG.log(Level.TRACE, "member {0}: {1} -> {2}", member.id(), before, member.state());
+        table = table.plus(member.id(), member);
+        listeners.forEach(listener -> listener.changed(member, before, now));
+    }
+
+    /// Drops the members that have been down for too long. A dead one leaves no tombstone, which
+    /// would expel it if it was only cut off.
+    void reap(long now) {
+        table.values().stream().filter(member -> member.isExpired(now)).forEach(this::drop);
+    }
+
+    private void drop(Member member) {
+        table = table.minus(member.id());
+        listeners.forEach(listener -> listener.reaped(member.id()));
+    }
+
+    /// In a full table the member that has been down longest gives way, so all peers keep the same.
+    private boolean makeRoom(Member candidate, long now) {
+        if (table.size() >= Limits.OWNERS) {
+            table.values().stream()
+                    .filter(member -> !member.isUp())
+                    .max(Comparator.comparingLong(member -> member.age(now)))
+                    .filter(oldest -> candidate.isUp() || oldest.age(now) > candidate.age(now))
+                    .ifPresent(this::drop);
+        }
+        boolean hasRoom = table.size() < Limits.OWNERS;
+        if (!hasRoom && Long.bitCount(++ignored) == 1) { // the 1st, 2nd, 4th, 8th …: no flood
+            LOG.log(
+                    Level.WARNING,
+                    "ignoring peer {0}: the limit of {1} known peers is reached",
+                    candidate.id(),
+                    Limits.OWNERS);
+        }
+        return hasRoom;
+    }
+}

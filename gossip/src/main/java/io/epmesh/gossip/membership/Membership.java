@@ -1,0 +1,370 @@
+package io.epmesh.gossip.membership;
+
+import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.membership.MemberState.Alive;
+import io.epmesh.gossip.membership.MemberState.Dead;
+import io.epmesh.gossip.membership.MemberState.Left;
+import io.epmesh.gossip.membership.MemberState.Suspect;
+import io.epmesh.gossip.wire.Message;
+import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.Ping;
+import io.epmesh.gossip.wire.Message.Probe;
+import io.epmesh.gossip.wire.Message.Summary;
+import io.epmesh.gossip.wire.Outbox;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+
+/// Finds out which members are running. [Rota] picks one, [Probes] waits for its answer,
+/// [Broadcast] reports a failure to all, and [Suspicions] gives the member time to refute it. This
+/// class turns messages and time into their inputs. Owned by the gossip thread.
+public final class Membership {
+    /// The pause between two probes at rest, and so the longest between two ticks.
+    public static final long PERIOD_NANOS = Rota.PERIOD_NANOS;
+
+    /// The time from a probe until its silent member is dead, on a healthy peer.
+    public static final long DETECTION_NANOS =
+            (Probes.ROUNDS + Suspicions.ROUNDS) * Probes.TIMEOUT_NANOS;
+
+    /// The time in which a peer probes all its neighbours on the rings.
+    private static final long TURN_NANOS = 2 * Rings.COUNT * PERIOD_NANOS;
+
+    /// Reports wait this long, so that several share a message.
+    private static final long BATCH_NANOS = 20_000_000L;
+
+    private final Members members;
+    private final Outbox outbox;
+    private final Payload payload;
+    private final RandomGenerator random;
+    private final Health health;
+    private final Neighbours neighbours;
+    private final Broadcast broadcast;
+    private final Probes probes;
+    private final Rota rota;
+    private final Suspicions suspicions;
+
+    /// For each member that this peer has pinged as a witness, the peers that wait for the answer.
+    private final Map<PeerId, Set<PeerId>> askers = new HashMap<>();
+
+    /// The members whose current run this peer has heard itself.
+    private final Set<PeerId> contacts = new HashSet<>();
+
+    private Beat beat;
+    private long awakeAt;
+    private long stalledAt;
+    private long enteredAt;
+    private long turnedAt;
+
+    /// What the replica adds to the messages of membership, which does not read it.
+    public interface Payload {
+        Digest digest();
+
+        /// The line that carries the state of a member, or of this peer.
+        Optional<OwnerLine> line(PeerId id, long now);
+    }
+
+    public Membership(
+            Members members,
+            long incarnation,
+            Outbox outbox,
+            Payload payload,
+            RandomGenerator random,
+            long now) {
+        this.members = members;
+        this.outbox = outbox;
+        this.payload = payload;
+        this.random = random;
+        this.health = new Health(now);
+        this.neighbours = new Neighbours(members);
+        this.broadcast = new Broadcast(neighbours, outbox);
+        this.probes = new Probes(members, neighbours, health, outbox, random);
+        this.rota = new Rota(neighbours, probes, health);
+        this.suspicions = new Suspicions(members, health, this::repeatSuspicion);
+        this.beat = new Beat(incarnation, 1);
+        this.awakeAt = now;
+        this.stalledAt = now - TURN_NANOS;
+        this.enteredAt = now;
+        this.turnedAt = now;
+        members.listen(new Transitions());
+    }
+
+    public Beat beat() {
+        return beat;
+    }
+
+    public Neighbours neighbours() {
+        return neighbours;
+    }
+
+    public Broadcast broadcast() {
+        return broadcast;
+    }
+
+    /// Makes this peer's beat later than `known`. Returns whether it had to rise.
+    public boolean outbid(Beat known) {
+        if (beat.isAfter(known)) {
+            return false;
+        }
+        beat = new Beat(beat.incarnation(), beat.number() + 1);
+        return true;
+    }
+
+    /// The current run of a member has sent a message.
+    public void heard(PeerId id, Beat theirs, long now) {
+        members.heard(id, now);
+        members.merge(id, new Alive(theirs), now);
+        contacts.add(id);
+        probes.end(id);
+        neighbours.setUnreachable(id, false);
+        if (members.state(id) instanceof Dead) {
+            probes.ping(id, id); // only a later beat brings it back
+        }
+    }
+
+    /// Another peer reports on a member, or on this peer.
+    public void told(PeerId teller, OwnerLine line, long now) {
+        PeerId id = line.owner();
+        if (id.equals(members.self())) {
+            if (line.is(Mark.GONE)) {
+                refute(teller, line.beat());
+            }
+            return;
+        }
+        MemberState known = members.state(id);
+        MemberState report = stateIn(line, known);
+        if (!known.merge(report).equals(known)) {
+            members.heard(id, line.heardAt(now));
+            members.merge(id, report, now);
+            if (report instanceof Alive && probes.witnessed(id, line.heardAt(now))) {
+                greet(teller, now); // anti-entropy would otherwise lose this period
+            }
+        }
+        if (report.equals(members.state(id))) {
+            broadcast.agreed(id, teller);
+        } else if (report instanceof Suspect && known.beat().isAfter(report.beat())) {
+            broadcast.report(id, teller);
+            if (isUnsure(id, now)) {
+                probe(id, now);
+            }
+        }
+    }
+
+    /// Another peer's dead member is only a suspect here, so that it can refute. A peer that is
+    /// unsure brings no member back: its line only shows that the run exists.
+    private static MemberState stateIn(OwnerLine line, MemberState known) {
+        if (line.is(Mark.GONE)) {
+            return new Suspect(line.beat(), line.is(Mark.REFUSED));
+        }
+        return line.is(Mark.DOUBTED) && !known.isUp()
+                ? new Dead(new Beat(line.beat().incarnation(), 0))
+                : new Alive(line.beat());
+    }
+
+    /// A member's state as the marks of its line.
+    public Set<Mark> marks(Member member, long now) {
+        return switch (member.state()) {
+            case Alive _ -> isUnsure(member.id(), now) ? Set.of(Mark.DOUBTED) : Set.of();
+            case Suspect suspect when suspect.refused() ->
+                    Set.of(Mark.GONE, Mark.DOUBTED, Mark.REFUSED);
+            case Suspect _, Dead _ -> Set.of(Mark.GONE, Mark.DOUBTED);
+            case Left _ -> Set.of(Mark.DOUBTED);
+        };
+    }
+
+    /// A peer that stood still may have missed a member's death.
+    private boolean isUnsure(PeerId id, long now) {
+        return probes.isOverdue(id)
+                || (now - stalledAt < DETECTION_NANOS
+                        && members.find(id).filter(it -> it.heardAt() - stalledAt < 0).isPresent());
+    }
+
+    private void refute(PeerId teller, Beat suspected) {
+        if (outbid(suspected)) {
+            broadcast.report(members.self());
+        }
+        broadcast.report(members.self(), teller);
+    }
+
+    /// Answers a ping, or repeats it to its target as a witness.
+    public void pinged(PeerId asker, Ping ping) {
+        PeerId target = ping.target();
+        if (target.equals(members.self())) {
+            outbid(ping.known());
+            outbox.send(asker, new Message.Alive());
+        } else if (members.state(target).isUp()) {
+            Beat ours = members.state(target).beat();
+            if (ours.isAfter(ping.known())) {
+                broadcast.report(target, asker);
+            }
+            askers.computeIfAbsent(target, _ -> new TreeSet<>()).add(asker);
+            outbox.send(target, ours.isAfter(ping.known()) ? new Ping(target, ours) : ping);
+        }
+    }
+
+    /// Answers a probe, or takes the answer to one.
+    public void probed(PeerId sender, Summary summary, long now) {
+        Optional<Probe> probe = summary.probe();
+        neighbours.setDependent(sender, probe.filter(Probe::relies).isPresent());
+        if (summary.answerWanted()) {
+            rota.exchanged(sender, health.clock(now));
+            Optional<Probe> echo =
+                    probe.map(it -> new Probe(it.number(), rota.enlist(sender), it.seeks()));
+            outbox.send(sender, new Summary(false, payload.digest(), echo));
+        } else if (probe.isPresent()) {
+            probes.answered(sender, health.clock(now) - probe.get().number());
+            if (probe.get().seeks()) {
+                neighbours.enteredThrough(sender);
+                enteredAt = now;
+            }
+        }
+    }
+
+    /// Asks a member for its digest, and suspects it if it stays silent.
+    public void probe(PeerId id, long now) {
+        if (members.state(id).isUp() && !probes.isPending(id)) {
+            rota.exchanged(id, health.clock(now));
+            probes.start(id, now);
+            greet(id, now);
+        }
+    }
+
+    /// Asks a peer for its digest. Its silence has no consequence.
+    public void greet(PeerId id, long now) {
+        outbox.send(id, question(new Probe(health.clock(now), rota.enlist(id), false)));
+    }
+
+    /// Asks at an address where no member is up. That finds the mesh, and heals partitions.
+    public void seek(long now) {
+        outbox.seek(question(new Probe(health.clock(now), true, true)));
+    }
+
+    private Summary question(Probe probe) {
+        return new Summary(true, payload.digest(), Optional.of(probe));
+    }
+
+    /// A connection has ended. Only neighbours act on that, or each witness would start a probe.
+    public void missed(PeerId id, long now) {
+        if (neighbours.all().contains(id)) {
+            probe(id, now);
+        }
+    }
+
+    /// A member's host refuses connections. That says little if it has never been reached.
+    public void refused(PeerId id, long now) {
+        if (neighbours.all().contains(id) && contacts.contains(id)) {
+            probes.refused(id, now);
+        } else {
+            missed(id, now);
+        }
+    }
+
+    /// Call before each message, which may be the first event after this peer stood still.
+    public void wake(long now) {
+        if (now - awakeAt > PERIOD_NANOS + 2 * Probes.TIMEOUT_NANOS) {
+            health.heldUp(awakeAt, now);
+            stalledAt = now;
+        }
+        awakeAt = now;
+    }
+
+    /// Runs the timers. `due` is when this should have been called.
+    public void tick(long due, long now) {
+        wake(now);
+        health.heldUp(due, now);
+        rota.next(health.clock(now)).ifPresent(id -> probe(id, now));
+        probes.tick(now);
+        suspicions.tick(now);
+        if (now - enteredAt >= TURN_NANOS) {
+            neighbours.settled();
+        }
+        if (now - turnedAt >= TURN_NANOS) {
+            turnedAt = now;
+            members.reap(now);
+            any(neighbours.unreachable()).ifPresent(id -> retry(id, now));
+        }
+        broadcast.flushReports(id -> payload.line(id, now));
+    }
+
+    /// How long until the next [#tick] is due.
+    public long nextTickIn(long now) {
+        long dueAt = Math.min(rota.dueAt(), Math.min(probes.dueAt(), suspicions.dueAt()));
+        return Math.clamp(
+                dueAt - health.clock(now), 1, broadcast.hasReports() ? BATCH_NANOS : PERIOD_NANOS);
+    }
+
+    /// Tells the suspect again, and one neighbour, which answers if it knows a later beat.
+    private void repeatSuspicion(PeerId id) {
+        if (neighbours.all().contains(id)) {
+            broadcast.report(id, id);
+        }
+        any(neighbours.all()).ifPresent(neighbour -> broadcast.report(id, neighbour));
+    }
+
+    /// Tries an unreachable member again. A probe would also find it dead if no other peer probes
+    /// it, but may cost a broadcast. So the whole mesh sends about one in a turn.
+    private void retry(PeerId id, long now) {
+        if (random.nextInt(members.rings().size()) == 0) {
+            probe(id, now);
+        } else {
+            greet(id, now);
+        }
+    }
+
+    private Optional<PeerId> any(Set<PeerId> some) {
+        return some.isEmpty()
+                ? Optional.empty()
+                : some.stream().skip(random.nextInt(some.size())).findFirst();
+    }
+
+    /// What follows from each change of state.
+    private final class Transitions implements Members.Listener {
+        @Override
+        public void changed(Member member, MemberState before, long now) {
+            PeerId id = member.id();
+            boolean isSameRun = member.state().beat().incarnation() == before.beat().incarnation();
+            if (before.isUp() && !(member.isUp() && isSameRun)) {
+                reaped(id);
+                rota.lost(health.clock(now));
+            }
+            switch (member.state()) {
+                case Alive _ -> alive(id, before);
+                case Suspect suspect -> {
+                    suspicions.start(id, suspect, now);
+                    broadcast.report(id);
+                }
+                case Dead _, Left _ -> {}
+            }
+        }
+
+        private void alive(PeerId id, MemberState before) {
+            if (!before.isUp()) {
+                neighbours.cameUp();
+            }
+            // A new member needs no report: the broadcast of its entries carries its beat.
+            if (!(before instanceof Alive) && !before.equals(Members.UNKNOWN)) {
+                broadcast.report(id);
+            }
+            Set<PeerId> waiting = askers.remove(id);
+            if (waiting != null) {
+                waiting.forEach(asker -> broadcast.report(id, asker));
+                neighbours.setDependent(id, true); // they stop probing it, so this peer must
+            }
+        }
+
+        @Override
+        public void reaped(PeerId id) {
+            probes.forget(id);
+            askers.remove(id);
+            contacts.remove(id);
+            rota.forget(id);
+            neighbours.wentDown(id);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.epmesh.gossip.membership;
+
+import io.epmesh.gossip.PeerId;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The members that this peer probes and broadcasts to: those next to it on the [Rings]. Owned by
+/// the gossip thread.
+///
+/// Where firewalls make one of those unreachable, this peer takes a detour. It skips unreachable
+/// members on the rings, and adds the members that let it into the mesh, since these may be the
+/// only way to the rest. Others cannot compute that choice, so each probe and its answer say
+/// whether the sender relies on the receiver, which then counts the sender as a neighbour too.
+public final class Neighbours {
+    private static final int ENTRANCES = 4;
+
+    private final Members members;
+    private final Set<PeerId> unreachable = new LinkedHashSet<>();
+
+    /// Members that rely on this peer.
+    private final Set<PeerId> dependents = new HashSet<>();
+
+    /// Members that forward nothing. They are always neighbours, and hold no place on the rings.
+    private final Set<PeerId> passive = new HashSet<>();
+
+    /// The last members that answered this peer's search for the mesh.
+    private final LinkedHashSet<PeerId> entrances = new LinkedHashSet<>();
+
+    /// A peer that has just entered does not know yet which members it reaches.
+    private boolean isEntering;
+
+    /// Null after a change of the rings or of the fields above.
+    private @Nullable Choice choice;
+
+    private record Choice(
+            Rings rings,
+            Set<PeerId> adjacent,
+            Set<PeerId> reliedOn,
+            Set<PeerId> all,
+            Set<PeerId> fanOut) {}
+
+    Neighbours(Members members) {
+        this.members = members;
+    }
+
+    /// All neighbours. They are up, and not known to be unreachable.
+    public Set<PeerId> all() {
+        return choice().all();
+    }
+
+    /// The members next to this peer on the rings, reachable or not.
+    Set<PeerId> adjacent() {
+        return choice().adjacent();
+    }
+
+    Set<PeerId> reliedOn() {
+        return choice().reliedOn();
+    }
+
+    /// The neighbours that get a broadcast.
+    Set<PeerId> fanOut() {
+        return choice().fanOut();
+    }
+
+    /// The members that get a broadcast from `sender` itself, as far as this peer can tell.
+    Set<PeerId> coveredBy(PeerId sender) {
+        return dependents.isEmpty() && reliedOn().isEmpty()
+                ? choice().rings().linked(sender)
+                : Set.of();
+    }
+
+    public Set<PeerId> unreachable() {
+        return Collections.unmodifiableSet(unreachable);
+    }
+
+    void setUnreachable(PeerId id, boolean is) {
+        set(unreachable, id, is);
+    }
+
+    void setDependent(PeerId id, boolean is) {
+        set(dependents, id, is);
+    }
+
+    public void setPassive(PeerId id, boolean is) {
+        set(passive, id, is);
+    }
+
+    private void set(Set<PeerId> set, PeerId id, boolean isIn) {
+        if (isIn ? set.add(id) : set.remove(id)) {
+            choice = null;
+        }
+    }
+
+    void enteredThrough(PeerId id) {
+        entrances.addLast(id);
+        if (entrances.size() > ENTRANCES) {
+            entrances.removeFirst();
+        }
+        isEntering = true;
+        choice = null;
+    }
+
+    /// This peer has had the time to try its neighbours.
+    void settled() {
+        choice = isEntering ? null : choice;
+        isEntering = false;
+    }
+
+    void cameUp() {
+        choice = null;
+    }
+
+    void wentDown(PeerId id) {
+        unreachable.remove(id);
+        dependents.remove(id);
+        choice = null;
+    }
+
+    private Choice choice() {
+        if (choice == null) {
+            choice = choose();
+        }
+        return choice;
+    }
+
+    private Choice choose() {
+        PeerId self = members.self();
+        Rings rings = members.rings().minusAll(passive);
+        Set<PeerId> adjacent = rings.beside(self);
+        Set<PeerId> reliedOn =
+                Collections.disjoint(adjacent, unreachable)
+                        ? usable(List.of(isEntering ? entrances : Set.of()))
+                        : usable(List.of(entrances, rings.minusAll(unreachable).beside(self)));
+        Set<PeerId> fanOut = usable(List.of(rings.linked(self), reliedOn, dependents));
+        return new Choice(
+                rings, adjacent, reliedOn, usable(List.of(adjacent, fanOut, passive)), fanOut);
+    }
+
+    private Set<PeerId> usable(List<Set<PeerId>> sets) {
+        Set<PeerId> union = new TreeSet<>();
+        sets.forEach(union::addAll);
+        union.removeIf(id -> unreachable.contains(id) || !members.state(id).isUp());
+        return union;
+    }
+}

@@ -1,0 +1,173 @@
+package io.epmesh.gossip.membership;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.membership.MemberState.Suspect;
+import io.epmesh.gossip.wire.Message.Ping;
+import io.epmesh.gossip.wire.Outbox;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+
+/// The probes that wait for a sign of life. Owned by the gossip thread.
+///
+/// ```
+/// timeouts   0   the member is asked
+///            1   it is pinged, now and after each further timeout
+///            2   it counts as unreachable, and three neighbours ping it too
+///            4   it is suspected
+/// ```
+///
+/// The neighbours come late because each may need a new connection, which costs more than all
+/// messages. A refused connection skips to the last round, and shortens it.
+final class Probes {
+    static final long TIMEOUT_NANOS = 500_000_000L;
+    static final long REFUSED_NANOS = 300_000_000L;
+    static final int ROUNDS = 4;
+    private static final int DIRECT_ROUNDS = 2;
+    private static final int WITNESSES = 3;
+
+    private final Members members;
+    private final Neighbours neighbours;
+    private final Health health;
+    private final Outbox outbox;
+    private final RandomGenerator random;
+
+    /// Invariant: all of these members are up.
+    private final Map<PeerId, Pending> pending = new LinkedHashMap<>();
+
+    /// The last round trip to each member that has answered. Its first timeout is that much longer.
+    private final Map<PeerId, Long> roundTrips = new HashMap<>();
+
+    /// @param wasReachable whether an answer was to be expected
+    /// @param timeouts how many have passed
+    private record Pending(
+            long startedAt, boolean wasReachable, boolean refused, int timeouts, long dueAt) {}
+
+    Probes(
+            Members members,
+            Neighbours neighbours,
+            Health health,
+            Outbox outbox,
+            RandomGenerator random) {
+        this.members = members;
+        this.neighbours = neighbours;
+        this.health = health;
+        this.outbox = outbox;
+        this.random = random;
+    }
+
+    /// Starts to wait for a member that has just been asked.
+    void start(PeerId id, long now) {
+        long clock = health.clock(now);
+        boolean isReachable = !neighbours.unreachable().contains(id);
+        long timeout =
+                Math.max(
+                        health.scale(TIMEOUT_NANOS),
+                        TIMEOUT_NANOS + roundTrips.getOrDefault(id, 0L));
+        pending.putIfAbsent(id, new Pending(clock, isReachable, false, 0, clock + timeout));
+    }
+
+    void answered(PeerId id, long roundTrip) {
+        health.measured(roundTrip);
+        roundTrips.put(id, Math.clamp(roundTrip, 0, 2 * TIMEOUT_NANOS));
+    }
+
+    void forget(PeerId id) {
+        end(id);
+        roundTrips.remove(id);
+    }
+
+    void refused(PeerId id, long now) {
+        Pending before = pending.get(id);
+        if (before == null || !before.refused()) {
+            long clock = health.clock(now);
+            pending.put(
+                    id,
+                    new Pending(
+                            clock, false, true, ROUNDS - 1, clock + health.scale(REFUSED_NANOS)));
+            ping(id, id);
+            askWitnesses(id);
+        }
+    }
+
+    void end(PeerId id) {
+        pending.remove(id);
+    }
+
+    /// Another peer heard the member at `at`. Returns whether that answers a probe.
+    boolean witnessed(PeerId id, long at) {
+        Pending probe = pending.get(id);
+        if (probe == null || health.clock(at) < probe.startedAt()) {
+            return false;
+        }
+        if (probe.refused()) {
+            neighbours.setUnreachable(id, true); // a packet filter refuses
+        }
+        end(id);
+        return true;
+    }
+
+    boolean isPending(PeerId id) {
+        return pending.containsKey(id);
+    }
+
+    boolean isOverdue(PeerId id) {
+        Pending probe = pending.get(id);
+        return probe != null && probe.timeouts() > 0;
+    }
+
+    /// When the last probe started that has failed unexpectedly; `Long.MIN_VALUE` without one.
+    long failingSince() {
+        long since = Long.MIN_VALUE;
+        for (Pending probe : pending.values()) {
+            if (probe.wasReachable() && probe.timeouts() >= DIRECT_ROUNDS) {
+                since = Math.max(since, probe.startedAt());
+            }
+        }
+        return since;
+    }
+
+    void tick(long now) {
+        pending.replaceAll(
+                (id, probe) -> probe.dueAt() > health.clock(now) ? probe : timeOut(id, probe, now));
+    }
+
+    /// A probe outlasts its suspicion, which a beat from before the probe may refute.
+    private Pending timeOut(PeerId id, Pending probe, long now) {
+        int timeouts = probe.timeouts() + 1;
+        ping(id, id);
+        if (timeouts >= ROUNDS) {
+            members.merge(id, new Suspect(members.state(id).beat(), probe.refused()), now);
+        } else if (timeouts >= DIRECT_ROUNDS) {
+            neighbours.setUnreachable(id, true);
+            askWitnesses(id);
+        }
+        long dueAt = health.clock(now) + health.scale(TIMEOUT_NANOS);
+        return new Pending(
+                probe.startedAt(), probe.wasReachable(), probe.refused(), timeouts, dueAt);
+    }
+
+    private void askWitnesses(PeerId target) {
+        List<PeerId> others = new ArrayList<>(neighbours.all());
+        others.removeIf(this::isOverdue);
+        Collections.shuffle(others, random);
+        others.stream().limit(WITNESSES).forEach(witness -> ping(target, witness));
+    }
+
+    /// Asks `to` for a later beat of `target` than this peer knows.
+    void ping(PeerId target, PeerId to) {
+        outbox.send(to, new Ping(target, members.state(target).beat()));
+    }
+
+    long dueAt() {
+        long at = Long.MAX_VALUE;
+        for (Pending probe : pending.values()) {
+            at = Math.min(at, probe.dueAt());
+        }
+        return at;
+    }
+}

@@ -1,0 +1,108 @@
+package io.epmesh.gossip.membership;
+
+import io.epmesh.gossip.PeerId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Decides which member to probe next: in each period, the neighbour whose last exchange with this
+/// peer is the oldest. So a member that vanishes is soon due at one of its neighbours, and the cost
+/// does not grow with the mesh. Owned by the gossip thread; times are those of [Health#clock].
+///
+/// Some members do not wait for their turn:
+///
+/// - every neighbour, while a probe fails: a part of the mesh may be cut off
+/// - an unreachable member, after a loss: the lost member may have been the one that probed it
+/// - a member that this peer has begun or ceased to rely on, so that it learns of that
+final class Rota {
+    /// Probes at this period are most of what a peer costs at rest.
+    static final long PERIOD_NANOS = 1_500_000_000L;
+
+    private static final long URGENT_NANOS = 100_000_000L;
+
+    private final Neighbours neighbours;
+    private final Probes probes;
+    private final Health health;
+    private final Map<PeerId, Long> exchangedAt = new HashMap<>();
+
+    /// The members that were last told that this peer relies on them.
+    private final Set<PeerId> enlisted = new TreeSet<>();
+
+    private long probedAt = -PERIOD_NANOS;
+    private long lossAt = Long.MIN_VALUE;
+
+    Rota(Neighbours neighbours, Probes probes, Health health) {
+        this.neighbours = neighbours;
+        this.probes = probes;
+        this.health = health;
+    }
+
+    void exchanged(PeerId id, long clock) {
+        exchangedAt.put(id, clock);
+    }
+
+    /// Returns whether this peer relies on a member, which is about to be told.
+    boolean enlist(PeerId id) {
+        enlisted.remove(id);
+        return neighbours.reliedOn().contains(id) && enlisted.add(id);
+    }
+
+    /// A run of a member has ended.
+    void lost(long clock) {
+        lossAt = clock;
+    }
+
+    void forget(PeerId id) {
+        exchangedAt.remove(id);
+        enlisted.remove(id);
+    }
+
+    /// The member to probe now, if it is time.
+    Optional<PeerId> next(long clock) {
+        if (clock < dueAt()) {
+            return Optional.empty();
+        }
+        probedAt = clock;
+        List<PeerId> urgent = urgent();
+        return (urgent.isEmpty() ? neighbours.all() : urgent)
+                .stream()
+                        .filter(id -> !probes.isPending(id))
+                        .min(Comparator.comparingLong(this::exchangedAt));
+    }
+
+    /// A busy peer hardly hurries, because further probes would make more answers late.
+    long dueAt() {
+        long pause = urgent().isEmpty() ? PERIOD_NANOS : health.scale(health.scale(URGENT_NANOS));
+        return probedAt + Math.min(pause, PERIOD_NANOS);
+    }
+
+    private List<PeerId> urgent() {
+        List<PeerId> urgent = new ArrayList<>(enlisted);
+        urgent.removeAll(neighbours.reliedOn());
+        long failingSince = probes.failingSince();
+        for (PeerId id : neighbours.all()) {
+            boolean isUnaware = neighbours.reliedOn().contains(id) && !enlisted.contains(id);
+            if (isUnaware || exchangedAt(id) < failingSince) {
+                urgent.add(id);
+            }
+        }
+        urgent.removeAll(neighbours.unreachable());
+        for (PeerId id : neighbours.unreachable()) {
+            boolean isOurs = neighbours.adjacent().contains(id) || neighbours.all().isEmpty();
+            if (isOurs && exchangedAt(id) < lossAt) {
+                urgent.add(id);
+            }
+        }
+        urgent.removeIf(probes::isPending);
+        return urgent;
+    }
+
+    private long exchangedAt(PeerId id) {
+        return exchangedAt.getOrDefault(id, -1L);
+    }
+}

@@ -1,0 +1,74 @@
+package io.epmesh.gossip.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.wire.Message;
+import io.epmesh.gossip.wire.Message.News;
+import io.epmesh.gossip.wire.Message.Probe;
+import io.epmesh.gossip.wire.Message.Summary;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class BroadcastTest extends MembershipScene {
+    private final News news = new News(A, new Message.Alive());
+
+    @Test
+    void news_inALargeMesh_goesToAFewNeighboursOnce() {
+        grow();
+        membership.broadcast().spread(news, SELF);
+        run(5_000);
+
+        assertThat(receivers(News.class)).hasSizeBetween(2, 4).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void news_fromASenderThatReachesAll_isNotForwarded() {
+        forward();
+
+        assertThat(receivers(News.class)).isEmpty();
+    }
+
+    @Test
+    void news_toAMemberThatReliesOnThisPeer_isForwarded() {
+        membership.probed(
+                B, new Summary(true, DIGEST, Optional.of(new Probe(0, true, false))), now);
+        forward();
+
+        assertThat(receivers(News.class)).contains(B).doesNotContain(A);
+    }
+
+    @Test
+    void passiveMember_isANeighbourButGetsNoBroadcast() {
+        PeerId far = grow();
+        membership.neighbours().setPassive(far, true);
+        membership.broadcast().spread(news, SELF);
+        run(0);
+
+        assertThat(membership.neighbours().all()).contains(far);
+        assertThat(receivers(News.class)).isNotEmpty().doesNotContain(far);
+    }
+
+    /// Otherwise the seed of a large mesh would be the neighbour of all.
+    @Test
+    void entrance_afterATurn_isReleased() {
+        PeerId seed = grow();
+        answer(seed, new Probe(0, true, true));
+        run(5_000);
+        assertThat(membership.neighbours().all()).contains(seed);
+
+        run(7_000);
+        assertThat(membership.neighbours().all()).doesNotContain(seed);
+        assertThat(sent)
+                .anyMatch(it ->
+                        it.to().equals(seed)
+                                && it.message() instanceof Summary summary
+                                && !summary.probe().orElseThrow().relies());
+    }
+
+    private void forward() {
+        membership.broadcast().spread(news, A);
+        membership.broadcast().arrived(news, A);
+        run(0);
+    }
+}

@@ -1,0 +1,150 @@
+package io.epmesh.gossip.membership;
+
+import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.membership.MemberState.Alive;
+import io.epmesh.gossip.wire.MalformedMessageException;
+import io.epmesh.gossip.wire.Message;
+import io.epmesh.gossip.wire.Message.Header;
+import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.Probe;
+import io.epmesh.gossip.wire.Message.Summary;
+import io.epmesh.gossip.wire.MessageCodec;
+import io.epmesh.gossip.wire.Outbox;
+import io.epmesh.gossip.wire.Packet;
+import io.epmesh.gossip.wire.Parts;
+import io.epmesh.gossip.wire.Verdict;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+
+/// One peer with three members, which answer its probes unless they are `silent`.
+abstract class MembershipScene {
+    static final long MILLI = 1_000_000L;
+    static final PeerId SELF = new PeerId(0, 1);
+    static final PeerId A = new PeerId(0, 2);
+    static final PeerId B = new PeerId(0, 3);
+    static final PeerId C = new PeerId(0, 4);
+    static final Digest DIGEST = new Digest(0, 0);
+
+    long now = -1_000_000 * MILLI;
+    final Set<PeerId> silent = new HashSet<>();
+    final List<Letter> sent = new ArrayList<>();
+    final Members members = new Members(SELF);
+    private final Outbox outbox =
+            new Outbox(new Parts(), () -> new Header(SELF, beat(1), 1), _ -> false);
+    final Membership membership =
+            new Membership(members, 5, outbox, new Payload(), new SplittableRandom(1), now);
+
+    record Letter(PeerId to, Message message) {}
+
+    @BeforeEach
+    void meetThree() {
+        List.of(A, B, C).forEach(this::meet);
+    }
+
+    void meet(PeerId id) {
+        members.admit(id, new Alive(beat(1)), now, now);
+        membership.heard(id, beat(1), now);
+    }
+
+    /// Makes the mesh too large for all to be neighbours, and returns a member that is not one.
+    PeerId grow() {
+        List<PeerId> more = IntStream.range(0, 50).mapToObj(i -> new PeerId(1, i)).toList();
+        more.forEach(this::meet);
+        return more.stream()
+                .filter(id -> !membership.neighbours().all().contains(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    static Beat beat(long number) {
+        return new Beat(5, number);
+    }
+
+    void tell(PeerId teller, PeerId subject, long beat, long ageMillis, Mark... marks) {
+        membership.told(teller, line(subject, beat(beat), ageMillis, Set.of(marks)), now);
+    }
+
+    void probeInVain(PeerId id) {
+        silent.add(id);
+        membership.probe(id, now);
+    }
+
+    void answer(PeerId id, Probe probe) {
+        membership.heard(id, members.state(id).beat(), now);
+        membership.probed(
+                id,
+                new Summary(
+                        false,
+                        DIGEST,
+                        Optional.of(new Probe(probe.number(), false, probe.seeks()))),
+                now);
+    }
+
+    /// Lets time pass, with only the ticks that membership asks for. Starts `sent` again.
+    void run(long millis) {
+        sent.clear();
+        long end = now + millis * MILLI;
+        for (deliver(); now + membership.nextTickIn(now) <= end; deliver()) {
+            now += membership.nextTickIn(now);
+            membership.tick(now, now);
+        }
+        now = end;
+    }
+
+    private void deliver() {
+        membership.broadcast().flush();
+        for (Packet packet : outbox.drain()) {
+            try {
+                Letter letter =
+                        new Letter(
+                                ((Packet.To) packet).peer(),
+                                MessageCodec.decode(packet.bytes().toArray()).message());
+                sent.add(letter);
+                if (letter.message() instanceof Summary summary
+                        && summary.answerWanted()
+                        && !silent.contains(letter.to())) {
+                    answer(letter.to(), summary.probe().orElseThrow());
+                }
+            } catch (MalformedMessageException e) {
+                throw new AssertionError(e);
+            }
+        }
+    }
+
+    List<PeerId> receivers(Class<? extends Message> type) {
+        return sent.stream().filter(it -> type.isInstance(it.message())).map(Letter::to).toList();
+    }
+
+    Set<Mark> marks(PeerId id) {
+        return membership.marks(members.find(id).orElseThrow(), now);
+    }
+
+    private static OwnerLine line(PeerId id, Beat beat, long ageMillis, Set<Mark> marks) {
+        return new OwnerLine(id, Stamp.NONE, marks, beat, 1, ageMillis, Verdict.NONE);
+    }
+
+    private final class Payload implements Membership.Payload {
+        @Override
+        public Digest digest() {
+            return DIGEST;
+        }
+
+        @Override
+        public Optional<OwnerLine> line(PeerId id, long at) {
+            return Optional.of(
+                    id.equals(SELF)
+                            ? MembershipScene.line(id, membership.beat(), 0, Set.of())
+                            : MembershipScene.line(id, members.state(id).beat(), 0, marks(id)));
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.epmesh.gossip.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.membership.MemberState.Alive;
+import io.epmesh.gossip.membership.MemberState.Dead;
+import io.epmesh.gossip.membership.MemberState.Suspect;
+import io.epmesh.gossip.wire.Message;
+import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.Ping;
+import io.epmesh.gossip.wire.Message.Probe;
+import io.epmesh.gossip.wire.Message.Summary;
+import io.epmesh.gossip.wire.Message.Witness;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ProbesTest extends MembershipScene {
+    @Test
+    void atRest_probesOneNeighbourAfterTheOther() {
+        run(8_000);
+
+        assertThat(receivers(Message.class)).containsExactly(A, B, C, A, B, C);
+    }
+
+    @Test
+    void neighbour_thatHasProbedThisPeer_comesLast() {
+        membership.probed(A, new Summary(true, DIGEST, Optional.empty()), now);
+        run(0);
+
+        run(4_000);
+        assertThat(receivers(Summary.class)).containsExactly(B, C, A);
+    }
+
+    @Test
+    void silentMember_isPingedThenWitnessedThenSuspectedThenDead() {
+        probeInVain(A);
+        run(499);
+        assertThat(receivers(Ping.class)).isEmpty();
+        run(500);
+        assertThat(receivers(Ping.class)).containsExactly(A);
+        run(1_000);
+        assertThat(receivers(Ping.class)).containsOnly(A, B, C);
+        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        run(100);
+        assertThat(members.state(A)).isInstanceOf(Suspect.class);
+        assertThat(receivers(Witness.class)).contains(B, C);
+        run(1_400);
+        assertThat(members.state(A)).isInstanceOf(Suspect.class);
+        run(1);
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
+    void missed_againAndAgain_doesNotDelayTheDeath() {
+        silent.add(A);
+        for (int i = 0; i < 35; i++) {
+            membership.missed(A, now);
+            run(100);
+        }
+
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
+    void member_thatOnlyAWitnessHears_livesButIsNoNeighbour() {
+        probeInVain(A);
+        run(1_100);
+        tell(B, A, 2, 0);
+        run(5_000);
+
+        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        assertThat(membership.neighbours().all()).containsOnly(B, C);
+        silent.clear();
+        run(10_000);
+        assertThat(membership.neighbours().all()).contains(A);
+    }
+
+    @Test
+    void unreachableMember_afterAnotherDied_isProbedAgain() {
+        probeInVain(A);
+        run(1_100);
+        tell(B, A, 2, 0);
+
+        members.merge(B, new Dead(beat(1)), now);
+        run(3_800);
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
+    void beat_fromBeforeTheProbe_refutesOnlyForAMoment() {
+        probeInVain(A);
+        run(2_100);
+        tell(B, A, 4, 9_000);
+        run(2_000);
+
+        assertThat(members.state(A)).isEqualTo(new Dead(beat(4)));
+    }
+
+    @Test
+    void refused_shortensProbeAndSuspicion() {
+        silent.add(A);
+        membership.refused(A, now);
+        run(250);
+        membership.refused(A, now);
+        run(50);
+        assertThat(marks(A)).contains(Mark.GONE, Mark.REFUSED);
+        assertThat(members.state(A)).isInstanceOf(Suspect.class);
+        run(300);
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
+    void refused_butAWitnessHearsIt_isAPacketFilter() {
+        silent.add(A);
+        membership.refused(A, now);
+        run(200);
+        tell(B, A, 2, 20);
+        membership.refused(A, now);
+        run(5_000);
+
+        assertThat(members.state(A)).isInstanceOf(Alive.class);
+    }
+
+    @Test
+    void refused_byAMemberThatIsNoNeighbour_isLeftToItsNeighbours() {
+        PeerId far = grow();
+        membership.refused(far, now);
+        run(1_000);
+
+        assertThat(receivers(Message.class)).doesNotContain(far);
+    }
+
+    @Test
+    void peer_thatIsCutOff_findsAllMembersDead() {
+        grow();
+        silent.addAll(members.table().keySet());
+        run(15_000);
+
+        assertThat(members.isAlone()).isTrue();
+    }
+
+    @Test
+    void lateAnswers_stretchAllTimeouts() {
+        now += 1_000 * MILLI;
+        for (int i = 0; i < 40; i++) {
+            answer(B, new Probe(0, false, false));
+        }
+
+        probeInVain(A);
+        tell(B, C, 1, 0, Mark.GONE);
+        run(1_900);
+        assertThat(receivers(Ping.class)).isEmpty();
+        assertThat(members.state(C)).isInstanceOf(Suspect.class);
+    }
+
+    /// A stall is noticed by the first message after it, and again by the late tick.
+    @Test
+    void stall_extendsAProbeByItsLengthOnce() {
+        probeInVain(A);
+        run(1_000);
+        long due = now + membership.nextTickIn(now);
+        now += 60_000 * MILLI;
+        membership.wake(now);
+        membership.tick(due, now);
+
+        run(2_400);
+        assertThat(members.state(A)).isInstanceOf(Suspect.class);
+        run(200);
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
+    void stall_untilAMemberIsHeard_marksItsLineAsUnsure() {
+        run(5_000);
+        assertThat(marks(A)).isEmpty();
+        now += 60_000 * MILLI;
+        membership.wake(now);
+        assertThat(marks(A)).containsOnly(Mark.DOUBTED);
+        membership.heard(A, beat(1), now);
+        assertThat(marks(A)).isEmpty();
+    }
+
+    @Test
+    void pinged_twiceForOneBeat_raisesItOnce() {
+        membership.pinged(A, new Ping(SELF, beat(1)));
+        membership.pinged(B, new Ping(SELF, beat(1)));
+        run(0);
+
+        assertThat(receivers(Message.Alive.class)).containsExactly(A, B);
+        assertThat(membership.beat()).isEqualTo(beat(2));
+    }
+
+    @Test
+    void pinged_forAnother_asksItAndReportsItsBeatOnce() {
+        membership.pinged(A, new Ping(B, beat(1)));
+        run(50);
+        assertThat(receivers(Ping.class)).containsExactly(B);
+        membership.heard(B, beat(2), now);
+        run(50);
+        assertThat(receivers(Witness.class)).containsExactly(A);
+        membership.heard(B, beat(3), now);
+        run(50);
+        assertThat(receivers(Witness.class)).isEmpty();
+    }
+}

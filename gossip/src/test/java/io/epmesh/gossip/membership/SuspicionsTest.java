@@ -1,0 +1,110 @@
+package io.epmesh.gossip.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.membership.MemberState.Alive;
+import io.epmesh.gossip.membership.MemberState.Dead;
+import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.Ping;
+import io.epmesh.gossip.wire.Message.Witness;
+import org.junit.jupiter.api.Test;
+
+class SuspicionsTest extends MembershipScene {
+    @Test
+    void suspicion_isForwardedOnce_andOnlyALaterBeatRefutesIt() {
+        tell(B, A, 1, 0, Mark.GONE);
+        run(100);
+        assertThat(receivers(Witness.class)).containsExactly(A, C);
+        tell(C, A, 1, 0, Mark.GONE);
+        membership.heard(A, beat(1), now);
+        run(100);
+        assertThat(receivers(Witness.class)).isEmpty();
+        run(1_300);
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
+    void refutation_isForwarded() {
+        tell(B, A, 1, 0, Mark.GONE);
+        run(100);
+        tell(C, A, 2, 0);
+        run(2_000);
+
+        assertThat(receivers(Witness.class)).contains(B).doesNotContain(C);
+        assertThat(members.state(A)).isInstanceOf(Alive.class);
+    }
+
+    @Test
+    void suspicion_ofAnEarlierBeat_isAnsweredToItsSender() {
+        membership.heard(A, beat(9), now);
+        tell(B, A, 8, 0, Mark.GONE);
+        run(2_000);
+
+        assertThat(receivers(Witness.class)).containsExactly(B);
+        assertThat(members.state(A)).isInstanceOf(Alive.class);
+    }
+
+    @Test
+    void suspicion_ofAnEarlierBeatAfterAStall_isVerified() {
+        PeerId far = grow();
+        membership.heard(far, beat(9), now);
+        silent.add(far);
+        now += 12_000 * MILLI;
+        membership.wake(now);
+
+        tell(B, far, 8, 9_000, Mark.GONE);
+        run(3_600);
+        assertThat(members.state(far)).isInstanceOf(Dead.class);
+    }
+
+    @Test
+    void suspicion_ofThisPeer_isRefutedToAllOnce() {
+        tell(B, SELF, 1, 0, Mark.GONE);
+        run(50);
+        assertThat(receivers(Witness.class)).containsExactly(A, B, C);
+        tell(C, SELF, 1, 0, Mark.GONE);
+        run(50);
+        assertThat(receivers(Witness.class)).containsExactly(C);
+        assertThat(membership.beat()).isEqualTo(beat(2));
+    }
+
+    @Test
+    void deadMember_thatSpeaks_isAskedForALaterBeat() {
+        members.merge(A, new Dead(beat(1)), now);
+        membership.heard(A, beat(1), now);
+        run(0);
+
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        assertThat(sent).containsExactly(new Letter(A, new Ping(A, beat(1))));
+    }
+
+    @Test
+    void deadMember_reportedByAnUnsurePeer_staysDead() {
+        members.merge(A, new Dead(beat(1)), now);
+        tell(B, A, 2, 0, Mark.DOUBTED);
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+        tell(C, A, 2, 3_600_000);
+        assertThat(members.state(A)).isInstanceOf(Alive.class);
+    }
+
+    /// Otherwise each new peer would turn the doubts of its seed into suspicions.
+    @Test
+    void unknownMember_reportedByAnUnsurePeer_needsNoLaterBeat() {
+        PeerId id = new PeerId(9, 9);
+        members.admit(id, new Alive(beat(1)), now, now);
+        tell(B, id, 1, 0, Mark.DOUBTED);
+        assertThat(members.state(id)).isInstanceOf(Dead.class);
+        tell(C, id, 1, 0);
+        assertThat(members.state(id)).isInstanceOf(Alive.class);
+    }
+
+    /// The silence of a living member used to be reported as 3.3 s at most.
+    @Test
+    void member_thatIsNoNeighbour_keepsTheTimeWhenItWasHeard() {
+        PeerId far = grow();
+        run(60_000);
+
+        assertThat(members.find(far).orElseThrow().age(now)).isEqualTo(60_000 * MILLI);
+    }
+}
