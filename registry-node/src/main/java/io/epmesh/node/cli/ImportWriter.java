@@ -50,6 +50,7 @@ final class ImportWriter {
     private void session() {
         try (MeshClient client = peer.connectToWrite()) {
             for (Row row = waiting.poll(); row != null; row = waiting.poll()) {
+                client.extendDeadline();
                 switch (client.importMapping(row.request())) {
                     case WriteResult.Done _ -> written.incrementAndGet();
                     case WriteResult.Refused(String reason) ->

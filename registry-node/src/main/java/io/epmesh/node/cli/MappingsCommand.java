@@ -22,6 +22,7 @@ final class MappingsCommand implements Command {
     @Override
     public int run() throws IOException {
         return peer.ask(client -> {
+            client.extendDeadline();
             List<MappingEntry> mappings = client.mappings();
             Table table =
                     new Table(

@@ -52,6 +52,7 @@ final class MappingsImportCommand implements Command {
             return reject(parsed.mistakes());
         }
         return peer.ask(client -> {
+            client.extendDeadline();
             ImportPlan plan = new ImportPlan(parsed.rows(), client.peers(), client.mappings());
             return plan.mistakes().isEmpty() ? carryOut(plan) : reject(plan.mistakes());
         });

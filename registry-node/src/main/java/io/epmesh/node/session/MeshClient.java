@@ -229,9 +229,13 @@ public final class MeshClient implements AutoCloseable {
         return write(new Request.AddMapping(node, host, port, true, Optional.empty()));
     }
 
-    /// Adds one mapping of many. The deadline begins again, with [#TIMEOUT].
+    /// Gives the next requests half a minute: the peer may have 100,000 mappings to work through.
+    public void extendDeadline() {
+        deadline = Optional.of(System.nanoTime() + Duration.ofSeconds(30).toNanos());
+    }
+
+    /// Adds a mapping that may have its address already.
     public WriteResult importMapping(MappingRequest it) {
-        deadline = Optional.of(System.nanoTime() + TIMEOUT.toNanos());
         String node = it.node().toString();
         return write(
                 new Request.AddMapping(node, it.host(), it.port(), it.override(), it.address()));
