@@ -26,6 +26,7 @@ import io.epmesh.node.http.HttpPorts;
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.kernel.ReachableAddress;
+import io.epmesh.node.local.BoundAddresses;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameLearner;
@@ -200,9 +201,9 @@ public final class Daemon {
                         configuration.staticPorts(),
                         resolver,
                         () -> later(lifetime::stop, FAREWELL_MILLIS));
-        nodes.announceTo(
-                new NodeFollowers(
-                        replication, new NameLearner(handshake, scheduler, nodes), adoption));
+        NameLearner learner = new NameLearner(handshake, scheduler, nodes);
+        BoundAddresses bound = new BoundAddresses(scheduler, nodes, learner);
+        nodes.announceTo(new NodeFollowers(replication, learner, bound, adoption));
     }
 
     private int run(Consumer<Ports> up) throws InterruptedException, IOException {

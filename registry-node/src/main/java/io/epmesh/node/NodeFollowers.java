@@ -2,16 +2,26 @@ package io.epmesh.node;
 
 import io.epmesh.epmd.Registration;
 import io.epmesh.node.adoption.RestartRecovery;
+import io.epmesh.node.local.BoundAddresses;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameLearner;
 import io.epmesh.node.mesh.Replication;
 
 /// Passes the changes of this host's nodes to the parts that follow them.
-record NodeFollowers(Replication replication, NameLearner learner, RestartRecovery adoption)
+record NodeFollowers(
+        Replication replication,
+        NameLearner learner,
+        BoundAddresses bound,
+        RestartRecovery adoption)
         implements LocalNodes.Listener {
     @Override
     public void changed() {
         replication.ownChanged();
+    }
+
+    @Override
+    public void appeared(Registration registration) {
+        bound.find(registration);
     }
 
     @Override

@@ -57,8 +57,8 @@ final class TargetLocator {
                 .filter(it -> it.assumed() || it.node().equals(node))
                 .filter(it -> it.port() > 0)
                 .map(it ->
-                        it.source()
-                                .flatMap(source -> address(source, it.port()))
+                        it.address()
+                                .flatMap(literal -> address(literal, it.port()))
                                 .map(TargetLocator::near)
                                 .orElseGet(() -> here(it.port())));
     }

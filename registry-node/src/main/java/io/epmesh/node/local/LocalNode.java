@@ -7,6 +7,6 @@ import java.util.Optional;
 ///
 /// @param node full name
 /// @param assumed whether its host part is only assumed
-/// @param source address literal from which it registered, if that is another host's
+/// @param address its only one, if it is bound to that or has registered from another host
 /// @param port distribution port, 0..65535
-public record LocalNode(FullName node, boolean assumed, Optional<String> source, int port) {}
+public record LocalNode(FullName node, boolean assumed, Optional<String> address, int port) {}

@@ -48,6 +48,9 @@ public final class LocalNodes {
         /// [#entries] have changed.
         void changed();
 
+        /// A node has registered, or was adopted.
+        default void appeared(Registration registration) {}
+
         /// A node has registered whose full name is not verified yet.
         void unidentified(Registration registration);
 
@@ -135,6 +138,7 @@ public final class LocalNodes {
     /// Notifies the listener of a registered node, which may have ended in the meantime.
     public void announce(Registration registration) {
         listener.changed();
+        listener.appeared(registration);
         if (holds(registration) && said(registration).isEmpty()) {
             listener.unidentified(registration);
         }
@@ -225,23 +229,39 @@ public final class LocalNodes {
     /// Records what a node said about itself. Returns whether it is still registered.
     public boolean verified(
             Registration registration, String verifiedHost, Optional<Long> creation) {
-        Key key = NodeRegistration.key(name(registration));
-        State after =
-                state.updateAndGet(s -> {
-                    Node node = s.nodes().get(key);
-                    return node != null && node.id() == registration.id()
-                            ? s.plus(
-                                    new Node(
-                                            node.id(),
-                                            node.registration().verified(verifiedHost, creation)))
-                            : s;
-                });
-        boolean registered = after.holds(key, registration.id());
+        boolean registered = update(registration, node -> node.verified(verifiedHost, creation));
         if (registered) {
             listener.changed();
             listener.identified();
         }
         return registered;
+    }
+
+    /// Publishes a node at the only address where it listens. The advertised address stays if other
+    /// hosts cannot use that one: it is loopback or link-local, or this host is behind NAT.
+    void boundTo(Registration registration, InetAddress address) {
+        if (address.isLoopbackAddress()
+                || address.isLinkLocalAddress()
+                || !OwnAddresses.containsLiteral(
+                        state.get().description().advertise().getFirst())) {
+            return;
+        }
+        if (update(registration, node -> node.at(address.getHostAddress()))) {
+            listener.changed();
+        }
+    }
+
+    /// Returns whether the node is still registered.
+    private boolean update(Registration registration, UnaryOperator<NodeRegistration> change) {
+        Key key = NodeRegistration.key(name(registration));
+        State after =
+                state.updateAndGet(s -> {
+                    Node node = s.nodes().get(key);
+                    return node != null && node.id() == registration.id()
+                            ? s.plus(new Node(node.id(), change.apply(node.registration())))
+                            : s;
+                });
+        return after.holds(key, registration.id());
     }
 
     public boolean holds(Registration registration) {

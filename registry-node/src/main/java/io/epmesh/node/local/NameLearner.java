@@ -35,7 +35,7 @@ public final class NameLearner {
     private final Deque<Attempt> waiting = new ArrayDeque<>();
     private int asking;
 
-    private record Attempt(Registration registration, int number) {}
+    private record Attempt(Registration registration, InetAddress address, int number) {}
 
     public NameLearner(
             DistributionHandshake handshake, ScheduledExecutorService scheduler, LocalNodes nodes) {
@@ -46,8 +46,13 @@ public final class NameLearner {
 
     /// Asks a node for its full name. Any thread.
     public void learn(Registration registration) {
+        learnAt(registration, registration.source());
+    }
+
+    /// Asks at an address to which the node may be bound. Any thread.
+    void learnAt(Registration registration, InetAddress address) {
         if (registration.info().port() > 0) {
-            execute(() -> enqueue(new Attempt(registration, 0)));
+            execute(() -> enqueue(new Attempt(registration, address, 0)));
         }
     }
 
@@ -63,10 +68,10 @@ public final class NameLearner {
             Attempt attempt = waiting.remove();
             asking++;
             Registration registration = attempt.registration();
-            InetAddress source = registration.source();
+
             handshake
                     .ask(
-                            new InetSocketAddress(source, registration.info().port()),
+                            new InetSocketAddress(attempt.address(), registration.info().port()),
                             registration.info().highestVersion())
                     .whenComplete((result, bug) ->
                             execute(() -> answered(attempt, Optional.ofNullable(result))));
@@ -83,12 +88,16 @@ public final class NameLearner {
                 && isNodeName(full)) {
             Optional<Long> known =
                     creation.isPresent() ? Optional.of(creation.getAsLong()) : Optional.empty();
+            if (!attempt.address().equals(registration.source())) {
+                nodes.boundTo(registration, attempt.address());
+            }
             var _ = nodes.verified(registration, full.substring(name.length() + 1), known);
         } else if (result.filter(HandshakeResult::isLogged).isEmpty()
                 && attempt.number() < RETRIES.size()
-                && nodes.holds(registration)) {
+                && nodes.holds(registration)
+                && nodes.said(registration).isEmpty()) {
             long millis = RETRIES.get(attempt.number()).toMillis();
-            Attempt again = new Attempt(registration, attempt.number() + 1);
+            Attempt again = new Attempt(registration, attempt.address(), attempt.number() + 1);
             schedule(() -> enqueue(again), millis);
         }
         next();

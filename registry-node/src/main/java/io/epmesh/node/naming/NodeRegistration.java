@@ -121,6 +121,23 @@ public record NodeRegistration(
                 adopted);
     }
 
+    /// {@return a copy for a node that is reached at an address literal}
+    public NodeRegistration at(String literal) {
+        return new NodeRegistration(
+                name,
+                host,
+                hostIs,
+                Optional.of(literal),
+                port,
+                nodeType,
+                protocol,
+                creation,
+                creationVerified,
+                since,
+                extra,
+                adopted);
+    }
+
     /// {@return a copy, adopted or not}
     ///
     /// @param nowAdopted whether it holds no connection from now on
