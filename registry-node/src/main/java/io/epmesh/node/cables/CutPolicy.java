@@ -6,6 +6,7 @@ import io.epmesh.node.naming.FullName;
 import io.epmesh.relay.Passage;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.Treatment;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -15,7 +16,12 @@ import java.util.function.Predicate;
 /// @param table the orders that apply
 /// @param slowedElsewhere whether the relay on the sender's own host delays its data. A cable
 ///   between two hosts is in both relays, and only one may delay it
-record CutPolicy(EffectiveCuts table, Predicate<FullName> slowedElsewhere) implements Policy {
+/// @param hostNames finds all names and addresses of a node's host
+record CutPolicy(
+        EffectiveCuts table,
+        Predicate<FullName> slowedElsewhere,
+        Function<FullName, List<String>> hostNames)
+        implements Policy {
     @Override
     public Treatment between(String source, String target, Span span) {
         Optional<FullName> from = FullName.read(source);
@@ -23,8 +29,8 @@ record CutPolicy(EffectiveCuts table, Predicate<FullName> slowedElsewhere) imple
         if (from.isEmpty() || to.isEmpty()) {
             return Treatment.OPEN; // no order can name it
         }
-        Effect there = table.effect(from.get(), to.get());
-        Effect back = table.effect(to.get(), from.get());
+        Effect there = table.effect(from.get(), to.get(), hostNames);
+        Effect back = table.effect(to.get(), from.get(), hostNames);
         return there.equals(Effect.reset()) || back.equals(Effect.reset())
                 ? new Treatment.Reset()
                 : new Treatment.Carry(

@@ -84,7 +84,9 @@ record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List
     private boolean isMeant(String target) {
         return FullName.read(target)
                 .filter(node ->
-                        sides.patterns().stream().anyMatch(pattern -> pattern.matches(node)))
+                        sides.patterns().stream()
+                                .anyMatch(
+                                        pattern -> pattern.matches(node, names.hostNamesOf(node))))
                 .isPresent();
     }
 
@@ -102,9 +104,13 @@ record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List
                 .collect(Collectors.toSet());
     }
 
-    private static List<NodePattern> ends(List<NodePattern> side, CableEntry cable) {
-        List<FullName> nodes = nodes(cable).toList();
-        return side.stream().filter(pattern -> nodes.stream().anyMatch(pattern::matches)).toList();
+    private List<NodePattern> ends(List<NodePattern> side, CableEntry cable) {
+        return nodes(cable)
+                .flatMap(node -> {
+                    List<String> hostNames = names.hostNamesOf(node);
+                    return side.stream().filter(pattern -> pattern.matches(node, hostNames));
+                })
+                .toList();
     }
 
     private static Stream<FullName> nodes(CableEntry cable) {

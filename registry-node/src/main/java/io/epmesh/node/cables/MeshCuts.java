@@ -332,7 +332,7 @@ public final class MeshCuts implements AutoCloseable {
     }
 
     private CutPolicy policy() {
-        return new CutPolicy(table, this::isSlowedElsewhere);
+        return new CutPolicy(table, this::isSlowedElsewhere, node -> names.get().hostNamesOf(node));
     }
 
     /// Whether a node's host has its own relay, which then delays what that node sends.

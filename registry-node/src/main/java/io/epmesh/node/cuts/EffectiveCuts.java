@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// The orders that apply at one moment, as one peer sees them. Immutable.
 ///
@@ -52,12 +53,20 @@ public final class EffectiveCuts {
     /// What happens to the data that one node sends to another: the most severe effect of all
     /// orders that apply.
     public Effect effect(FullName from, FullName to) {
+        return effect(from, to, _ -> List.of());
+    }
+
+    /// The same, where an order for a whole host also applies to its nodes with other host parts.
+    ///
+    /// @param hostNames finds all names and addresses of a node's host
+    public Effect effect(FullName from, FullName to, Function<FullName, List<String>> hostNames) {
         Effect effect = Effect.open();
         if (entries.isEmpty()) {
             return effect;
         }
-        List<NodePattern> receivers = patterns(to);
-        for (NodePattern sender : patterns(from)) {
+        List<NodePattern> receivers = patterns(to, hostNames.apply(to));
+        List<NodePattern> senders = patterns(from, hostNames.apply(from));
+        for (NodePattern sender : senders) {
             for (NodePattern receiver : receivers) {
                 CutEntry entry = byPair.get(NodePair.of(sender, receiver));
                 if (entry != null) {
@@ -72,10 +81,10 @@ public final class EffectiveCuts {
         return sender.compareTo(receiver) <= 0 ? entry.lowToHigh() : entry.highToLow();
     }
 
-    private List<NodePattern> patterns(FullName node) {
+    private List<NodePattern> patterns(FullName node, List<String> hostNames) {
         List<NodePattern> patterns = new ArrayList<>();
         patterns.add(NodePattern.of(node));
-        globs.stream().filter(glob -> glob.matches(node)).forEach(patterns::add);
+        globs.stream().filter(glob -> glob.matches(node, hostNames)).forEach(patterns::add);
         return patterns;
     }
 

@@ -349,6 +349,17 @@ public final class NameTable {
                 .map(Map.Entry::getValue);
     }
 
+    /// {@return all names and addresses of the host where a node runs; none if it has no peer}
+    public List<String> hostNamesOf(FullName node) {
+        return registrations(node).stream()
+                .findFirst()
+                .flatMap(NodeEntry::peer)
+                .flatMap(owner -> description(PeerId.parse(owner)))
+                .or(() -> peerOfHost(node.host()))
+                .map(PeerDescription::hosts)
+                .orElse(List.of());
+    }
+
     /// {@return this host's names, the canonical one first}
     public List<String> hostsHere() {
         return entries.hostsHere();

@@ -1,5 +1,7 @@
 package io.epmesh.node.naming;
 
+import java.util.List;
+
 /// A pattern for full node names: one name, or wildcards as in `*@h1`. A host name alone, `h1`,
 /// means the same.
 ///
@@ -44,6 +46,13 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
     /// @param node full name
     public boolean matches(FullName node) {
         return glob.matches(node);
+    }
+
+    /// Whether a node matches, or runs on the host that the pattern `*@HOST` names.
+    ///
+    /// @param hostNames all names and addresses of the node's host
+    public boolean matches(FullName node, List<String> hostNames) {
+        return matches(node) || (name().equals("*") && hostNames.contains(host()));
     }
 
     /// Whether all nodes that match another pattern match this one too.

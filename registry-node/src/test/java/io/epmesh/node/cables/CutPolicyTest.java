@@ -6,8 +6,10 @@ import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.cuts.Effect;
 import io.epmesh.node.cuts.EffectiveCuts;
 import io.epmesh.node.cuts.NodePair;
+import io.epmesh.node.naming.MeshState;
 import io.epmesh.node.naming.NodePattern;
 import io.epmesh.relay.Passage;
+import io.epmesh.relay.Policy;
 import io.epmesh.relay.Policy.Span;
 import io.epmesh.relay.Treatment;
 import java.time.Duration;
@@ -36,7 +38,8 @@ class CutPolicyTest {
                                             Optional.empty(),
                                             "h1",
                                             Instant.EPOCH))),
-                    sender -> sender.name().equals("a"));
+                    sender -> sender.name().equals("a"),
+                    _ -> List.of());
 
     @Test
     void cableThroughATunnel_isSlowedOnceEachWay() {
@@ -48,5 +51,29 @@ class CutPolicyTest {
     void cableBetweenTwoHostsThatOneRelayHas_isSlowedThere() {
         assertThat(policy.between("a@h1", "b@h2", Span.WHOLE))
                 .isEqualTo(new Treatment.Carry(DELAYED, DELAYED));
+    }
+
+    @Test
+    void between_hostsAreCut_includesTheirNodesWithOtherHostParts() {
+        MeshState mesh = new MeshState();
+        mesh.describe(1, "10.0.0.1", "h1", "10.0.0.1");
+        mesh.describe(2, "10.0.0.2", "h2");
+        mesh.register(2, MeshState.verified("b@db.example", 9000));
+        NodePair hosts = NodePair.of(NodePattern.parse("h1"), NodePattern.parse("h2"));
+        CutEntry cut =
+                new CutEntry(
+                        hosts,
+                        Effect.reset(),
+                        Effect.reset(),
+                        Optional.empty(),
+                        "h1",
+                        Instant.EPOCH);
+        CutPolicy byHost =
+                new CutPolicy(
+                        new EffectiveCuts(List.of(cut)), _ -> false, mesh.table(1)::hostNamesOf);
+        assertThat(byHost.between("a@10.0.0.1", "b@db.example", Policy.Span.WHOLE))
+                .isEqualTo(new Treatment.Reset());
+        assertThat(byHost.between("a@10.0.0.1", "c@h1", Policy.Span.WHOLE))
+                .isEqualTo(Treatment.OPEN);
     }
 }
