@@ -67,7 +67,17 @@ class LayeringTest {
         mayKnow("session", "cables", "config", "cuts", "mesh", "naming");
         mayKnow("http", "config", "cuts", "mesh", "metrics", "naming", "session");
         mayKnow("log", "config", "http", "naming");
-        mayKnow("doctor", "config", "cuts", "handshake", "kernel", "mesh", "naming", "session");
+        mayKnow(
+                "doctor",
+                "config",
+                "cuts",
+                "dns",
+                "local",
+                "handshake",
+                "kernel",
+                "mesh",
+                "naming",
+                "session");
     }
 
     @Test

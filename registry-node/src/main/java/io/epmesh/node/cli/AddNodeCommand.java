@@ -6,8 +6,10 @@ import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 final class AddNodeCommand implements Command {
+
     private final PeerOptions peer;
     private String node = "";
     private String endpoint = "";
@@ -31,19 +33,28 @@ final class AddNodeCommand implements Command {
                         text -> endpoint = text);
     }
 
-    /// Says what lookups return if the node is registered at another place.
-    private static String hidden(MeshClient client, FullName name) {
+    /// Says what limits the use of the mapping, if anything does.
+    private String remark(MeshClient client, FullName name) {
         try {
-            return client.lookup(name.toString())
-                    .filter(entry -> entry.source() != NodeEntry.Source.MAPPING)
-                    .filter(NodeEntry::conflicting)
-                    .map(entry ->
-                            "; the node is registered, so lookups return %s until it unregisters"
-                                    .formatted(NodeTable.endpoint(entry.address(), entry.port())))
+            Optional<NodeEntry> found = client.lookup(name.toString());
+            if (found.isPresent() && found.get().source() == NodeEntry.Source.MAPPING) {
+                return new MappingReach(client.settings(), client.peers(), MappingReach::resolve)
+                        .remark(name, found.get().address())
+                        .map(sentence -> "\nnote: " + sentence)
+                        .orElse("");
+            }
+            return found.filter(entry -> entry.conflicting() && !override)
+                    .map(AddNodeCommand::registered)
                     .orElse("");
         } catch (MeshClientException e) {
             return ""; // the mapping is added anyway
         }
+    }
+
+    private static String registered(NodeEntry entry) {
+        return "; the node is registered, so lookups return "
+                + NodeTable.endpoint(entry.address(), entry.port())
+                + " until it unregisters\nnote: with --override, other hosts use the mapping";
     }
 
     @Override
@@ -52,9 +63,7 @@ final class AddNodeCommand implements Command {
         PeerLocation address = Arguments.endpoint(endpoint);
         int port = address.port().orElseThrow();
         return peer.write(
-                client ->
-                        "added %s at %s%s"
-                                .formatted(name, endpoint, override ? "" : hidden(client, name)),
+                client -> "added %s at %s%s".formatted(name, endpoint, remark(client, name)),
                 client ->
                         override
                                 ? client.overrideMapping(name.toString(), address.host(), port)

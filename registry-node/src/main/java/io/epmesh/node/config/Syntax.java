@@ -112,7 +112,8 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                                             .filter(t -> !t.isEmpty())
                                             .map(t -> List.of(Path.of(t).toAbsolutePath())));
 
-    static final Syntax<List<InetSocketAddress>> LOOPBACK_PORT =
+    /// A port for this host alone; none if it is off.
+    public static final Syntax<List<InetSocketAddress>> LOOPBACK_PORT =
             new Syntax<>(
                     "off, or ADDRESS:PORT with a loopback address",
                     text -> text.equals(OFF) ? Optional.of(List.of()) : loopback(text));

@@ -2,7 +2,12 @@ package io.epmesh.node.doctor;
 
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
+import io.epmesh.node.config.Syntax;
+import io.epmesh.node.cuts.CutEntry;
+import io.epmesh.node.cuts.Effect;
+import io.epmesh.node.cuts.NodePair;
 import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import java.net.InetAddress;
@@ -31,6 +36,9 @@ final class NodeExamination {
     /// Its host part is a mesh host of this host's peer, so it may be on any host.
     private boolean isOfMeshHost;
 
+    /// The name server of this host's peer.
+    private Optional<InetSocketAddress> dns = Optional.empty();
+
     /// @param epmdPort of this host's peer, and of all hosts
     NodeExamination(FullName node, int epmdPort, Surroundings network) {
         this.node = node;
@@ -48,8 +56,16 @@ final class NodeExamination {
             return findings.all();
         }
         byMesh.ifPresent(to -> greet("distribution port", to, refused()));
-        if (byEpmd.isPresent() && !byEpmd.equals(byMesh)) {
-            byMesh.filter(to -> to.getPort() != byEpmd.get().getPort())
+        boolean answers = findings.all().getLast().isWell();
+        // If a mapped node answers, another port from epmd is a relay's. If it does not, a relay on
+        // this
+        // host cannot reach it either.
+        boolean isBrokenAnyway =
+                isMapped
+                        && !answers
+                        && (isOfMeshHost || host.filter(HostAliases::isAlias).isPresent());
+        if (byEpmd.isPresent() && !byEpmd.equals(byMesh) && !isBrokenAnyway) {
+            byMesh.filter(to -> to.getPort() != byEpmd.get().getPort() && !(isMapped && answers))
                     .ifPresent(to -> differ(to.getPort(), byEpmd.get().getPort()));
             greet("port by epmd", byEpmd.get(), refused());
         }
@@ -100,7 +116,39 @@ final class NodeExamination {
             well("mesh", "%s is at %s".formatted(node, text(found.get())));
         }
         found.filter(NodeEntry::conflicting).ifPresent(it -> conflict());
+        dns =
+                Syntax.LOOPBACK_PORT
+                        .reader()
+                        .apply(peer.value("dns"))
+                        .flatMap(it -> it.stream().findFirst());
+        cuts(hostNames(peer, found));
         return found;
+    }
+
+    private List<String> hostNames(PortOccupant.Peer peer, Optional<NodeEntry> entry) {
+        Optional<String> owner = entry.flatMap(NodeEntry::peer);
+        return peer.peers().stream()
+                .filter(it -> owner.map(it.id()::equals).orElse(it.hosts().contains(node.host())))
+                .flatMap(it -> it.hosts().stream())
+                .toList();
+    }
+
+    private void cuts(List<String> hostNames) {
+        for (CutEntry cut : network.cuts(epmdPort)) {
+            NodePair pair = cut.pair();
+            if (pair.low().matches(node, hostNames) || pair.high().matches(node, hostNames)) {
+                Effect effect = cut.lowToHigh().or(cut.highToLow());
+                String text =
+                        "an order from %s applies between %s and %s: %s"
+                                .formatted(cut.writer(), pair.low(), pair.high(), effect);
+                String advice = "'epmesh cables' shows when it ends, and 'epmesh fix' ends it now";
+                switch (effect) {
+                    case Effect.Open _ -> {}
+                    case Effect.Slow _ -> findings.improvable("cut", text, advice);
+                    case Effect.Stall _, Effect.Reset _ -> wrong("cut", text, advice);
+                }
+            }
+        }
     }
 
     private void conflict() {
@@ -109,7 +157,8 @@ final class NodeExamination {
                 "several entries have that name; lookups return this one",
                 "'epmesh names --match %s' shows them: stop the wrong nodes, or remove a mapping"
                                 .formatted(node)
-                        + " with 'epmesh remove-node %s'".formatted(node));
+                        + " with 'epmesh remove-node %s'".formatted(node)
+                        + "; a mapping that should win needs 'add-node --override'");
     }
 
     /// Whether this host's peer has an open connection from the node, which proves that it runs.
@@ -139,6 +188,22 @@ final class NodeExamination {
 
     private Optional<InetAddress> host() {
         List<InetAddress> addresses = network.resolve(node.host());
+        Optional<InetAddress> byPeer =
+                dns.filter(_ -> addresses.isEmpty() && !isOfMeshHost)
+                        .flatMap(server ->
+                                network.resolveAt(server, node.host()).stream().findFirst());
+        if (byPeer.isPresent()) {
+            findings.improvable(
+                    "host",
+                    "only the mesh knows %s, as %s"
+                            .formatted(node.host(), byPeer.get().getHostAddress()),
+                    "ordinary nodes need 'epmesh env'"
+                            + (HostAliases.isAlias(byPeer.get())
+                                    ? "; they connect through this peer, and lose the"
+                                            + " connection when it ends"
+                                    : ""));
+            return byPeer;
+        }
         if (addresses.isEmpty()) {
             wrong(
                     "host",
@@ -162,6 +227,24 @@ final class NodeExamination {
                 well("epmd", "its host's epmd says port %d".formatted(info.port()));
                 yield Optional.of(new InetSocketAddress(host, info.port()));
             }
+            case EpmdResult.Unavailable _ when HostAliases.isAlias(host) -> {
+                wrong(
+                        "epmd",
+                        "this peer does not listen at %s, which stands for %s"
+                                .formatted(host.getHostAddress(), node.host()),
+                        "let it listen on all addresses (epmd-address, or its socket unit), and"
+                                + " restrict it with epmd-allow instead");
+                yield Optional.empty();
+            }
+            case EpmdResult.NotFound _, EpmdResult.Unavailable _ when isMapped -> {
+                wrong(
+                        "epmd",
+                        "ordinary nodes ask at %s, where no epmd knows '%s'"
+                                .formatted(host.getHostAddress(), node.name()),
+                        "only nodes with -epmd_module epmesh_epmd can use this mapping, unless"
+                                + " the node's own host has that address and a peer");
+                yield Optional.empty();
+            }
             case EpmdResult.NotFound() when entry.isPresent() && !isHere && network.isOwn(host) -> {
                 wrong(
                         "epmd",
@@ -170,6 +253,15 @@ final class NodeExamination {
                         "correct the hosts file or DNS; if '%s' is a mesh host, set mesh-host for"
                                         .formatted(node.host())
                                 + " the peer on this host too");
+                yield Optional.empty();
+            }
+            case EpmdResult.NotFound() when entry.isPresent() -> {
+                wrong(
+                        "epmd",
+                        "the epmd at %s does not know '%s'; other nodes there: %s"
+                                .formatted(host.getHostAddress(), node.name(), others(epmd)),
+                        "check that '%s' resolves to the node's host, and that its peer runs"
+                                .formatted(node.host()));
                 yield Optional.empty();
             }
             case EpmdResult.NotFound() -> {

@@ -1,6 +1,7 @@
 package io.epmesh.node.doctor;
 
 import io.epmesh.epmd.EpmdResult;
+import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.naming.NodeEntry;
 import java.net.InetAddress;
@@ -21,6 +22,12 @@ interface Surroundings {
 
     /// Resolves a host name or an address literal; empty if it is not known.
     List<InetAddress> resolve(String host);
+
+    /// Asks a peer's name server for a host; empty if it does not know it, or does not answer.
+    List<InetAddress> resolveAt(InetSocketAddress server, String host);
+
+    /// Asks the peer at a port of this host for the cuts in force.
+    List<CutEntry> cuts(int port);
 
     /// Whether an address is this host's.
     boolean isOwn(InetAddress address);

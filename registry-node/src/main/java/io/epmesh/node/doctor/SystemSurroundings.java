@@ -3,6 +3,8 @@ package io.epmesh.node.doctor;
 import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.node.cuts.CutEntry;
+import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.kernel.ListeningSockets;
@@ -99,6 +101,25 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
             return List.of();
+        }
+    }
+
+    @Override
+    public List<InetAddress> resolveAt(InetSocketAddress server, String host) {
+        try {
+            return new DnsClient(server).resolve(host);
+        } catch (IOException e) {
+            return List.of(); // nodes would get no address either
+        }
+    }
+
+    @Override
+    public List<CutEntry> cuts(int port) {
+        try (MeshClient client =
+                MeshClient.connect(LOOPBACK.getHostAddress(), port, MeshClient.TIMEOUT)) {
+            return client.cables().cuts();
+        } catch (MeshClientException e) {
+            return List.of(); // it has ended in the meantime
         }
     }
 

@@ -2,6 +2,7 @@ package io.epmesh.node.doctor;
 
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
+import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.naming.NodeEntry;
 import java.net.InetAddress;
@@ -21,6 +22,8 @@ final class FakeSurroundings implements Surroundings {
     PortOccupant atPort = new PortOccupant.Nothing("Connection refused");
     final Map<String, NodeEntry> nodes = new HashMap<>();
     final Map<String, InetAddress> hosts = new HashMap<>();
+    final Map<String, InetAddress> meshHosts = new HashMap<>();
+    final List<CutEntry> cuts = new ArrayList<>();
     final Set<InetAddress> own = new HashSet<>();
     final Set<InetSocketAddress> open = new HashSet<>();
     final Map<Integer, String> holders = new HashMap<>();
@@ -59,6 +62,16 @@ final class FakeSurroundings implements Surroundings {
     @Override
     public List<InetAddress> resolve(String host) {
         return Optional.ofNullable(hosts.get(host)).stream().toList();
+    }
+
+    @Override
+    public List<InetAddress> resolveAt(InetSocketAddress server, String host) {
+        return Optional.ofNullable(meshHosts.get(host)).stream().toList();
+    }
+
+    @Override
+    public List<CutEntry> cuts(int port) {
+        return cuts;
     }
 
     @Override

@@ -6,11 +6,15 @@ import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.config.Setting;
+import io.epmesh.node.cuts.CutEntry;
+import io.epmesh.node.cuts.Effect;
+import io.epmesh.node.cuts.NodePair;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.node.naming.NodePattern;
 import io.epmesh.node.naming.PeerEntry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -264,6 +268,59 @@ class NodeExaminationTest {
         network.greetings.put(relayed, network.greetings.remove(PORT));
         assertThat(findings()).allMatch(Diagnosis::isWell);
         assertThat(findings()).last().extracting(Diagnosis::step).isEqualTo("relay");
+    }
+
+    @Test
+    void run_cutInForce_isWrong() {
+        for (String other : List.of("h2", "h3")) {
+            network.cuts.add(
+                    new CutEntry(
+                            NodePair.of(NodePattern.parse("h1"), NodePattern.parse(other)),
+                            Effect.open(),
+                            Effect.stall(),
+                            Optional.empty(),
+                            "h1",
+                            Instant.EPOCH));
+        }
+        assertThat(wrong())
+                .containsExactly("cut: an order from h1 applies between *@h1 and *@h2: stall");
+    }
+
+    @Test
+    void run_mappingBehindARelay_isWell() {
+        map();
+        network.ports.put(EPMD, found(40000));
+        network.greetings.put(FakeSurroundings.at("192.0.2.2", 40000), network.greetings.get(PORT));
+        assertThat(wrong()).isEmpty();
+    }
+
+    @Test
+    void run_answersButEpmdDoesNotKnowIt_neverSaysThatItIsNotRunning() {
+        network.ports.put(EPMD, new EpmdResult.NotFound());
+        assertThat(findings().toString()).contains("answers there").doesNotContain("not running");
+        map();
+        assertThat(findings().toString())
+                .contains("only nodes with -epmd_module")
+                .doesNotContain("not running");
+    }
+
+    @Test
+    void run_aliasWhereThePeerDoesNotListen_namesTheKey() {
+        map();
+        network.hosts.remove("h2");
+        network.meshHosts.put("h2", InetAddress.ofLiteral("127.200.0.1"));
+        network.atPort =
+                new PortOccupant.Peer(
+                        List.of(new Setting("dns", "127.0.0.1:4373", "default")),
+                        List.of(),
+                        new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
+        assertThat(findings().toString()).contains("epmesh env", "when it ends", "epmd-address");
+    }
+
+    private void map() {
+        network.nodes.put(
+                "b@h2",
+                entry(NodeEntry.Source.MAPPING, NodeEntry.Type.NORMAL, NodeEntry.Protocol.MODERN));
     }
 
     private List<String> wrong() {
