@@ -127,6 +127,23 @@ final class Hosts implements AutoCloseable {
                 : Optional.of("no iptables in a namespace: " + filter.err().strip());
     }
 
+    /// From now on each host knows no name but its own, and asks a name server on its loopback.
+    void forgetNames() throws IOException {
+        for (Host host : hosts) {
+            write(
+                    host,
+                    "hosts",
+                    "127.0.0.1 localhost\n%s %s\n".formatted(host.address(), host.name()));
+            write(host, "resolv.conf", "nameserver 127.0.0.1\n");
+        }
+    }
+
+    /// Writes a file in a host's `/etc`. Running processes see it only if it existed at their
+    /// start.
+    void write(Host host, String file, String text) throws IOException {
+        Files.writeString(ETC.resolve(prefix + host.name()).resolve(file), text);
+    }
+
     private void layWire() throws IOException {
         String wire = prefix + "wire";
         Commands.run("ip", "netns", "add", wire).orFail();

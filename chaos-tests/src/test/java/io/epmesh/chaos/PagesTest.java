@@ -50,7 +50,54 @@ final class PagesTest {
 
     @Test
     void readme() throws Exception {
+        hosts.forgetNames();
         follow(Recipe.read("README.md"));
+    }
+
+    @Test
+    void override() throws Exception {
+        startPeers("");
+        hosts.host(2)
+                .run(
+                        "sh",
+                        "-c",
+                        "iptables -t raw -A PREROUTING ! -i lo -p tcp --dport 9000 -j DROP &&"
+                                + " iptables -t nat -A PREROUTING -p tcp --dport 19000 -j REDIRECT"
+                                + " --to-ports 9000")
+                .orFail();
+        follow("docs/mappings.md", "Adding a mapping");
+    }
+
+    @Test
+    void rabbitMq3_findsItsCluster() throws Exception {
+        RabbitMq.assumeThere();
+        for (Host host : hosts.all()) {
+            RabbitMq.install(host);
+        }
+        hosts.forgetNames();
+        startPeers("");
+        follow("docs/applications.md", "RabbitMQ without a list of hosts");
+    }
+
+    @Test
+    void rabbitMq4_findsItsCluster() throws Exception {
+        for (Host host : hosts.all()) {
+            RabbitMq.installVersion4(host);
+        }
+        hosts.forgetNames();
+        startPeers("");
+        follow(
+                new Recipe(
+                        Recipe.read("docs/applications.md", "RabbitMQ without a list of hosts")
+                                .steps()
+                                .stream()
+                                .map(it ->
+                                        new Recipe.Step(
+                                                it.kind(),
+                                                it.where(),
+                                                it.text().replace(".oldest", ""),
+                                                it.shown()))
+                                .toList()));
     }
 
     @Test
@@ -182,8 +229,8 @@ final class PagesTest {
                         + """
                         ```
                         h1$ epmesh start --key-file mesh.pem %1$s
-                        h2$ epmesh start --key-file mesh.pem --join h1 %1$s
-                        h3$ epmesh start --key-file mesh.pem --join h1 %1$s
+                        h2$ epmesh start --key-file mesh.pem --join 10.0.0.1 %1$s
+                        h3$ epmesh start --key-file mesh.pem --join 10.0.0.1 %1$s
                         ```
                         """
                                 .formatted(options));

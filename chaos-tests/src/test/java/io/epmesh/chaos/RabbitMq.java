@@ -48,16 +48,29 @@ record RabbitMq(Host host, Process process) {
     /// Installs its programs in the workplace of a host, where they read `rabbitmq.conf` and
     /// `rabbitmq-env.conf`. They are for the node named there, or otherwise for `rabbit@HOST`.
     static void install(Host host) throws IOException {
+        install(host, UNPACKED, "");
+    }
+
+    /// Installs RabbitMQ 4 with its own Erlang, or skips the calling test.
+    static void installVersion4(Host host) throws IOException {
+        Path fetched = Peer.ROOT.resolve("target/otp/rabbitmq4");
+        assumeTrue(
+                Files.exists(fetched.resolve("fetched")),
+                "RabbitMQ 4: fetched by bin/verify --long, with micromamba");
+        install(host, fetched.resolve("lib/rabbitmq"), "PATH='%s/bin':$PATH\n".formatted(fetched));
+    }
+
+    private static void install(Host host, Path unpacked, String preamble) throws IOException {
         Path home = prepare(host);
         Workplace workplace = Workplace.of(host);
         for (String program : List.of("rabbitmqctl", "rabbitmq-server", "rabbitmq-diagnostics")) {
-            StringBuilder script = new StringBuilder("#!/bin/sh\n");
+            StringBuilder script = new StringBuilder("#!/bin/sh\n" + preamble);
             surroundings(home)
                     .forEach((name, value) ->
                             script.append("export %s='%s'\n".formatted(name, value)));
             script.append(
                     "export RABBITMQ_CONFIG_FILE='%s/rabbitmq'\n".formatted(host.directory()));
-            script.append("exec '%s/sbin/%s' \"$@\"\n".formatted(UNPACKED, program));
+            script.append("exec '%s/sbin/%s' \"$@\"\n".formatted(unpacked, program));
             workplace.install(program, script.toString());
         }
     }

@@ -30,6 +30,7 @@ final class RecipeRun {
     private static final Pattern PEER = Pattern.compile("(.* )?(bin/)?epmesh (start|takeover).*");
 
     private static final Pattern NODE = Pattern.compile("([A-Z_]+=\\S+ )*erl( .*)?");
+    private static final Pattern EVAL = Pattern.compile("eval \"\\$\\((.*)\\)\"");
     private static final Pattern NAME = Pattern.compile("-s?name ([^@ ]+)");
 
     /// Finds processes by name. Hosts share the machine's processes, so a recipe could kill those
@@ -39,6 +40,9 @@ final class RecipeRun {
     private final Hosts hosts;
     private final Map<String, ErlangNode> nodes = new HashMap<>();
     private final Map<Host, Process> peers = new HashMap<>();
+
+    /// What `eval` has exported on each host, as shell code.
+    private final Map<Host, String> exported = new HashMap<>();
 
     /// @param hosts each has a [Workplace]
     RecipeRun(Hosts hosts) {
@@ -116,15 +120,32 @@ final class RecipeRun {
             peer.onExit().get(START.toSeconds(), TimeUnit.SECONDS);
             return "";
         }
+        Matcher eval = EVAL.matcher(step.text());
+        if (eval.matches()) {
+            exported.put(
+                    host, Commands.run(Workplace.of(host).shell(eval.group(1))).orFail().out());
+            return "";
+        }
+        String command = exported.getOrDefault(host, "") + withAddresses(step.text());
         if (NODE.matcher(step.text()).matches()) {
-            start(host, step.text());
+            start(host, command);
             return "";
         }
         if (PEER.matcher(step.text()).matches()) {
-            serve(host, step.text());
+            serve(host, command);
             return "";
         }
-        return Commands.run(Workplace.of(host).shell(step.text())).orFail().out();
+        return Commands.run(Workplace.of(host).shell(command)).orFail().out();
+    }
+
+    /// Pages say 10.0.0.N for the address of host N.
+    private String withAddresses(String command) {
+        return Pattern.compile("10\\.0\\.0\\.(\\d)")
+                .matcher(command)
+                .replaceAll(it -> {
+                    Host host = host("h" + it.group(1));
+                    return command.startsWith("scp ") ? host.name() : host.address();
+                });
     }
 
     private void start(Host host, String command) throws Exception {

@@ -79,7 +79,10 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
 
     private Optional<String> look(InetSocketAddress client, InetSocketAddress server) {
         List<LocalNode> here =
-                nodes.get().stream().filter(node -> node.address().map(OwnAddresses::containsLiteral).orElse(true)).toList();
+                nodes.get().stream()
+                        .filter(node ->
+                                node.address().map(OwnAddresses::containsLiteral).orElse(true))
+                        .toList();
         Set<Integer> ports =
                 ClientProcess.listensAt(
                         client,

@@ -180,13 +180,14 @@ final class HostExamination {
         }
     }
 
+    /// Mapped hosts without an epmd are reached through the peer even if the relay is off.
     private void relay() {
-        if (!configuration.relay().isOn()) {
-            return;
-        }
         OptionalLong cables =
                 network.cables(
                         configuration.epmd().port(), configuration.host().names().getFirst());
+        if (!configuration.relay().isOn() && cables.orElse(0) == 0) {
+            return;
+        }
         findings.improvable(
                 "relay",
                 "connections between nodes that end if this peer stops: "

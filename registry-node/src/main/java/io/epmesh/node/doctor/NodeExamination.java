@@ -10,6 +10,7 @@ import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.node.naming.PeerEntry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -35,6 +36,9 @@ final class NodeExamination {
 
     /// Its host part is a mesh host of this host's peer, so it may be on any host.
     private boolean isOfMeshHost;
+
+    /// It has registered from an address that is not its peer's, where no epmd is expected.
+    private boolean isInContainer;
 
     /// The name server of this host's peer.
     private Optional<InetSocketAddress> dns = Optional.empty();
@@ -122,7 +126,17 @@ final class NodeExamination {
                         .apply(peer.value("dns"))
                         .flatMap(it -> it.stream().findFirst());
         cuts(hostNames(peer, found));
+        isInContainer = found.filter(it -> isBehind(peer.peers(), it)).isPresent();
         return found;
+    }
+
+    private static boolean isBehind(List<PeerEntry> peers, NodeEntry entry) {
+        return peers.stream()
+                .filter(it -> entry.peer().equals(Optional.of(it.id())))
+                .anyMatch(it ->
+                        !it.advertise().contains(entry.address())
+                                && !it.hosts().contains(entry.address())
+                                && !it.hosts().contains(entry.node().host()));
     }
 
     private List<String> hostNames(PortOccupant.Peer peer, Optional<NodeEntry> entry) {
@@ -234,6 +248,13 @@ final class NodeExamination {
                                 .formatted(host.getHostAddress(), node.host()),
                         "let it listen on all addresses (epmd-address, or its socket unit), and"
                                 + " restrict it with epmd-allow instead");
+                yield Optional.empty();
+            }
+            case EpmdResult.Unavailable _ when isInContainer -> {
+                findings.improvable(
+                        "epmd",
+                        "%s has no epmd, as is usual for a container".formatted(node.host()),
+                        "only nodes with -epmd_module epmesh_epmd reach the node");
                 yield Optional.empty();
             }
             case EpmdResult.NotFound _, EpmdResult.Unavailable _ when isMapped -> {

@@ -9,6 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.pcollections.ConsPStack;
 import org.pcollections.PStack;
 
@@ -50,7 +51,8 @@ public final class BoundAddresses {
                         .filter(it -> nodes.holds(it) && OwnAddresses.contains(it.source()))
                         .toList();
         if (!batch.isEmpty()) {
-            ListeningSockets.read()
+            ListeningSockets.read(
+                            batch.stream().map(it -> it.info().port()).collect(Collectors.toSet()))
                     .ifPresent(sockets ->
                             batch.forEach(it -> found(it, sockets.at(it.info().port()))));
         }

@@ -317,6 +317,29 @@ class NodeExaminationTest {
         assertThat(findings().toString()).contains("epmesh env", "when it ends", "epmd-address");
     }
 
+    @Test
+    void run_nodeInAContainerWithoutEpmd_isWell() {
+        PeerEntry owner =
+                new PeerEntry(
+                        self().id(),
+                        List.of("machine"),
+                        PeerEntry.State.UP,
+                        List.of("192.0.2.9"),
+                        4369,
+                        "192.0.2.9:4370",
+                        "1",
+                        1,
+                        1,
+                        Optional.empty(),
+                        false);
+        network.atPort =
+                new PortOccupant.Peer(
+                        List.of(), List.of(owner), ((PortOccupant.Peer) network.atPort).status());
+        network.nodes.put("b@h2", entry(9100, NodeEntry.State.UP, Optional.of(owner.id())));
+        network.ports.clear();
+        assertThat(wrong()).isEmpty();
+    }
+
     private void map() {
         network.nodes.put(
                 "b@h2",
