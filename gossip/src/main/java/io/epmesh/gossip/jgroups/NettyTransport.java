@@ -10,10 +10,14 @@ import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import org.jgroups.Address;
 import org.jgroups.Message;
 import org.jgroups.PhysicalAddress;
+import org.jgroups.Version;
 import org.jgroups.protocols.NoBundler;
 import org.jgroups.protocols.TP;
 import org.jgroups.stack.IpAddress;
@@ -37,6 +41,7 @@ final class NettyTransport extends TP implements AutoCloseable {
     private final GossipPort port;
     private final InetSocketAddress listens;
     private final LongAdder refused = new LongAdder();
+    private final Set<Short> foreignVersions = new HashSet<>(); // owned by the event loop
 
     /// Binds the port. It accepts connections once the channel is connected.
     ///
@@ -59,6 +64,7 @@ final class NettyTransport extends TP implements AutoCloseable {
         setBindAddress(port.address().getAddress());
         setBindPort(port.address().getPort());
         setPortRange(0);
+        setErgonomics(false); // or a large view would enlarge a thread pool that nothing uses
         setBundler(new Framer());
         setTimeServiceInterval(CLOCK_MILLIS);
         message_processing_policy = null; // or JGroups replaces ours
@@ -97,7 +103,7 @@ final class NettyTransport extends TP implements AutoCloseable {
     /// Accepts any address that the sender has used for this peer, such as a mapped port or a
     /// second address of the host.
     @Override
-    public boolean unicastDestMismatch(org.jgroups.Address to) {
+    public boolean unicastDestMismatch(Address to) {
         return !(to instanceof PhysicalAddress) && super.unicastDestMismatch(to);
     }
 
@@ -113,11 +119,31 @@ final class NettyTransport extends TP implements AutoCloseable {
 
     @Override
     public void sendUnicast(PhysicalAddress to, byte[] data, int offset, int length) {
-        if (to instanceof IpAddress ip) {
-            port.explore(
-                    new InetSocketAddress(ip.getIpAddress(), ip.getPort()),
-                    Arrays.copyOfRange(data, offset, offset + length));
+        port.explore(socketAddress(to), Arrays.copyOfRange(data, offset, offset + length));
+    }
+
+    /// Converts a physical address.
+    static InetSocketAddress socketAddress(Address physical) {
+        IpAddress ip = (IpAddress) physical;
+        return new InetSocketAddress(ip.getIpAddress(), ip.getPort());
+    }
+
+    /// JGroups accepts only its own minor release. Its neighbours must pass too, or hosts could not
+    /// be upgraded one by one.
+    @Override
+    protected boolean versionMatch(short version, Address sender) {
+        boolean neighbour =
+                Version.getMajor(version) == Version.getMajor()
+                        && Math.abs(Version.getMinor(version) - Version.getMinor()) <= 1;
+        if (!neighbour) {
+            refused.increment();
+            if (foreignVersions.add(version)) {
+                log.warn(
+                        "gossip: a peer uses JGroups %s (expected: a minor release next to %s)",
+                        Version.print(version), Version.printVersion());
+            }
         }
+        return neighbour;
     }
 
     /// Whether a frame is a single message of a type that peers send. The others are not needed,
@@ -144,7 +170,13 @@ final class NettyTransport extends TP implements AutoCloseable {
             message.setDest(new IpAddress(peer.get().listens()));
             var out = new ByteArrayDataOutputStream(TYPE_AT + Short.BYTES + message.size());
             Util.writeMessage(message, out, false);
-            port.send(peer.get(), Arrays.copyOf(out.buffer(), out.position()));
+            byte[] frame = Arrays.copyOf(out.buffer(), out.position());
+            if (peer.get().listens().equals(listens)) {
+                // A predecessor, or a peer behind another NAT: dialling would reach this peer.
+                port.sendIfConnected(peer.get(), frame);
+            } else {
+                port.send(peer.get(), frame);
+            }
         }
     }
 

@@ -79,6 +79,11 @@ final class Connections implements Connection.Owner {
         route.ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
     }
 
+    /// Sends to a peer without dialling.
+    void sendIfConnected(Destination to, byte[] frame) {
+        routes.to(to).ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
+    }
+
     /// Sends to any peer at an address. A load balancer may lead each connection to another peer,
     /// so the address is dialled again unless an answer may still be on its way.
     void explore(InetSocketAddress address, byte[] frame) {

@@ -173,6 +173,14 @@ public final class GossipPort implements AutoCloseable {
         handOver(frame, () -> connections.send(to, frame));
     }
 
+    /// Sends a frame like [#send], but never dials.
+    ///
+    /// @param to the receiver
+    /// @param frame 1 byte to 1 MiB; must not be changed afterwards
+    public void sendIfConnected(Destination to, byte[] frame) {
+        handOver(frame, () -> connections.sendIfConnected(to, frame));
+    }
+
     /// Sends a frame to any peer that an address leads to, like [#send].
     ///
     /// @param address resolved

@@ -4,10 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.transport.Destination;
+import io.epmesh.gossip.transport.Hello;
+import java.io.DataOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.HexFormat;
+import java.util.List;
 import org.jgroups.Address;
 import org.jgroups.Message;
+import org.jgroups.Version;
 import org.jgroups.protocols.TP;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.ExtendedUUID;
@@ -18,6 +24,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NettyTransportTest {
     private static final PeerId PEER = new PeerId(-1, 7);
+
+    /// A message, without the version before it and its one byte of payload.
+    private static final String PACKET =
+            "00000003001010047f000001000100000c000000000000000200000000000000"
+                    + "02000101701e0000000000000002000000000000000200000000000000010000"
+                    + "7f00000100010039003c0004746573740000000001";
 
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.1", "2001:db8::1"})
@@ -57,6 +69,29 @@ class NettyTransportTest {
     @Test
     void frame_tooShort_isRefused() {
         assertThat(NettyTransport.isExpected(new byte[4])).isFalse();
+    }
+
+    /// The packet is one of release 5.5, so this also fails if a release of JGroups changes its
+    /// form.
+    @Test
+    void packet_ofANeighbouringMinorRelease_isAccepted() throws Exception {
+        try (TestPeer peer = TestPeer.start(1);
+                Socket socket = new Socket(peer.address().getAddress(), peer.address().getPort())) {
+            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+            out.write(HexFormat.of().parseHex("45504d4701010000"));
+            out.writeLong(Hello.mesh("test"));
+            out.write(new byte[24]);
+            for (int ahead : List.of(2, -1, 0, 1)) {
+                byte[] packet = HexFormat.of().parseHex(PACKET);
+                out.writeInt(Short.BYTES + packet.length + 1);
+                out.writeShort(Version.encode(Version.major, Version.minor + ahead, 0));
+                out.write(packet);
+                out.write('b' + ahead);
+            }
+            peer.awaitReceived("c", () -> {});
+            assertThat(peer.received()).containsExactly("a", "b", "c");
+            assertThat(peer.network.refused()).isOne();
+        }
     }
 
     private static byte[] frame(int flags, short type) {

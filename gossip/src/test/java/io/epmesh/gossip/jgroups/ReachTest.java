@@ -2,6 +2,7 @@ package io.epmesh.gossip.jgroups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.gossip.transport.Warnings;
 import java.io.IOException;
@@ -41,6 +42,22 @@ class ReachTest {
             three.awaitReceived("three", () -> hub.send(three.id, "three"));
             two.awaitReceived("again", () -> hub.send(two.id, "again"));
             assertThat(three.received()).containsOnly("three");
+        }
+    }
+
+    @Test
+    void predecessor_atThisPeersAddress_isNotDialled() throws Exception {
+        try (PortForward own = new PortForward();
+                TestPeer hub = TestPeer.start(1);
+                TestPeer peer =
+                        TestPeer.behind(own.address(), 2, Optional.empty(), hub.address())) {
+            own.lead(peer.address());
+            peer.awaitMembers(2).network.learn(new PeerId(9, 9), 1, own.address());
+            for (String round : List.of("a", "b", "c")) {
+                peer.send(new PeerId(9, 9), "ghost");
+                hub.awaitReceived(round, () -> peer.send(hub.id, round));
+            }
+            assertThat(own.connections()).isZero();
         }
     }
 
