@@ -87,6 +87,18 @@ otp_fetch_promtool() {
         otp_unpack_own prometheus prometheus
 }
 
+# PostgreSQL. Installing its package would start a server, so only its libraries are installed.
+otp_fetch_postgresql() {
+    local otp=$1 server client libraries
+    [[ ! -d $otp/postgresql ]] || return 0
+    server=$(apt-cache depends postgresql | grep -Eom 1 'postgresql-[0-9]+') || return
+    client=${server/-/-client-}
+    mapfile -t libraries < <(apt-cache depends "$server" "$client" |
+        sed -n 's/^ *Depends: \(lib.*\)$/\1/p' | grep -v llvm | sort -u)
+    dpkg -s "${libraries[@]}" >/dev/null 2>&1 || debian_install "${libraries[@]}" || return
+    otp_unpack_own "$server $client" postgresql
+}
+
 # RabbitMQ, with its scripts in $otp/rabbitmq/sbin. Installing its package would start it.
 otp_fetch_rabbitmq() {
     local otp=$1

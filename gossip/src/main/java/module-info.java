@@ -9,6 +9,8 @@ module io.epmesh.gossip {
     requires transitive io.netty.transport;
     requires io.netty.transport.classes.epoll;
     requires java.logging;
+    requires java.naming;
+    requires java.sql;
     requires org.jgroups;
     requires transitive org.pcollections; // snapshots hand out persistent maps
 

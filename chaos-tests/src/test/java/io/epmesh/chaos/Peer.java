@@ -120,9 +120,11 @@ final class Peer implements AutoCloseable {
                 .start();
     }
 
-    /// `bin/epmesh` of the source tree with these arguments.
+    /// `bin/epmesh` of the source tree, or of a package, with these arguments.
     static String[] commandLine(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(ROOT.resolve("bin/epmesh").toString()));
+        List<String> command =
+                new ArrayList<>(
+                        List.of(System.getProperty("epmesh.launcher", ROOT + "/bin/epmesh")));
         command.addAll(List.of(arguments));
         return command.toArray(String[]::new);
     }

@@ -4,7 +4,6 @@ import io.epmesh.gossip.JoinProblem;
 import io.epmesh.gossip.JoinTarget;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.transport.Destination;
 import io.epmesh.gossip.transport.GossipPort;
 import io.epmesh.gossip.transport.Hello;
 import io.epmesh.gossip.transport.KeyFile;
@@ -24,11 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jgroups.Address;
-import org.jgroups.JChannel;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 
-/// A [Network] over a JGroups channel: [NettyTransport] at the bottom, [MembershipProtocol] on top.
+/// A [Network] over a JGroups channel ([GossipChannel]).
 ///
 /// The thread `gossip-join` owns the channel from the first attempt to listen until it is closed.
 /// This thread and the event loop of the [GossipPort] call the listener, which may only enqueue.
@@ -130,7 +128,10 @@ public final class JGroupsNetwork implements Network {
     /// {@return the addresses of the hosts that `join` names, as far as they are resolved}
     public List<InetAddress> namedHosts() {
         return seeds
-                .of(it -> it instanceof JoinTarget.Peer || it instanceof JoinTarget.DnsName)
+                .of(it ->
+                        it instanceof JoinTarget.Peer
+                                || it instanceof JoinTarget.DnsName
+                                || it instanceof JoinTarget.Service)
                 .stream()
                 .map(InetSocketAddress::getAddress)
                 .toList();
@@ -238,17 +239,11 @@ public final class JGroupsNetwork implements Network {
             book.listens(bottom.listens());
             bound.accept(bottom.listens());
             MembershipProtocol top = new MembershipProtocol(book, listener);
-            try (JChannel channel = new JChannel(bottom, top)) {
-                Address own =
-                        PeerAddress.of(
-                                new Destination(
-                                        settings.self(), settings.incarnation(), bottom.listens()));
-                channel.name(settings.self().toString()).addAddressGenerator(() -> own);
-                channel.connect(settings.meshName());
+            try (GossipChannel channel = new GossipChannel(settings, bottom, top, seeds)) {
                 joined = top;
                 listener.listens();
                 warnings.joined();
-                stay(place, bottom.port(), beacons, memory);
+                stay(place, channel, bottom.port(), beacons, memory);
             } finally {
                 joined = null;
             }
@@ -284,28 +279,36 @@ public final class JGroupsNetwork implements Network {
             return null;
         }
         try {
-            return Beacons.start(
-                    new Beacon(
-                            true,
-                            port.address().getPort(),
-                            Hello.mesh(settings.meshName()),
-                            settings.self()),
-                    port.address().getAddress(),
-                    target.get().port(),
-                    Optional.ofNullable(keyFile).map(KeyFile::key),
-                    new Beacons.Mesh(
-                            peer -> book.living().contains(peer),
-                            heard -> seeds.offer(target.get(), heard)));
+            Beacons started =
+                    Beacons.start(
+                            new Beacon(
+                                    true,
+                                    port.address().getPort(),
+                                    Hello.mesh(settings.meshName()),
+                                    settings.self()),
+                            port.address().getAddress(),
+                            target.get().port(),
+                            Optional.ofNullable(keyFile).map(KeyFile::key),
+                            new Beacons.Mesh(
+                                    peer -> book.living().contains(peer),
+                                    heard -> seeds.offer(target.get(), heard)));
+            problems.works(target.get().label());
+            return started;
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "join: multicast is not available: {0}", e.getMessage());
+            problems.fails(
+                    new JoinProblem(
+                            target.get().label(),
+                            "is not available: " + e.getMessage(),
+                            "name hosts in join instead"));
             return null;
         }
     }
 
-    /// Applies new keys while this peer is a member. Returns on [#close], or when its address has
-    /// changed.
+    /// Applies new keys and views while this peer is a member. Returns on [#close], or when its
+    /// address has changed.
     private void stay(
             JGroupsSettings.Place place,
+            GossipChannel channel,
             GossipPort port,
             @Nullable Beacons beacons,
             Optional<RememberedPeers> memory)
@@ -321,6 +324,7 @@ public final class JGroupsNetwork implements Network {
                 }
                 LOG.log(Level.INFO, "gossip: the key file has changed; using the new key");
             }
+            channel.refresh();
             if (!book.living().isEmpty()) {
                 inCompanyAt = System.nanoTime();
                 problems.joined();

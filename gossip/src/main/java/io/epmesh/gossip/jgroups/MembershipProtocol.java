@@ -3,10 +3,13 @@ package io.epmesh.gossip.jgroups;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.transport.Destination;
 import java.util.Arrays;
+import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
+import org.jgroups.Event;
 import org.jgroups.Message;
 import org.jgroups.Message.Flag;
+import org.jgroups.View;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.protocols.TCPPING;
 import org.jgroups.stack.Protocol;
@@ -21,10 +24,27 @@ final class MembershipProtocol extends Protocol {
 
     private final AddressBook book;
     private final Network.Listener listener;
+    private long views; // owned by the thread gossip-join
 
     MembershipProtocol(AddressBook book, Network.Listener listener) {
         this.book = book;
         this.listener = listener;
+    }
+
+    /// Hands the living members down, with this peer as the view's creator.
+    void installView() {
+        Stream<Address> others =
+                book.living().stream()
+                        .flatMap(peer -> book.find(peer).stream())
+                        .map(PeerAddress::of);
+        views++;
+        down(
+                new Event(
+                        Event.VIEW_CHANGE,
+                        new View(
+                                local_addr,
+                                views,
+                                Stream.concat(Stream.of(local_addr), others).toList())));
     }
 
     /// Sends to a [PeerAddress], or to any peer at an `IpAddress`. Never blocks.

@@ -30,7 +30,8 @@ public enum ConfigurationKey {
             "ADDRESS[:PORT]",
             null,
             "where other peers reach this one, behind NAT or in containers"),
-    JOIN("LIST", null, "peers to join: HOST[:PORT],…, dns:NAME[:PORT] or multicast[:PORT]"),
+    JOIN("LIST", null, "peers to join: HOST[:PORT],…, dns:, srv:, file:, jdbc: or multicast"),
+    JOIN_PASSWORD_FILE("FILE", null, "the password for a database in join"),
     KEY_FILE("FILE", null, "the mesh's shared key, made by 'epmesh keys new'"),
     INSECURE_GOSSIP("BOOLEAN", null, "allow gossip in clear text beyond loopback"),
     OPERATOR_FILE(

@@ -78,7 +78,9 @@ final class ConfigurationReader {
                         ConfigurationKey.GOSSIP_PORT,
                         "" + Configuration.GOSSIP_PORT,
                         Syntax.LISTEN_PORT);
-        List<JoinTarget> join = value(ConfigurationKey.JOIN, Syntax.NONE, Syntax.join(port));
+        Optional<Path> password = file(ConfigurationKey.JOIN_PASSWORD_FILE);
+        List<JoinTarget> join =
+                value(ConfigurationKey.JOIN, Syntax.NONE, Syntax.join(port, password));
         Optional<Path> keyFile = file(ConfigurationKey.KEY_FILE);
         boolean insecure = value(ConfigurationKey.INSECURE_GOSSIP, "false", Syntax.BOOLEAN);
         boolean hasConsent = insecure || keyFile.isPresent();

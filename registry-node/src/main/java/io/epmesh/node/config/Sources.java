@@ -169,6 +169,12 @@ public final class Sources {
     static Setting given(ConfigurationKey key, String text, String origin)
             throws ConfigurationException {
         String value = TextFile.plain(text).strip();
+        // Checked first, since other messages and 'config show' repeat the value.
+        if (key == ConfigurationKey.JOIN && value.matches("(?is).*(password=|://[^/][^?]*@).*")) {
+            throw new ConfigurationException(
+                    "join: a URL contains credentials (expected: ?user=NAME in the URL, and the"
+                            + " password in join-password-file; from %s)".formatted(origin));
+        }
         Matcher quoted = QUOTED.matcher(value);
         String meant = quoted.matches() ? quoted.group(1).strip() : value;
         if (HAS_MARK.matcher(meant).find()) {

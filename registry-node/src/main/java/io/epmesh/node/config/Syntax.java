@@ -189,14 +189,20 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                 : Optional.empty();
     }
 
-    static Syntax<List<JoinTarget>> join(int gossipPort) {
+    static Syntax<List<JoinTarget>> join(int gossipPort, Optional<Path> passwordFile) {
         int standard = gossipPort == 0 ? Configuration.GOSSIP_PORT : gossipPort;
         return new Syntax<>(
-                "none, or HOST[:PORT], dns:NAME[:PORT] or multicast[:PORT], separated by commas",
+                "none, or HOST[:PORT], dns:NAME[:PORT], srv:NAME, file:/DIRECTORY,"
+                        + " jdbc:postgresql://HOST[:PORT]/DATABASE[?user=NAME] or"
+                        + " multicast[:PORT], separated by commas",
                 text ->
                         text.equals(NONE)
                                 ? Optional.of(List.of())
-                                : list(text, item -> target(item, standard)));
+                                : list(
+                                        text,
+                                        item ->
+                                                source(item, passwordFile)
+                                                        .or(() -> target(item, standard))));
     }
 
     /// Where others connect. Port 0 means the port that will be bound.
@@ -316,6 +322,20 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
         } catch (IllegalArgumentException notAnAddress) {
             return Optional.empty();
         }
+    }
+
+    /// `srv:4370` and `file:4370` are hosts with a port.
+    private static Optional<JoinTarget> source(String text, Optional<Path> passwordFile) {
+        String rest = text.substring(text.indexOf(':') + 1);
+        if (text.matches("srv:(?![0-9]+$)[\\w-][\\w.-]{0,252}")) {
+            return Optional.of(new JoinTarget.Service(rest));
+        }
+        if (text.startsWith("file:/")) {
+            return Optional.of(new JoinTarget.Directory(Path.of(rest)));
+        }
+        return text.matches("jdbc:postgresql://[^/?]+/[^/?]+([?].*)?")
+                ? Optional.of(new JoinTarget.Database(text, passwordFile))
+                : Optional.empty();
     }
 
     private static Optional<JoinTarget> target(String text, int standardPort) {

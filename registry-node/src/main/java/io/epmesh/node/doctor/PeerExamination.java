@@ -40,7 +40,11 @@ final class PeerExamination {
             switch (target) {
                 case JoinTarget.Peer(String host, int port) -> seed(host, port, key);
                 case JoinTarget.DnsName(String name, int port) -> seed(name, port, key);
-                case JoinTarget.Multicast _ -> {} // those that answer are among the peers
+                // Only the peer asks these; see joinProblems.
+                case JoinTarget.Service _,
+                        JoinTarget.Directory _,
+                        JoinTarget.Database _,
+                        JoinTarget.Multicast _ -> {}
             }
         }
     }
@@ -122,6 +126,12 @@ final class PeerExamination {
             String step = "join " + problem.target();
             if (!faulty.contains(step)) {
                 wrong(step, problem.text(), problem.advice());
+            }
+        }
+        for (JoinTarget target : configuration.gossip().join()) {
+            String step = "join " + target.label();
+            if (findings.all().stream().map(Diagnosis::step).noneMatch(step::equals)) {
+                well(step, "the peer reports no problem");
             }
         }
     }
@@ -207,7 +217,11 @@ final class PeerExamination {
                                     case JoinTarget.Peer(String host, int _) -> isElsewhere(host);
                                     case JoinTarget.DnsName(String name, int _) ->
                                             isElsewhere(name);
-                                    case JoinTarget.Multicast _ -> true;
+                                    case JoinTarget.Service _,
+                                            JoinTarget.Directory _,
+                                            JoinTarget.Database _,
+                                            JoinTarget.Multicast _ ->
+                                            true;
                                 });
         if (hasSeeds) {
             wrong(

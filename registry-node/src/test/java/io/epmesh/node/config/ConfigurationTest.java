@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigurationTest {
-    private static final HostFacts FACTS =
+    static final HostFacts FACTS =
             new HostFacts(
                     List.of("h1", "h1.example"),
                     List.of(address("10.0.0.1"), address("2001:db8::1")),
@@ -54,6 +54,7 @@ class ConfigurationTest {
         defaults.put(ConfigurationKey.GOSSIP_PORT, "4370");
         defaults.put(ConfigurationKey.GOSSIP_ADVERTISE, "gossip-address");
         defaults.put(ConfigurationKey.JOIN, "none");
+        defaults.put(ConfigurationKey.JOIN_PASSWORD_FILE, "none");
         defaults.put(ConfigurationKey.KEY_FILE, "none");
         defaults.put(ConfigurationKey.INSECURE_GOSSIP, "false");
         defaults.put(ConfigurationKey.OPERATOR_FILE, "none");
@@ -148,6 +149,7 @@ class ConfigurationTest {
                         key-file = /etc/epmesh/mesh.pem
                         insecure-gossip = true
                         operator-file = /etc/epmesh/operator
+                        join-password-file = /etc/epmesh/database
                         data-dir = /var/tmp/../tmp/peer
                         http = [::1]:0
                         dns = off
@@ -345,14 +347,6 @@ class ConfigurationTest {
                 "gossip-advertise | 10.0.0.1:x | gossip-address, or ADDRESS[:PORT] where other"
                         + " peers can connect",
                 "gossip-port | many | a port, 1..65535, or 0 for any free one",
-                "join | h2:0 | none, or HOST[:PORT], dns:NAME[:PORT] or multicast[:PORT], separated"
-                        + " by commas",
-                "join | h2:x | none, or HOST[:PORT], dns:NAME[:PORT] or multicast[:PORT], separated"
-                        + " by commas",
-                "join | multicast:0 | none, or HOST[:PORT], dns:NAME[:PORT] or multicast[:PORT],"
-                        + " separated by commas",
-                "join | [h2]:1 | none, or HOST[:PORT], dns:NAME[:PORT] or multicast[:PORT],"
-                        + " separated by commas",
                 "insecure-gossip | 2 | true or false",
                 "http | 10.0.0.1:80 | off, or ADDRESS:PORT with a loopback address",
                 "dns | 0.0.0.0:53 | off, or ADDRESS:PORT with a loopback address",

@@ -1,0 +1,72 @@
+package io.epmesh.chaos;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A dnsmasq on the first host, which all hosts ask. It ends with its host.
+final class NameServer {
+    /// Has an SRV record for each host, with its [#port].
+    static final String SERVICE = "_epmesh._tcp.fleet.test";
+
+    /// Has the address of the first host, until [#point].
+    static final String SEED = "seed.fleet.test";
+
+    private final Host host;
+    private final Process process;
+
+    NameServer(Hosts hosts) throws IOException {
+        host = hosts.host(1);
+        assumeTrue(host.run("dnsmasq", "--version").exit() == 0, "dnsmasq is not installed");
+        writeSeed(host);
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "dnsmasq",
+                                "--keep-in-foreground",
+                                "--user=root",
+                                "--pid-file=",
+                                "--conf-file=/dev/null",
+                                "--no-resolv",
+                                "--no-hosts",
+                                "--local=/test/",
+                                "--log-queries",
+                                "--log-facility=" + log(),
+                                "--addn-hosts=" + host.directory().resolve("seed")));
+        for (Host each : hosts.all()) {
+            command.add("--host-record=%s.fleet.test,%s".formatted(each, each.address()));
+            command.add("--srv-host=%s,%s.fleet.test,%d".formatted(SERVICE, each, port(each)));
+            Path etc = Path.of("/etc/netns").resolve(each.entry().network().getFileName());
+            Files.writeString(etc.resolve("resolv.conf"), "nameserver " + host.address() + "\n");
+        }
+        process = host.process(command.toArray(String[]::new)).start();
+        Await.within(Mesh.SETTLED, () -> host.run("getent", "hosts", SEED).orFail());
+    }
+
+    /// Differs from host to host, as under a scheduler.
+    static int port(Host host) {
+        return 20_000 + Integer.parseInt(host.name().substring(1));
+    }
+
+    void point(Host seed) throws IOException {
+        writeSeed(seed);
+        host.signal("HUP", process);
+    }
+
+    /// The queries that it has received.
+    long queries() throws IOException {
+        return Files.readAllLines(log()).stream().filter(it -> it.contains("query[")).count();
+    }
+
+    private void writeSeed(Host seed) throws IOException {
+        Files.writeString(host.directory().resolve("seed"), seed.address() + " " + SEED + "\n");
+    }
+
+    private Path log() {
+        return host.directory().resolve("dns.log");
+    }
+}

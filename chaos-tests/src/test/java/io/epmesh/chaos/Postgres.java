@@ -1,0 +1,103 @@
+package io.epmesh.chaos;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+
+/// Debian's PostgreSQL on a host, with the user `app`. It ends with its host.
+final class Postgres {
+    static final String PASSWORD = "s3cret & 'more'";
+
+    private final Host host;
+    private final Path programs = programs();
+    private final Path data;
+
+    /// Starts a server. Skips the calling test if there is no PostgreSQL.
+    Postgres(Host host) throws IOException {
+        this.host = host;
+        this.data = host.directory().resolve("postgres");
+        Files.writeString(passwordFile(), PASSWORD + "\n");
+        Files.setPosixFilePermissions(passwordFile(), PosixFilePermissions.fromString("rw-------"));
+        run("initdb", "--no-sync", "--no-locale", "-U", "app", "--pwfile", "" + passwordFile());
+        Files.writeString(
+                data.resolve("pg_hba.conf"),
+                "local all all trust\nhost all all all scram-sha-256\n");
+        Files.writeString(
+                data.resolve("postgresql.conf"),
+                """
+                listen_addresses = '%s'
+                unix_socket_directories = '%s'
+                dynamic_shared_memory_type = mmap
+                log_statement = all
+                jit = off
+                """
+                        .formatted(host.address(), data));
+        start();
+    }
+
+    private static Path programs() throws IOException {
+        for (Path root : List.of(Peer.ROOT.resolve("target/otp/postgresql"), Path.of("/"))) {
+            Path versions = root.resolve("usr/lib/postgresql");
+            if (Files.isDirectory(versions)) {
+                try (Stream<Path> servers =
+                        Files.find(versions, 3, (file, _) -> file.endsWith("initdb"))) {
+                    Optional<Path> found = servers.findFirst().map(Path::getParent);
+                    if (found.isPresent()) {
+                        return found.get();
+                    }
+                }
+            }
+        }
+        return Assumptions.abort("PostgreSQL is not installed; bin/verify fetches it");
+    }
+
+    String url() {
+        return "jdbc:postgresql://%s/postgres?user=app".formatted(host.name());
+    }
+
+    Path passwordFile() {
+        return host.directory().resolve("password");
+    }
+
+    void start() {
+        run("pg_ctl", "start", "--log", data + "/log");
+    }
+
+    void stop() {
+        run("pg_ctl", "stop");
+    }
+
+    /// Runs a statement, and returns its rows.
+    List<String> sql(String statement) {
+        return run("psql", "-XAt", "-h", "" + data, "-c", statement, "postgres", "app")
+                .lines()
+                .toList();
+    }
+
+    /// The statements that it has run.
+    long statements() throws IOException {
+        return Files.readAllLines(data.resolve("log")).stream()
+                .filter(it -> it.matches(".*LOG: +(execute|statement).*"))
+                .count();
+    }
+
+    /// PostgreSQL refuses to run as root, so root gets another number.
+    private String run(String program, String... arguments) {
+        Stream<String> start =
+                Stream.of(
+                        "env",
+                        "PGDATA=" + data,
+                        "unshare",
+                        "--map-user=65534",
+                        "--map-group=65534",
+                        "" + programs.resolve(program));
+        return host.run(Stream.concat(start, Stream.of(arguments)).toArray(String[]::new))
+                .orFail()
+                .out();
+    }
+}

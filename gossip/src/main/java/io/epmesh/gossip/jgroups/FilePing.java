@@ -1,0 +1,182 @@
+package io.epmesh.gossip.jgroups;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.epmesh.gossip.PeerId;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLEncoder;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jgroups.Address;
+import org.jgroups.View;
+import org.jgroups.protocols.FILE_PING;
+import org.jgroups.protocols.PingData;
+
+/// `join = file:DIRECTORY`: JGroups' `FILE_PING`, with one file for each coordinator of a [Roster].
+///
+/// JGroups would touch the directory on the threads that start the channel and install views, and
+/// only log its failures. Here only [#find] touches it.
+final class FilePing extends FILE_PING implements Source, Roster.Store {
+    private static final Pattern LINE =
+            Pattern.compile(
+                    "[!-~]+[ \t]+%s[ \t]+%s[ \t]+[TF]"
+                            .formatted(Roster.UUID_PATTERN, Roster.ADDRESS_PATTERN));
+    private static final int MAX_BYTES = 128 * Roster.MAX_ENTRIES;
+
+    private final Roster roster = new Roster(this, System::nanoTime);
+    private final Path root;
+    private final Path directory;
+    private final Path own;
+    private final Map<Path, List<PingData>> files = new HashMap<>(); // as last listed
+
+    FilePing(Path root, String meshName, PeerId self) {
+        this.root = root;
+        this.directory =
+                root.resolve(URLEncoder.encode(meshName, ISO_8859_1).replaceFirst("^[.]", "%2E"));
+        this.own = directory.resolve(self + SUFFIX);
+        registerShutdownHook(false);
+    }
+
+    @Override
+    protected void createRootDir() {}
+
+    /// The next coordinator removes this peer's entry.
+    @Override
+    public void stop() {}
+
+    @Override
+    protected void handleView(View current, View before, boolean coordinatorChanged) {
+        roster.view(current);
+    }
+
+    @Override
+    public Found find() throws IOException {
+        return roster.find();
+    }
+
+    @Override
+    public int turns() {
+        return roster.turns();
+    }
+
+    @Override
+    public String advice() {
+        return "mount the directory, let the peer's user write there (with systemd:"
+                + " ReadWritePaths), and delete files that no peer has written";
+    }
+
+    @Override
+    public Roster.Listing list() throws IOException {
+        if (!Files.isDirectory(root)) {
+            throw new IOException("no such directory");
+        }
+        files.clear();
+        List<Path> flawed = new ArrayList<>();
+        long room = MAX_BYTES;
+        for (Path file : lists()) {
+            try {
+                long size = Files.size(file);
+                if (size > room || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                    flawed.add(file);
+                    continue;
+                }
+                room -= size;
+                if (!load(file)) {
+                    flawed.add(file);
+                }
+            } catch (IOException e) {
+                if (Files.exists(file)) { // otherwise its coordinator has just resigned
+                    flawed.add(file);
+                }
+            }
+        }
+        return new Roster.Listing(
+                files.values().stream().flatMap(List::stream).toList(),
+                flawed.stream()
+                        .sorted()
+                        .findFirst()
+                        .map("cannot read %s as a list of peers"::formatted));
+    }
+
+    private List<Path> lists() throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.filter(it -> it.toString().endsWith(SUFFIX))
+                    .limit(Roster.MAX_ENTRIES)
+                    .toList();
+        } catch (NoSuchFileException firstPeer) {
+            return List.of();
+        } catch (AccessDeniedException e) {
+            throw denied(e);
+        }
+    }
+
+    /// Takes the valid lines of a file. Returns whether it has no others.
+    private boolean load(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            List<String> lines = new String(in.readNBytes(MAX_BYTES), ISO_8859_1).lines().toList();
+            List<String> valid = lines.stream().filter(LINE.asMatchPredicate()).toList();
+            if (!valid.isEmpty()) {
+                byte[] text = (String.join("\n", valid) + "\n").getBytes(ISO_8859_1);
+                files.put(file, read(new ByteArrayInputStream(text)));
+            }
+            return valid.size() == lines.size();
+        }
+    }
+
+    @Override
+    public void update(List<PingData> members, Set<Address> gone) throws IOException {
+        List<PingData> written = files.getOrDefault(own, List.of());
+        try {
+            if (members.isEmpty()) {
+                Files.deleteIfExists(own);
+            } else if (members.size() != written.size()
+                    || !Roster.missing(members, written).isEmpty()) {
+                Path fresh = Files.createDirectories(directory).resolve(own.getFileName() + ".new");
+                Files.deleteIfExists(fresh);
+                Files.write(fresh, encode(members), StandardOpenOption.CREATE_NEW);
+                Files.move(fresh, own, StandardCopyOption.ATOMIC_MOVE);
+            }
+            for (Map.Entry<Path, List<PingData>> file : files.entrySet()) {
+                if (isAbandoned(file.getValue(), gone)) {
+                    Files.deleteIfExists(file.getKey());
+                }
+            }
+        } catch (AccessDeniedException e) {
+            throw denied(e);
+        }
+    }
+
+    private static boolean isAbandoned(List<PingData> file, Set<Address> gone) {
+        return file.stream().anyMatch(it -> it.isCoord() && gone.contains(it.getAddress()))
+                || file.stream().allMatch(it -> gone.contains(it.getAddress()));
+    }
+
+    private byte[] encode(List<PingData> members) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            write(members, out);
+        } catch (Exception e) {
+            throw new IllegalStateException("writing to memory cannot fail", e);
+        }
+        return out.toByteArray();
+    }
+
+    private static IOException denied(AccessDeniedException e) {
+        return new IOException(e.getFile() + ": permission denied", e);
+    }
+}

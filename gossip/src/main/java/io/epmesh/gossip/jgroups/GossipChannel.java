@@ -1,0 +1,85 @@
+package io.epmesh.gossip.jgroups;
+
+import io.epmesh.gossip.JoinTarget;
+import io.epmesh.gossip.transport.Destination;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jgroups.Address;
+import org.jgroups.JChannel;
+import org.jgroups.stack.Protocol;
+
+/// A connected JGroups channel. Owned by the thread `gossip-join`.
+///
+/// ```
+/// MembershipProtocol             messages of the gossip; hands down views
+/// SrvPing, FilePing, JdbcPing    one for each such target of join
+/// NettyTransport
+/// ```
+final class GossipChannel implements AutoCloseable {
+    /// JGroups keeps lower protocol ids for itself.
+    private static final int FIRST_ID = 1_024;
+
+    private final JChannel channel;
+    private final MembershipProtocol top;
+    private final List<Poller> pollers = new ArrayList<>();
+
+    GossipChannel(
+            JGroupsSettings settings, NettyTransport bottom, MembershipProtocol top, Seeds seeds)
+            throws Exception {
+        this.top = top;
+        Map<JoinTarget, Source> sources = new LinkedHashMap<>();
+        settings.join()
+                .targets()
+                .forEach(target ->
+                        discovery(target, settings).ifPresent(it -> sources.put(target, it)));
+        List<Protocol> protocols = new ArrayList<>(List.of(bottom));
+        for (Source source : sources.values()) {
+            protocols.add(((Protocol) source).setId((short) (FIRST_ID + protocols.size())));
+        }
+        protocols.add(top);
+        Address own =
+                PeerAddress.of(
+                        new Destination(settings.self(), settings.incarnation(), bottom.listens()));
+        channel = new JChannel(protocols);
+        try {
+            channel.name(settings.self().toString()).addAddressGenerator(() -> own);
+            channel.connect(settings.meshName());
+        } catch (Exception e) {
+            channel.close();
+            throw e;
+        }
+        if (!sources.isEmpty()) {
+            top.installView();
+        }
+        sources.forEach((target, source) -> pollers.add(seeds.poll(target, source)));
+    }
+
+    /// The protocol of a target. Its classes are loaded only if there is such a target.
+    private static Optional<Source> discovery(JoinTarget target, JGroupsSettings settings) {
+        return switch (target) {
+            case JoinTarget.Service(String name) -> Optional.of(new SrvPing(name));
+            case JoinTarget.Directory(Path path) ->
+                    Optional.of(new FilePing(path, settings.meshName(), settings.self()));
+            case JoinTarget.Database database -> Optional.of(new JdbcPing(database));
+            case JoinTarget.Peer _, JoinTarget.DnsName _, JoinTarget.Multicast _ ->
+                    Optional.empty();
+        };
+    }
+
+    /// Tells the discovery protocols of the current members.
+    void refresh() {
+        if (!pollers.isEmpty()) {
+            top.installView();
+        }
+    }
+
+    @Override
+    public void close() {
+        pollers.forEach(Poller::close);
+        channel.close();
+    }
+}

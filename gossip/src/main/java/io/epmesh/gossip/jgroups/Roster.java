@@ -1,0 +1,164 @@
+package io.epmesh.gossip.jgroups;
+
+import io.epmesh.gossip.transport.Destination;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jgroups.Address;
+import org.jgroups.View;
+import org.jgroups.protocols.PingData;
+import org.jgroups.stack.IpAddress;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the list of a mesh's members in a store that all of them share, and finds strangers there.
+///
+/// As in JGroups, one member is the *coordinator* and writes the whole view. Views are local here,
+/// so the store decides which: a peer that finds no coordinator among its members takes over, and
+/// of several the lowest stays. Every island therefore lists itself and reads the others often. The
+/// remaining members only check now and then that they still have a coordinator.
+///
+/// Any thread may hand in views; calls of [#find] own the rest.
+final class Roster {
+    /// A store is read up to this many entries.
+    static final int MAX_ENTRIES = 20_000;
+
+    /// How long a stranger stays listed. By then a running one has been met, or lists itself again.
+    static final Duration GRACE = Duration.ofSeconds(30);
+
+    /// The valid entries, in the dialects of both Java and PostgreSQL. JGroups would ask DNS for
+    /// anything but an address literal.
+    static final String UUID_PATTERN = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+
+    private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
+    private static final String PORT =
+            "(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5]?[0-9]{1,4})";
+    static final String ADDRESS_PATTERN =
+            "((%s[.]){3}%s|([0-9a-f]{1,4}:){7}[0-9a-f]{1,4}):%s".formatted(OCTET, OCTET, PORT);
+
+    /// Turns between the checks of a member that has a coordinator.
+    private static final int RESTING_TURNS = 6;
+
+    /// In a large mesh members check more rarely, so that about this many do in a turn.
+    private static final int READERS = 25;
+
+    /// Where the list is kept. All methods may block.
+    interface Store {
+        /// Reads up to [#MAX_ENTRIES] entries of this mesh.
+        Listing list() throws IOException;
+
+        /// Brings the last listing up to date.
+        ///
+        /// @param members of the coordinator's view; empty if this peer resigns
+        /// @param gone entries to remove
+        void update(List<PingData> members, Set<Address> gone) throws IOException;
+    }
+
+    /// @param flaw names what could not be read
+    record Listing(List<PingData> entries, Optional<String> flaw) {}
+
+    private final Store store;
+    private final LongSupplier nanoTime;
+    private volatile @Nullable View view;
+    private volatile @Nullable Address coordinator;
+    private Map<Address, Long> strangerSince = Map.of();
+
+    Roster(Store store, LongSupplier nanoTime) {
+        this.store = store;
+        this.nanoTime = nanoTime;
+    }
+
+    /// Sets the members. This peer is the view's creator.
+    void view(View current) {
+        view = current;
+    }
+
+    /// See [Source#turns].
+    int turns() {
+        View current = Objects.requireNonNull(view);
+        if (current.getCreator().equals(coordinator)) {
+            return 1;
+        }
+        return Math.max(
+                current.containsMember(coordinator) ? RESTING_TURNS : 1, current.size() / READERS);
+    }
+
+    /// Returns the listed strangers. The newest come first, since old ones are more likely dead.
+    Source.Found find() throws IOException {
+        Listing listing = store.list();
+        View current = Objects.requireNonNull(view);
+        Set<Address> members = Set.copyOf(current.getMembers());
+        long now = nanoTime.getAsLong();
+        Map<Address, Long> since = new HashMap<>();
+        List<PingData> strangers =
+                listing.entries().stream()
+                        .filter(it -> !members.contains(it.getAddress()))
+                        .toList();
+        strangers.forEach(
+                it -> since.put(it.getAddress(), strangerSince.getOrDefault(it.getAddress(), now)));
+        strangerSince = since;
+        List<InetSocketAddress> addresses =
+                strangers.stream()
+                        .sorted(
+                                Comparator.comparingLong(
+                                        it -> now - since.getOrDefault(it.getAddress(), now)))
+                        .map(it -> NettyTransport.socketAddress(it.getPhysicalAddr()))
+                        .distinct()
+                        .limit(AddressBook.MAX_PER_SOURCE)
+                        .toList();
+        try {
+            maintain(listing, current, now);
+            return new Source.Found(addresses, listing.flaw());
+        } catch (IOException readOnly) {
+            return new Source.Found(
+                    addresses, Optional.of("cannot write: " + readOnly.getMessage()));
+        }
+    }
+
+    private void maintain(Listing listing, View current, long now) throws IOException {
+        Address self = current.getCreator();
+        List<Address> claims =
+                listing.entries().stream()
+                        .filter(PingData::isCoord)
+                        .map(PingData::getAddress)
+                        .filter(it -> !strangerSince.containsKey(it))
+                        .sorted()
+                        .toList();
+        coordinator = claims.isEmpty() ? self : claims.getFirst();
+        if (self.equals(coordinator)) {
+            store.update(
+                    current.getMembers().stream()
+                            .sorted()
+                            .map(it -> entry(it).coord(it.equals(self)))
+                            .toList(),
+                    strangerSince.entrySet().stream()
+                            .filter(it -> now - it.getValue() > GRACE.toNanos())
+                            .map(Map.Entry::getKey)
+                            .collect(Collectors.toSet()));
+        } else if (claims.contains(self)) {
+            store.update(List.of(), Set.of());
+        }
+    }
+
+    private static PingData entry(Address member) {
+        Destination peer = PeerAddress.read(member).orElseThrow();
+        return new PingData(member, true, peer.peer().toString(), new IpAddress(peer.listens()));
+    }
+
+    /// The entries that a list lacks, or has with other values. [PingData#equals] ignores these.
+    static List<PingData> missing(List<PingData> entries, List<PingData> listed) {
+        Function<PingData, List<Object>> values =
+                it -> List.of(it.getAddress(), it.getPhysicalAddr(), it.isCoord());
+        Set<List<Object>> there = listed.stream().map(values).collect(Collectors.toSet());
+        return entries.stream().filter(it -> !there.contains(values.apply(it))).toList();
+    }
+}

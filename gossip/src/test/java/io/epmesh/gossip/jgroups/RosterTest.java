@@ -1,0 +1,123 @@
+package io.epmesh.gossip.jgroups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.Destination;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jgroups.Address;
+import org.jgroups.View;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Peers that share a real directory, in manual time.
+class RosterTest {
+    @TempDir Path directory;
+
+    private final Map<Integer, Roster> rosters = new HashMap<>();
+    private long now;
+
+    private static InetSocketAddress place(int number) {
+        return new InetSocketAddress(
+                InetAddress.ofLiteral(number % 2 == 0 ? "::1" : "127.0.0.1"), number);
+    }
+
+    private static Address address(int number) {
+        return PeerAddress.of(new Destination(new PeerId(0, number), 1, place(number)));
+    }
+
+    /// The first of some peers that see each other.
+    private Roster peer(int... members) {
+        Roster roster =
+                rosters.computeIfAbsent(
+                        members[0],
+                        it ->
+                                new Roster(
+                                        new FilePing(directory, "../m", new PeerId(0, it)),
+                                        () -> now));
+        roster.view(
+                new View(
+                        address(members[0]),
+                        1,
+                        IntStream.of(members).mapToObj(RosterTest::address).toList()));
+        return roster;
+    }
+
+    private Path lists() throws IOException {
+        return Files.createDirectories(directory.resolve("%2E.%2Fm"));
+    }
+
+    private List<String> files() throws IOException {
+        try (Stream<Path> all = Files.list(lists())) {
+            return all.map(it -> it.getFileName().toString().replaceFirst("^0+", "")).toList();
+        }
+    }
+
+    @Test
+    void islands_findEachOther_thenOneCoordinatorListsAll() throws IOException {
+        assertThat(peer(2).find().addresses()).isEmpty();
+        assertThat(peer(1).find().addresses()).containsExactly(place(2));
+        peer(1, 2).find();
+        peer(2, 1).find();
+        assertThat(files()).containsExactly("1.list");
+        assertThat(peer(1, 2).turns()).isOne();
+        assertThat(peer(2, 1).turns()).isGreaterThan(1);
+        assertThat(peer(3).find().addresses()).containsExactly(place(1), place(2));
+    }
+
+    @Test
+    void coordinator_gone_isReplacedAndRemovedAfterTheGrace() throws IOException {
+        peer(1, 2).find();
+        peer(2, 1).find();
+        assertThat(peer(2).turns()).isOne();
+        peer(2).find();
+        assertThat(files()).containsExactlyInAnyOrder("1.list", "2.list");
+        now += Roster.GRACE.toNanos() + 1;
+        peer(2).find();
+        assertThat(files()).containsExactly("2.list");
+    }
+
+    @Test
+    void lowestMember_withoutThisSource_isListedByAnother() throws IOException {
+        peer(2, 1).find();
+        assertThat(peer(3).find().addresses()).contains(place(1));
+    }
+
+    @Test
+    void deadEntries_tenThousand_comeAfterANewcomerAndAreRemoved() throws IOException {
+        Files.write(
+                lists().resolve("dead.list"),
+                IntStream.range(100, 10_100)
+                        .mapToObj(i -> "x %s 127.0.0.1:%d F".formatted(new UUID(1, i), i))
+                        .toList());
+        assertThat(peer(1).find().flaw()).isEmpty();
+        peer(2).find();
+        now += Roster.GRACE.toNanos() + 1;
+        assertThat(peer(1).find().addresses()).startsWith(place(2));
+        assertThat(files()).containsExactlyInAnyOrder("1.list", "2.list");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost:1", "127.0.0.256:1", "127.0.0.1:65536", "\0ÿ", ""})
+    void garbage_isNamedAndKept_andHidesNoPeer(String address) throws IOException {
+        Files.writeString(
+                lists().resolve("bad.list"), "x %s %s T\n".formatted(new UUID(1, 1), address));
+        peer(1).find();
+        Source.Found found = peer(2).find();
+        assertThat(found.addresses()).containsExactly(place(1));
+        assertThat(found.flaw().orElseThrow()).contains("bad.list");
+        assertThat(files()).contains("bad.list");
+    }
+}
