@@ -15,15 +15,16 @@ final class Machine {
         return Files.readString(Path.of("/proc/loadavg")).split(" ", 2)[0];
     }
 
-    /// Runs a command to its end.
+    /// Runs a command to its end, and returns its output.
     ///
     /// @throws IOException with the command's output, if it fails
-    static void run(List<String> command) throws IOException, InterruptedException {
+    static String run(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
             throw new IOException("%s: %s".formatted(String.join(" ", command), said));
         }
+        return said;
     }
 
     /// Makes a key for a mesh.

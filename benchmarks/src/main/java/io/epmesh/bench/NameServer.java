@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /// A server under load: its process, and the connections of its names and idle clients. Used by one
@@ -118,7 +119,10 @@ final class NameServer implements AutoCloseable {
     /// @throws IOException if it closes the session before all are answered
     void map(int count) throws IOException {
         try (SocketChannel session = connect()) {
-            session.write(SessionFrames.addMappings(count));
+            // The peer stops reading while its answers are not read, so another thread writes.
+            Thread.ofPlatform()
+                    .name("mappings")
+                    .start(new FutureTask<>(() -> session.write(SessionFrames.addMappings(count))));
             DataInputStream in = new DataInputStream(Channels.newInputStream(session));
             for (int answers = 0; answers <= count; answers++) { // one more for the welcome
                 in.skipNBytes(in.readInt());
