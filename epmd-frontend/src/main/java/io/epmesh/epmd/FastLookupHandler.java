@@ -7,8 +7,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.FileDescriptor;
-import io.netty.channel.unix.UnixChannel;
+import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -53,7 +54,7 @@ final class FastLookupHandler extends ChannelInboundHandlerAdapter {
                 && channel.remoteAddress() instanceof InetSocketAddress
                 && channel.localAddress() instanceof InetSocketAddress
                 && (isTurnedAway(channel)
-                        || (channel instanceof UnixChannel unix && isDone(unix)))) {
+                        || (channel instanceof EpollSocketChannel socket && isDone(socket)))) {
             channel.unsafe().closeForcibly();
         } else {
             ctx.fireChannelRead(accepted);
@@ -69,7 +70,7 @@ final class FastLookupHandler extends ChannelInboundHandlerAdapter {
     }
 
     /// Whether the connection only needs to be closed.
-    private boolean isDone(UnixChannel channel) {
+    private boolean isDone(EpollSocketChannel channel) {
         try {
             int size = channel.fd().read(in, 0, in.capacity());
             if (size <= 0) {
@@ -111,12 +112,15 @@ final class FastLookupHandler extends ChannelInboundHandlerAdapter {
         return Optional.empty();
     }
 
-    private void answer(UnixChannel channel, NodeName name) throws IOException {
+    private void answer(EpollSocketChannel channel, NodeName name) throws IOException {
         reply.clear();
         ResponseCodec.encode(requests.lookup(channel, name), reply);
         counters.count(RequestCounters.Event.CONNECTION);
         counters.count(RequestCounters.Event.REPLY);
+        // Corked, the reply and the end of the connection travel in one packet.
+        channel.config().setTcpCork(true);
         write(channel.fd());
+        ((Socket) channel.fd()).shutdown(false, true);
     }
 
     /// The buffer of a new socket holds far more than a reply.
