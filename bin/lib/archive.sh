@@ -41,14 +41,10 @@ archive_ports() {
     return 1
 }
 
-# Classes that an archive cannot hold completely: Netty's TLS factories, whose OpenSSL variants need
-# a library that is not there. With them, each start would spend 40 ms on searching the jars for it.
-archive_unfit='io/netty/handler/ssl/([A-Za-z]*SslContext|JdkSsl[A-Z][a-z]*Context|.*OpenSsl)'
-
 # Merges lists of loaded classes, without the numbers that differ from run to run. Classes come
 # first, because the other lines refer to them.
 archive_list() {
-    sed '/^#/d; / source: /d; s/ id: .*//' "$@" | grep -Ev "$archive_unfit" | sort -u >"$work/lines"
+    sed '/^#/d; / source: /d; s/ id: .*//' "$@" | sort -u >"$work/lines"
     grep -v '^@' "$work/lines"
     grep '^@lambda' "$work/lines"
     grep '^@cp' "$work/lines"
@@ -65,7 +61,7 @@ archive_train() (
     work=$(mktemp -d)
     trap 'kill "${peers[@]}" 2>/dev/null || :; rm -rf "$work"' EXIT
     # Only the package's own settings count.
-    unset "${!EPMESH_@}" "${!ERL_EPMD_@}" JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS
+    unset "${!EPMESH_@}" "${!ERL_EPMD_@}" JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS _JAVA_OPTIONS
     number=0
     train() {
         "${java[@]}" -Xshare:auto -XX:DumpLoadedClassList="$work/command$((++number)).list" \
@@ -153,7 +149,8 @@ archive_dump() {
     local list=$1 archive=$2 java=()
     shift 2
     while [[ $1 != -- ]]; do java+=("$1") && shift; done
-    "${java[@]}" -Xshare:dump -XX:+AOTClassLinking -XX:SharedClassListFile="$list" \
+    env -u JDK_JAVA_OPTIONS -u JAVA_TOOL_OPTIONS -u _JAVA_OPTIONS \
+        "${java[@]}" -Xshare:dump -XX:+AOTClassLinking -XX:SharedClassListFile="$list" \
         -XX:SharedArchiveFile="$archive" -Xlog:disable -Xlog:all=error:stderr -jar "$2"
 }
 

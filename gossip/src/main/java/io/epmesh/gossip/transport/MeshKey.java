@@ -306,6 +306,9 @@ public final class MeshKey {
 
     private SslContext build(SslContextBuilder builder, SslProvider provider) throws IOException {
         return builder.sslProvider(provider)
+                // Netty passes the key through a store in memory. PKCS #12 would derive a key from
+                // its empty password 10,000 times over, for each context.
+                .keyStoreType("JKS")
                 .protocols("TLSv1.3")
                 .ciphers(SUITES)
                 .trustManager(new Pinned())
