@@ -55,7 +55,7 @@ public final class FaultBenchmark {
         Figure bridged = new Figure("bridge healed → all 10 equal", "p99 ≤ 3,000");
         long alarms = 0;
         try (Peers mesh = new Peers(new Lab(HOSTS), HOSTS, epmesh, directory, 0)) {
-            long _ = mesh.start();
+            var _ = mesh.start(SpareTime::await);
             for (int round = 0; round < rounds; round++) {
                 TimeUnit.NANOSECONDS.sleep(SETTLE.toNanos());
                 mesh.freeze(host(mesh, round), frozen);

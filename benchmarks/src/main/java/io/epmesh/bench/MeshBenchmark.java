@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -16,30 +17,36 @@ import java.util.stream.Stream;
 /// Measures what a peer costs at rest and how soon all know of a change, in meshes of several
 /// sizes, next to as many Serf agents. `bin/bench mesh` runs it in its own namespaces.
 public final class MeshBenchmark {
-    private static final Duration WINDOW = Duration.ofSeconds(30);
-    private static final Duration WARM_UP = Duration.ofSeconds(10);
+    /// Between two starts, if the benchmark does not wait for an idle processor.
+    private static final Duration APART = Duration.ofMillis(300);
 
-    /// The first names have their own column. At first all peers compile the same code, and share
-    /// the processors for that; real hosts have their own.
-    private static final Duration NAMES = Duration.ofSeconds(30);
-
-    private static final Duration KILLS = Duration.ofMinutes(1);
-
-    /// Before a peer is killed: what was restarted keeps the processors busy that all share. Real
-    /// hosts have their own.
+    /// Before a fault: what was restarted keeps the processors busy that all share. Real hosts have
+    /// their own.
     private static final Duration SETTLE = Duration.ofSeconds(10);
 
     /// After this many changes that never arrived, no more are made.
     private static final int MOST_MISSED = 3;
 
     private final Lab lab;
-    private final String part;
+    private final List<String> parts;
     private final Duration rest;
+    private final Duration window;
 
-    private MeshBenchmark(Lab lab, String part, Duration rest) {
+    private MeshBenchmark(Lab lab, List<String> parts, Duration rest, Duration window) {
         this.lab = lab;
-        this.part = part;
+        this.parts = parts;
         this.rest = rest;
+        this.window = window;
+    }
+
+    /// Prepares a mesh with its files in a directory.
+    private interface Kind {
+        Cluster in(Path directory) throws IOException, InterruptedException;
+    }
+
+    /// Measures a mesh, and returns cells of its row.
+    private interface Measurement {
+        String of(Cluster cluster) throws IOException, InterruptedException, TimeoutException;
     }
 
     /// Something that is done to one host after another.
@@ -49,29 +56,35 @@ public final class MeshBenchmark {
 
     /// Measures, and prints a table in Markdown.
     ///
-    /// @param args path of `epmesh`, a part (`rest`, `names`, `kills`, or empty for all), seconds
-    ///   of rest before the measurement, how many names stay on the first host, and one or more
-    ///   numbers of peers
+    /// @param args path of `epmesh`, parts separated by commas, seconds of rest before the
+    ///   measurement, seconds of a measurement, how many names stay on the first host, and one or
+    ///   more numbers of peers
     /// @throws IOException if a program cannot be started
     /// @throws InterruptedException if the thread is interrupted
     public static void main(String[] args) throws IOException, InterruptedException {
-        if (args.length < 5) {
+        if (args.length < 6) {
             throw new IllegalArgumentException(
-                    args.length + " arguments (expected: EPMESH PART REST NAMES PEERS...)");
+                    args.length + " arguments (expected: EPMESH PARTS REST WINDOW NAMES PEERS...)");
         }
         Path directory = Files.createTempDirectory("epmesh-bench");
         try {
-            int[] sizes = Stream.of(args).skip(4).mapToInt(Integer::parseInt).toArray();
+            int[] sizes = Stream.of(args).skip(5).mapToInt(Integer::parseInt).toArray();
             Lab lab = new Lab(IntStream.of(sizes).max().orElseThrow());
             MeshBenchmark benchmark =
-                    new MeshBenchmark(lab, args[1], Duration.ofSeconds(Long.parseLong(args[2])));
+                    new MeshBenchmark(
+                            lab,
+                            List.of(args[1].split(",")),
+                            Duration.ofSeconds(Long.parseLong(args[2])),
+                            Duration.ofSeconds(Long.parseLong(args[3])));
             benchmark.head();
             for (int size : sizes) {
                 Path own = directory.resolve("" + size);
-                benchmark.measure(
-                        "epmesh",
-                        new Peers(lab, size, Path.of(args[0]), own, Integer.parseInt(args[3])));
-                benchmark.measure("Serf", new Serf(lab, size, own.resolve("serf")));
+                int names = Integer.parseInt(args[4]);
+                benchmark.row(
+                        "epmesh, " + size,
+                        own,
+                        in -> new Peers(lab, size, Path.of(args[0]), in, names));
+                benchmark.row("Serf, " + size, own.resolve("serf"), in -> new Serf(lab, size, in));
             }
         } finally {
             Leftovers.remove(directory);
@@ -80,35 +93,53 @@ public final class MeshBenchmark {
 
     private void head() throws IOException {
         System.out.printf(
-                "At rest: per peer, from %d s after all have met, over %d s. Known everywhere: ms,"
-                        + " median and p99 (number of changes). Load average before: %s.%n%n",
-                rest.toSeconds(), WINDOW.toSeconds(), Machine.loadAverage());
-        System.out.println(
-                "| | all met, s after the last start | at rest: percent of a core | resident MiB"
-                        + " | proportional MiB | packets/s sent | bytes/s sent"
-                        + " | known everywhere: first names | new name | dead node | killed"
-                        + " peer |");
-        System.out.println("|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
+                "All met: s after the last start (and after the first). At rest: per peer, from %d"
+                        + " s after all have met, over %d s. Known everywhere: ms, median and p99"
+                        + " (number of changes), with %d s of rest before each fault. Load average"
+                        + " before: %s.%n%n",
+                rest.toSeconds(), window.toSeconds(), SETTLE.toSeconds(), Machine.loadAverage());
+        System.out.printf(
+                "| | all met: started %d ms apart | each started when a processor is idle"
+                        + " | at rest: percent of a core | resident MiB | private MiB"
+                        + " | packets/s sent | bytes/s sent | known everywhere: first names"
+                        + " | new name | dead node | killed peer | unplugged host |%n",
+                APART.toMillis());
+        System.out.println("|---|" + "--:|".repeat(12));
     }
 
-    private boolean has(String asked) {
-        return part.isEmpty() || part.equals(asked);
+    private void row(String name, Path directory, Kind kind)
+            throws IOException, InterruptedException {
+        System.err.println("bench: mesh of " + name);
+        String burst =
+                parts.contains("burst")
+                        ? cells(kind.in(directory.resolve("burst")), MeshBenchmark::burst)
+                        : "";
+        String paced = parts.equals(List.of("burst")) ? "" : cells(kind.in(directory), this::paced);
+        System.out.printf("| %s | %s | %s |%n", name, burst, paced);
     }
 
-    /// Measures one mesh, and prints its row. If it fails, the others still run.
-    private void measure(String name, Cluster cluster) throws InterruptedException {
-        System.err.printf("bench: mesh of %d, %s%n", cluster.hosts().size(), name);
-        String row;
+    /// Measures one mesh and ends it. If it fails, the others still run.
+    private static String cells(Cluster cluster, Measurement measurement)
+            throws InterruptedException {
         try (cluster) {
-            double met = cluster.start() / 1e9;
-            String cost = has("rest") ? cost(cluster) : "| | | | ";
-            row = String.format(Locale.ROOT, "%.1f | %s| %s", met, cost, changes(cluster));
+            return measurement.of(cluster);
         } catch (TimeoutException e) {
-            row = "**never**: " + e.getMessage() + " | | | | | | | | | ";
+            return "**never**: " + e.getMessage();
         } catch (IOException | UncheckedIOException e) {
-            row = "**failed**: " + e.getMessage() + " | | | | | | | | | ";
+            return "**failed**: " + e.getMessage();
         }
-        System.out.printf("| %s, %d | %s |%n", name, cluster.hosts().size(), row);
+    }
+
+    private static String burst(Cluster cluster)
+            throws IOException, InterruptedException, TimeoutException {
+        return cluster.start(() -> TimeUnit.NANOSECONDS.sleep(APART.toNanos())).cell();
+    }
+
+    private String paced(Cluster cluster)
+            throws IOException, InterruptedException, TimeoutException {
+        String met = cluster.start(SpareTime::await).cell();
+        String cost = parts.contains("rest") ? cost(cluster) : "| | | | ";
+        return met + " | " + cost + "| " + changes(cluster);
     }
 
     /// What each program costs at rest.
@@ -118,7 +149,7 @@ public final class MeshBenchmark {
         Lab.Sent sentBefore = lab.sent(size);
         long cpu = -sum(cluster, ProcessFigures::cpuNanos);
         long from = System.nanoTime();
-        TimeUnit.NANOSECONDS.sleep(WINDOW.toNanos());
+        TimeUnit.NANOSECONDS.sleep(window.toNanos());
         Lab.Sent sent = lab.sent(size);
         cpu += sum(cluster, ProcessFigures::cpuNanos);
         double nanos = (double) (System.nanoTime() - from) * size;
@@ -127,7 +158,7 @@ public final class MeshBenchmark {
                 "%.2f | %.1f | %.1f | %.1f | %,.0f ",
                 100 * cpu / nanos,
                 sum(cluster, ProcessFigures::residentKib) / 1024.0 / size,
-                sum(cluster, ProcessFigures::proportionalKib) / 1024.0 / size,
+                sum(cluster, ProcessFigures::privateKib) / 1024.0 / size,
                 (sent.packets() - sentBefore.packets()) * 1e9 / nanos,
                 (sent.bytes() - sentBefore.bytes()) * 1e9 / nanos);
     }
@@ -141,22 +172,32 @@ public final class MeshBenchmark {
         Figure known = new Figure();
         Figure ended = new Figure();
         Figure killed = new Figure();
-        if (has("names")) {
-            repeat(cluster, NAMES, first, host -> cluster.name(host, first, new Figure()));
-            repeat(cluster, NAMES, known, host -> cluster.name(host, known, ended));
+        Figure unplugged = new Figure();
+        if (parts.contains("names")) {
+            // The first names have their own column: all peers compile the same code then.
+            repeat(cluster, window, first, host -> cluster.name(host, first, new Figure()));
+            repeat(cluster, window, known, host -> cluster.name(host, known, ended));
         }
-        if (has("kills")) {
-            Figure warmUp = new Figure();
-            repeat(cluster, WARM_UP, warmUp, host -> kill(cluster, host, warmUp));
-            repeat(cluster, KILLS, killed, host -> kill(cluster, host, killed));
+        if (parts.contains("kills")) {
+            faults(cluster, killed, host -> cluster.kill(host, killed));
         }
-        return String.join(" | ", first.cell(), known.cell(), ended.cell(), killed.cell());
+        if (parts.contains("unplugs")) {
+            faults(cluster, unplugged, host -> cluster.unplug(host, unplugged, new Figure()));
+        }
+        return String.join(
+                " | ", first.cell(), known.cell(), ended.cell(), killed.cell(), unplugged.cell());
     }
 
-    private static void kill(Cluster cluster, LabHost host, Figure killed)
-            throws IOException, InterruptedException, TimeoutException {
-        TimeUnit.NANOSECONDS.sleep(SETTLE.toNanos());
-        cluster.kill(host, killed);
+    private void faults(Cluster cluster, Figure figure, Change fault)
+            throws IOException, InterruptedException {
+        repeat(
+                cluster,
+                window.multipliedBy(2),
+                figure,
+                host -> {
+                    TimeUnit.NANOSECONDS.sleep(SETTLE.toNanos());
+                    fault.to(host);
+                });
     }
 
     /// Changes one host after another for a time, or until too many changes never arrived.

@@ -7,11 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
@@ -36,8 +39,8 @@ final class Peers implements Cluster {
     private final Path epmesh;
     private final Path directory;
     private final Sightings sightings = new Sightings();
-    private final List<NameWatch> watches = new ArrayList<>();
-    private final Map<LabHost, LabHost.Held> keepers = new HashMap<>();
+    private final List<NameWatch> watches = new CopyOnWriteArrayList<>();
+    private final Map<LabHost, LabHost.Held> keepers = new ConcurrentHashMap<>();
     private final List<LabHost.Held> held = new ArrayList<>();
     private final int heldNames;
     private int names;
@@ -61,17 +64,18 @@ final class Peers implements Cluster {
 
     /// They have met when each client has seen the permanent names of all hosts.
     @Override
-    public long start() throws IOException, InterruptedException, TimeoutException {
+    public Meeting start(Pace pace) throws IOException, InterruptedException, TimeoutException {
         Path key = Machine.newKey(epmesh, directory.resolve("mesh.key"));
         String join =
                 hosts.stream()
                         .limit(SEEDS)
                         .map(host -> host.address() + ":4370")
                         .collect(Collectors.joining(","));
+        List<FutureTask<Boolean>> clients = new ArrayList<>();
         long firstStart = System.nanoTime();
         long lastStart = firstStart;
         for (LabHost host : hosts) {
-            SpareTime.await();
+            pace.await();
             lastStart = System.nanoTime();
             checkPace(host, lastStart - firstStart);
             host.start(
@@ -90,18 +94,36 @@ final class Peers implements Cluster {
                             "off",
                             "--data-dir",
                             directory.resolve("data-" + host.name()).toString()));
-            keep(host);
-            watches.add(
-                    new NameWatch(
-                            () -> host.namespace().connect(LabHost.EPMD),
-                            host.number(),
-                            sightings::add));
+            clients.add(startClient(host));
+        }
+        for (FutureTask<Boolean> client : clients) {
+            try {
+                client.get(MEETING.toSeconds(), TimeUnit.SECONDS);
+            } catch (ExecutionException e) {
+                throw new IOException(e.getCause());
+            }
         }
         for (int i = 0; i < heldNames; i++) {
             held.add(hosts.getFirst().register("held" + i, 40_000));
         }
         Set<String> kept = hosts.stream().map(Peers::keeper).collect(Collectors.toSet());
-        return sightings.meeting(LabHost.numbers(hosts), kept, PATIENCE) - lastStart;
+        return new Meeting(
+                firstStart, lastStart, sightings.meeting(LabHost.numbers(hosts), kept, MEETING));
+    }
+
+    /// Starts a host's client on its own thread, so that the next start does not wait for this one.
+    private FutureTask<Boolean> startClient(LabHost host) {
+        FutureTask<Boolean> client =
+                new FutureTask<>(() -> {
+                    keep(host);
+                    return watches.add(
+                            new NameWatch(
+                                    () -> host.namespace().connect(LabHost.EPMD),
+                                    host.number(),
+                                    sightings::add));
+                });
+        Thread.ofPlatform().name("client-" + host.name()).daemon().start(client);
+        return client;
     }
 
     /// Gives up if the running peers leave no processor time for the next one.
@@ -184,8 +206,8 @@ final class Peers implements Cluster {
         waitUntilEqual();
     }
 
-    /// Disconnects a host's cable.
-    void unplug(LabHost host, Figure into, Figure healed)
+    @Override
+    public void unplug(LabHost host, Figure into, Figure healed)
             throws IOException, InterruptedException, TimeoutException {
         sightings.clear();
         long from = System.nanoTime();

@@ -36,9 +36,9 @@ record ProcessFigures(long pid) {
         return number(read(file("status")), "VmRSS:");
     }
 
-    /// Resident memory in KiB, with shared pages counted in part.
-    long proportionalKib() {
-        return number(read(file("smaps_rollup")), "Pss:");
+    /// Resident memory that no file backs, in KiB. The kernel cannot drop or share it.
+    long privateKib() {
+        return number(read(file("status")), "RssAnon:");
     }
 
     /// Open descriptors.

@@ -29,6 +29,7 @@ final class Serf implements Cluster {
             Pattern.compile(
                     ".*Received event: user-event: (\\S+).*|.*EventMember(Join|Failed): (\\S+) .*");
 
+    private final Lab lab;
     private final List<LabHost> hosts;
     private final Path directory;
     private final Sightings sightings = new Sightings();
@@ -36,6 +37,7 @@ final class Serf implements Cluster {
 
     /// @param directory for the agents' snapshots
     Serf(Lab lab, int count, Path directory) throws IOException, InterruptedException {
+        this.lab = lab;
         this.directory = Files.createDirectories(directory);
         this.hosts = lab.hosts(count, directory);
     }
@@ -46,10 +48,11 @@ final class Serf implements Cluster {
     }
 
     @Override
-    public long start() throws IOException, InterruptedException, TimeoutException {
-        long lastStart = 0;
+    public Meeting start(Pace pace) throws IOException, InterruptedException, TimeoutException {
+        long firstStart = System.nanoTime();
+        long lastStart = firstStart;
         for (LabHost host : hosts) {
-            SpareTime.await();
+            pace.await();
             lastStart = System.nanoTime();
             host.start(
                     List.of(
@@ -68,7 +71,8 @@ final class Serf implements Cluster {
             read(host);
         }
         Set<String> names = hosts.stream().map(LabHost::name).collect(Collectors.toSet());
-        return sightings.meeting(LabHost.numbers(hosts), names, PATIENCE) - lastStart;
+        return new Meeting(
+                firstStart, lastStart, sightings.meeting(LabHost.numbers(hosts), names, MEETING));
     }
 
     /// Reads an agent's log until it ends.
@@ -115,8 +119,7 @@ final class Serf implements Cluster {
 
     @Override
     public void kill(LabHost host, Figure known) throws IOException, InterruptedException {
-        Set<Integer> others = new HashSet<>(LabHost.numbers(hosts));
-        others.remove(host.number());
+        Set<Integer> others = othersThan(host);
         sightings.clear();
         long from = System.nanoTime();
         host.kill();
@@ -125,6 +128,25 @@ final class Serf implements Cluster {
         host.restart();
         read(host);
         sightings.last(others, host.name(), UP, PATIENCE);
+    }
+
+    @Override
+    public void unplug(LabHost host, Figure known, Figure healed)
+            throws IOException, InterruptedException {
+        sightings.clear();
+        long from = System.nanoTime();
+        lab.unplug(host);
+        known.add(from, sightings.last(othersThan(host), host.name(), GONE, PATIENCE));
+        sightings.clear();
+        long back = System.nanoTime();
+        lab.mend(List.of(host));
+        healed.add(back, sightings.last(othersThan(host), host.name(), UP, PATIENCE));
+    }
+
+    private Set<Integer> othersThan(LabHost host) {
+        Set<Integer> others = new HashSet<>(LabHost.numbers(hosts));
+        others.remove(host.number());
+        return others;
     }
 
     @Override

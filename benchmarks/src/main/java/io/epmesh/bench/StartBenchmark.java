@@ -3,6 +3,7 @@ package io.epmesh.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -18,6 +19,8 @@ public final class StartBenchmark {
     private static final int PEER_PORT = 14_399;
     private static final int EPMD_PORT = 14_398;
     private static final String NODE = "prompt";
+    private static final Duration JOIN = Duration.ofSeconds(10);
+    private static final int MOST_JOINS = 5;
 
     /// Time for the peer to finish what it does after its first answer.
     private static final long REST_SECONDS = 5;
@@ -88,7 +91,45 @@ public final class StartBenchmark {
                 command("epmesh --help", 0, List.of(epmesh, "--help"));
             }
         }
+        joins();
         print();
+    }
+
+    /// Peers with a key join one that runs. Most of their work comes after the first answer.
+    private void joins() throws IOException, InterruptedException {
+        Path key = Machine.newKey(Path.of(epmesh), directory.resolve("mesh.key"));
+        try (NameServer seed = withKey(key, EPMD_PORT)) {
+            seed.awaitAnswer();
+            for (int round = 0; round < Math.min(rounds, MOST_JOINS); round++) {
+                try (NameServer peer = withKey(key, PEER_PORT)) {
+                    TimeUnit.NANOSECONDS.sleep(JOIN.toNanos());
+                    add(
+                            "epmesh start with a key and join: first 10 s",
+                            JOIN.toNanos(),
+                            processor.of(peer.figures().pid()));
+                    if (!Files.readString(directory.resolve(PEER_PORT + ".txt"))
+                            .contains("peer-up")) {
+                        throw new IOException("a peer did not join within " + JOIN);
+                    }
+                }
+            }
+        }
+    }
+
+    private NameServer withKey(Path key, int port) throws IOException, InterruptedException {
+        return NameServer.start(
+                List.of(
+                        epmesh,
+                        "start",
+                        "--epmd-port=" + port,
+                        "--gossip-address=127.0.0.1",
+                        "--gossip-port=" + (port + 100),
+                        "--join=127.0.0.1:" + (EPMD_PORT + 100),
+                        "--key-file=" + key,
+                        "--http=127.0.0.1:0",
+                        "--data-dir=" + directory.resolve("join-" + port)),
+                port,
+                directory.resolve(port + ".txt"));
     }
 
     private static List<String> hello() {
