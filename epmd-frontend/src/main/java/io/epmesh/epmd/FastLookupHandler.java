@@ -23,8 +23,8 @@ import java.util.Optional;
 /// on the event loop.
 ///
 /// Registering, polling and closing a channel in Netty's way takes five more system calls, and its
-/// pipeline costs as much again (`docs/performance.md`). Without epoll there is no descriptor to
-/// read, and every connection goes on.
+/// pipeline costs as much again. Without epoll there is no descriptor to read, and every connection
+/// goes on.
 @Sharable
 final class FastLookupHandler extends ChannelInboundHandlerAdapter {
     /// A name and an Extra field of 1,020 bytes each, and the fixed fields.
