@@ -148,8 +148,9 @@ public final class EpmdServer implements AutoCloseable {
         ChannelGroup channels = new DefaultChannelGroup("epmd", loop, true);
         PendingConnections pending = new PendingConnections(limits, counters, nanoTime);
         Locality locality = new Locality(nanoTime);
-        Admission admission =
-                new Admission(locality, settings.addresses(), settings.access(), counters);
+        boolean bindsItself = manager.sockets() instanceof InheritedSockets.None;
+        List<InetAddress> served = bindsItself ? List.of() : settings.addresses();
+        Admission admission = new Admission(locality, served, settings.access(), counters);
         Registrations registrations =
                 new Registrations(
                         InstantSource.system(),
