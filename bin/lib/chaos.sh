@@ -7,8 +7,9 @@
 
 chaos_workloads="cuts distribution lookups mappings mesh-host mixed registrations"
 # shellcheck disable=SC2034 # for bin/chaos
-chaos_faults="halves one bridge one-way ring reset loss kill-peers kill-nodes kill-hosts kill-all \
-storm desert power blackout truncate rolling-restart rolling-upgrade pause freeze disk-full clock"
+chaos_faults="halves one bridge one-way ring hubs reset loss kill-peers kill-nodes kill-hosts \
+kill-all storm desert power blackout truncate replace clone rolling-restart rolling-upgrade \
+pause freeze disk-full clock"
 
 # For each workload in bin/verify --long.
 chaos_seeds="1 2 3"

@@ -35,6 +35,23 @@ record Disk(Path image, Path mount) {
         Files.deleteIfExists(filler());
     }
 
+    /// Deletes all files. The peer may not be running.
+    void erase() {
+        Commands.run("find", "" + mount, "-type", "f", "-delete").orFail();
+    }
+
+    /// Copies the files of a disk that is in use, except for drafts, which come and go.
+    void copyFrom(Disk original) throws IOException {
+        try (var files = Files.newDirectoryStream(original.mount, Files::isRegularFile)) {
+            for (Path file : files) {
+                if (!file.toString().endsWith(".new")) {
+                    Files.copy(file, mount.resolve(file.getFileName()));
+                }
+            }
+        }
+        Commands.run("sync", "--file-system", "" + mount).orFail();
+    }
+
     /// Loses what is not synced. Nothing may be running on the host.
     void losePower() throws IOException {
         Path left = image.resolveSibling("left");

@@ -2,6 +2,7 @@ package io.epmesh.chaos;
 
 import io.epmesh.chaos.Json.Fields;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,16 +16,25 @@ import java.util.TreeSet;
 ///   to the asked peer: `self`, and when it last heard from a peer
 /// @param names lines `node port state` of registrations
 /// @param mappings lines `key value`, winners and conflicting ones
-record Dump(Host host, Set<String> whole, Set<String> names, Set<String> mappings) {
+/// @param states of the peers that have not left
+record Dump(
+        Host host,
+        Set<String> whole,
+        Set<String> names,
+        Set<String> mappings,
+        List<String> states) {
     private static final Set<String> OWN = Set.of("self", "lastHeardMs");
 
     static Dump of(Host host) {
         Set<String> whole = new TreeSet<>();
         Set<String> names = new TreeSet<>();
         Set<String> mappings = new TreeSet<>();
+        List<String> states = new ArrayList<>();
         for (Fields peer : host.api("peers").having("id")) {
             whole.add(line("peer", peer));
+            states.add(peer.text("state"));
         }
+        states.removeIf("left"::equals);
         for (Fields name : host.api("names?scope=mesh").having("node")) {
             if (!name.text("source").equals("mapping")) {
                 whole.add(line("name", name));
@@ -45,12 +55,15 @@ record Dump(Host host, Set<String> whole, Set<String> names, Set<String> mapping
                                         candidate.text("port")));
             }
         }
-        return new Dump(host, whole, names, mappings);
+        return new Dump(host, whole, names, mappings, states);
     }
 
     private static String line(String kind, Fields object) {
         Map<String, Json> fields = new LinkedHashMap<>(object.values());
         fields.keySet().removeAll(OWN);
+        if (kind.equals("peer") && object.text("state").equals("left")) {
+            fields.remove("hosts"); // known only to the peers that saw it before it left
+        }
         return kind + " " + fields;
     }
 
@@ -66,6 +79,9 @@ record Dump(Host host, Set<String> whole, Set<String> names, Set<String> mapping
                     .forEach(line -> differences.add("not on " + first.host + ": " + line));
         }
         for (Dump dump : dumps) {
+            if (!dump.states.equals(Collections.nCopies(dumps.size(), "up"))) {
+                differences.add("not one living peer a host on " + dump.host + ": " + dump.states);
+            }
             missing(living, dump.names)
                     .forEach(line ->
                             differences.add("alive but not listed on " + dump.host + ": " + line));

@@ -18,6 +18,7 @@ record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) {
         BRIDGE(Group.NETWORK),
         ONE_WAY(Group.NETWORK),
         RING(Group.NETWORK),
+        HUBS(Group.NETWORK),
         RESET(Group.NETWORK),
         LOSS(Group.NETWORK),
         KILL_PEERS(Group.PROCESSES),
@@ -29,6 +30,8 @@ record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) {
         POWER(Group.PROCESSES),
         BLACKOUT(Group.PROCESSES),
         TRUNCATE(Group.PROCESSES),
+        REPLACE(Group.PROCESSES),
+        CLONE(Group.PROCESSES),
         ROLLING_RESTART(Group.PROCESSES),
         ROLLING_UPGRADE(Group.PROCESSES),
         PAUSE(Group.STANDSTILL),
@@ -44,6 +47,11 @@ record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) {
 
         Group group() {
             return group;
+        }
+
+        /// Whether a peer loses writes that it has acknowledged.
+        boolean losesJournal() {
+            return this == TRUNCATE || this == REPLACE || this == CLONE;
         }
 
         /// Whether it restarts every peer.

@@ -77,6 +77,8 @@ final class Nemesis {
                                         > (hosts.size() + 2) / 4;
                             },
                             SILENT);
+            // The others reach only the first host, or in a larger mesh the first two.
+            case HUBS -> cut(hosts, (from, to) -> Math.min(from, to) >= (half > 2 ? 2 : 1), SILENT);
             case RESET -> cut(hosts, apart(half, half), LOUD);
             case LOSS ->
                     lose(
@@ -102,6 +104,7 @@ final class Nemesis {
             }
             case BLACKOUT -> losePower(hosts);
             case TRUNCATE -> truncate(hosts, fault.amount());
+            case REPLACE, CLONE -> replace(hosts.getFirst(), hosts.subList(1, hosts.size()));
             case ROLLING_RESTART, ROLLING_UPGRADE -> {
                 for (Host host : hosts) {
                     cluster.restartPeer(host, fault.kind() == Fault.Kind.ROLLING_UPGRADE);
@@ -237,9 +240,21 @@ final class Nemesis {
         }
     }
 
-    /// Kills peers, and cuts off a part of their journals. Before that, all other peers have a
-    /// second to write the same to theirs.
-    private void truncate(List<Host> hosts, int percent) throws IOException {
+    /// Starts a peer again without its data, or with a copy of the data of a running original.
+    ///
+    /// @param originals none, or one
+    private void replace(Host host, List<Host> originals) throws IOException {
+        killAfterPropagation(List.of(host));
+        Disk disk = cluster.hosts().disk(host);
+        disk.erase();
+        for (Host original : originals) {
+            disk.copyFrom(cluster.hosts().disk(original));
+        }
+        cluster.startPeer(host);
+    }
+
+    /// Kills peers after all others have had a second to write the same to their journals.
+    private void killAfterPropagation(List<Host> hosts) {
         quiet.lock();
         try {
             LockSupport.parkNanos(PROPAGATED.toNanos());
@@ -247,6 +262,11 @@ final class Nemesis {
         } finally {
             quiet.unlock();
         }
+    }
+
+    /// Kills peers, and cuts off a part of their journals.
+    private void truncate(List<Host> hosts, int percent) throws IOException {
+        killAfterPropagation(hosts);
         for (Host host : hosts) {
             try (FileChannel file =
                     FileChannel.open(

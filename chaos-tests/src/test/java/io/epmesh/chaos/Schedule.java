@@ -66,8 +66,12 @@ final class Schedule {
                             || fault.kind() == Fault.Kind.DISK_FULL);
         }
         // A journal may be lost only while other peers have what it said.
-        if (faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.TRUNCATE)) {
+        if (faults.stream().anyMatch(fault -> fault.kind().losesJournal())) {
             faults.removeIf(fault -> fault.kind().group() == Fault.Group.NETWORK);
+        }
+        // In a small mesh, the second host of a clone is also the first one of the surroundings.
+        if (hosts < 6 && faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.CLONE)) {
+            faults.removeIf(fault -> fault.kind().group() == Fault.Group.SURROUNDINGS);
         }
         Duration calm = Duration.ofMillis(random.nextInt(3_000, 7_000));
         return new Cycle(++number, List.copyOf(faults), hold, calm);
@@ -83,7 +87,8 @@ final class Schedule {
                 switch (kind) {
                     case KILL_PEERS, KILL_NODES, KILL_HOSTS, STORM, DESERT, POWER ->
                             order.subList(0, count);
-                    case TRUNCATE -> order.subList(0, 1);
+                    case TRUNCATE, REPLACE -> order.subList(0, 1);
+                    case CLONE -> order.subList(0, 2);
                     case PAUSE, FREEZE -> order.subList(hosts - count, hosts);
                     case DISK_FULL, CLOCK -> order.subList(most, most + count);
                     case HALVES,
@@ -91,6 +96,7 @@ final class Schedule {
                             BRIDGE,
                             ONE_WAY,
                             RING,
+                            HUBS,
                             RESET,
                             LOSS,
                             KILL_ALL,

@@ -57,7 +57,7 @@ class ScheduleTest {
                                 .doesNotContain(
                                         Fault.Kind.DISK_FULL, Fault.Kind.PAUSE, Fault.Kind.FREEZE);
                     }
-                    if (kinds.contains(Fault.Kind.TRUNCATE)) {
+                    if (kinds.stream().anyMatch(Fault.Kind::losesJournal)) {
                         assertThat(kinds).noneMatch(kind -> kind.group() == Fault.Group.NETWORK);
                     }
                 });
