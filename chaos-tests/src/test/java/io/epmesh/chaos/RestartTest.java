@@ -197,7 +197,8 @@ final class RestartTest {
         peer.kill();
         host.process("erl", "-noinput", "-sname", "fresh").start();
         Await.within(SETTLED, () -> assertThat(host.epmdOf("127.0.0.1").names()).hasSize(3));
-        Finished refused = host.epmesh("start", "--data-dir", host.directory() + "/data");
+        Finished refused =
+                host.epmesh("start", "--takeover=false", "--data-dir", host.directory() + "/data");
         assertThat(refused.exit()).isEqualTo(1);
         assertThat(refused.err()).contains("epmesh takeover");
         takeOver();
