@@ -168,6 +168,14 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
 
     @Override
     public KeyCheck greet(InetSocketAddress gossip, Optional<Path> keyFile) {
+        // The first handshake loads TLS. On a busy machine that takes longer than a peer waits.
+        KeyCheck first = connectAndGreet(gossip, keyFile);
+        return first == KeyCheck.SILENT && keyFile.isPresent()
+                ? connectAndGreet(gossip, keyFile)
+                : first;
+    }
+
+    private static KeyCheck connectAndGreet(InetSocketAddress gossip, Optional<Path> keyFile) {
         try (Socket plain = new Socket()) {
             plain.connect(gossip, PATIENCE_MILLIS);
             return greet(plain, keyFile);
