@@ -71,6 +71,7 @@ public interface Network extends AutoCloseable {
         /// repeated. May be wrong, since packet filters refuse too, and is not revoked.
         ///
         /// @param peer never this peer
-        void suspected(PeerId peer);
+        /// @param incarnation the run that was dialled; a clone with a later one may be running
+        void suspected(PeerId peer, long incarnation);
     }
 }

@@ -263,7 +263,11 @@ final class SimulatedMesh {
     void suspect(SimulatedPeer observer, SimulatedPeer accused) {
         if (observer.awake().isPresent() && observer != accused) {
             PeerId id = accused.id();
-            step(observer, replica -> replica.suspected(id, observer.gossipClock(now())));
+            step(
+                    observer,
+                    replica ->
+                            replica.suspected(
+                                    id, accused.incarnation(), observer.gossipClock(now())));
         }
     }
 

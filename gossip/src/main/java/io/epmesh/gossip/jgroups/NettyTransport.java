@@ -224,8 +224,8 @@ final class NettyTransport extends TP implements AutoCloseable {
         }
 
         @Override
-        public void gone(PeerId peer) {
-            listener.suspected(peer);
+        public void gone(Destination peer) {
+            listener.suspected(peer.peer(), peer.incarnation());
         }
 
         @Override

@@ -256,9 +256,11 @@ public final class Membership {
         }
     }
 
-    /// A member's host refuses connections. That says little if it has never been reached.
-    public void refused(PeerId id, long now) {
-        if (neighbours.all().contains(id) && contacts.contains(id)) {
+    /// A member's host refuses connections. That says little if it has never been reached, or if an
+    /// earlier run was dialled, such as the original of a clone.
+    public void refused(PeerId id, long incarnation, long now) {
+        boolean isCurrent = incarnation >= members.state(id).beat().incarnation();
+        if (isCurrent && neighbours.all().contains(id) && contacts.contains(id)) {
             probes.refused(id, now);
         } else {
             missed(id, now);

@@ -245,8 +245,8 @@ public final class Replica {
     }
 
     /// The network has evidence that the process of a peer has ended.
-    public void suspected(PeerId peer, long now) {
-        membership.refused(peer, now);
+    public void suspected(PeerId peer, long incarnation, long now) {
+        membership.refused(peer, incarnation, now);
     }
 
     /// {@return the survey of other peers}

@@ -430,8 +430,8 @@ public final class Gossip implements AutoCloseable {
         }
 
         @Override
-        public void suspected(PeerId peer) {
-            inbox.tell((core, now) -> core.suspected(peer, now));
+        public void suspected(PeerId peer, long incarnation) {
+            inbox.tell((core, now) -> core.suspected(peer, incarnation, now));
         }
     }
 

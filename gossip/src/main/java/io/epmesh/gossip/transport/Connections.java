@@ -251,7 +251,7 @@ final class Connections implements Connection.Owner {
             routes.to(peer).get().addressee = peer; // its end will tell
         } else if (cause instanceof ConnectException
                 && !(cause instanceof ConnectTimeoutException)) {
-            listener.gone(peer.peer());
+            listener.gone(peer);
         } else {
             listener.missed(peer.peer());
             if (worked && connection.hasCarried()) {

@@ -53,7 +53,7 @@ public final class GossipPort implements AutoCloseable {
         /// A peer's host refused a connection, and there is no other one with that peer.
         ///
         /// @param peer has probably ended
-        void gone(PeerId peer);
+        void gone(Destination peer);
 
         /// A peer answered the hello.
         ///

@@ -218,7 +218,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     }
 
     @Override
-    public synchronized void suspected(PeerId peer) {
+    public synchronized void suspected(PeerId peer, long incarnation) {
         suspected.add(peer);
         met.remove(peer);
         events.add("suspected");

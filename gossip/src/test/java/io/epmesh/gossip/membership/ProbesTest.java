@@ -100,9 +100,9 @@ class ProbesTest extends MembershipScene {
     @Test
     void refused_shortensProbeAndSuspicion() {
         silent.add(A);
-        membership.refused(A, now);
+        membership.refused(A, 5, now);
         run(250);
-        membership.refused(A, now);
+        membership.refused(A, 5, now);
         run(50);
         assertThat(marks(A)).contains(Mark.GONE, Mark.REFUSED);
         assertThat(members.state(A)).isInstanceOf(Suspect.class);
@@ -113,10 +113,10 @@ class ProbesTest extends MembershipScene {
     @Test
     void refused_butAWitnessHearsIt_isAPacketFilter() {
         silent.add(A);
-        membership.refused(A, now);
+        membership.refused(A, 5, now);
         run(200);
         tell(B, A, 2, 20);
-        membership.refused(A, now);
+        membership.refused(A, 5, now);
         run(5_000);
 
         assertThat(members.state(A)).isInstanceOf(Alive.class);
@@ -125,7 +125,7 @@ class ProbesTest extends MembershipScene {
     @Test
     void refused_byAMemberThatIsNoNeighbour_isLeftToItsNeighbours() {
         PeerId far = grow();
-        membership.refused(far, now);
+        membership.refused(far, 5, now);
         run(1_000);
 
         assertThat(receivers(Message.class)).doesNotContain(far);
@@ -202,5 +202,15 @@ class ProbesTest extends MembershipScene {
         membership.heard(B, beat(3), now);
         run(50);
         assertThat(receivers(Witness.class)).isEmpty();
+    }
+
+    /// The original of a clone closes its port to take a new id.
+    @Test
+    void refused_byAnEarlierRun_shortensNothing() {
+        silent.add(A);
+        membership.refused(A, 4, now);
+        run(1_000);
+
+        assertThat(members.state(A)).isInstanceOf(Alive.class);
     }
 }

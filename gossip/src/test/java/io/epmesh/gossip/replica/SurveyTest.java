@@ -133,7 +133,7 @@ class SurveyTest {
             all.values().forEach(from -> from.ready().packets().forEach(it -> deliver(it, all)));
         }
         assertThat(a.digest()).isEqualTo(b.digest());
-        b.suspected(c, now);
+        b.suspected(c, 1, now);
         now += 400 * MILLI; // b no longer reaches it, a does
         b.tick(now, now);
         now += 400 * MILLI;

@@ -22,7 +22,7 @@ final class MemoryNetworks {
     /// Disconnects a peer as kill -9 would: its host refuses connections.
     synchronized void cut(PeerId peer) {
         wires.removeIf(wire -> wire.peer.equals(peer));
-        wires.forEach(wire -> wire.listener().ifPresent(l -> l.suspected(peer)));
+        wires.forEach(wire -> wire.listener().ifPresent(l -> l.suspected(peer, Long.MAX_VALUE)));
     }
 
     private final class Wire implements Network {
@@ -75,7 +75,8 @@ final class MemoryNetworks {
         public void close() {
             synchronized (MemoryNetworks.this) {
                 if (wires.remove(this)) {
-                    wires.forEach(wire -> wire.listener().ifPresent(l -> l.suspected(peer)));
+                    wires.forEach(wire ->
+                            wire.listener().ifPresent(l -> l.suspected(peer, Long.MAX_VALUE)));
                 }
             }
         }

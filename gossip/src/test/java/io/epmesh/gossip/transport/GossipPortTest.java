@@ -401,8 +401,8 @@ class GossipPortTest {
         }
 
         @Override
-        public void gone(PeerId peer) {
-            events.add("gone " + peer);
+        public void gone(Destination peer) {
+            events.add("gone " + peer.peer());
         }
 
         @Override
