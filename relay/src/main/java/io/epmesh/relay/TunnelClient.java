@@ -23,6 +23,10 @@ final class TunnelClient {
     private static final Logger LOG = System.getLogger(TunnelClient.class.getName());
     private static final long QUERY_NANOS = 1_000_000_000L;
 
+    /// The other peer searches its host's processes, and a late answer leaves the cable without a
+    /// source for good. Erlang allows seven seconds for setting up a connection.
+    private static final long SOURCE_NANOS = 3_000_000_000L;
+
     /// Most relays to remember after a warning about them.
     private static final int MAX_WARNED = 256;
 
@@ -83,7 +87,7 @@ final class TunnelClient {
         call(
                 tunnel,
                 request,
-                QUERY_NANOS,
+                SOURCE_NANOS,
                 () -> new AnswerReader<>(TunnelCodec::decodeSource, answer),
                 () -> answer.complete(Optional.empty()));
     }
