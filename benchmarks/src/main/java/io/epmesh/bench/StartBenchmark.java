@@ -91,8 +91,11 @@ public final class StartBenchmark {
                 command("epmesh --help", 0, List.of(epmesh, "--help"));
             }
         }
-        joins();
-        print();
+        try {
+            joins();
+        } finally {
+            print();
+        }
     }
 
     /// Peers with a key join one that runs. Most of their work comes after the first answer.
