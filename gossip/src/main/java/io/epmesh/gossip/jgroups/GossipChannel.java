@@ -58,7 +58,7 @@ final class GossipChannel implements AutoCloseable {
         sources.forEach((target, source) -> pollers.add(seeds.poll(target, source)));
     }
 
-    /// The protocol of a target. Its classes are loaded only if there is such a target.
+    /// The protocol of a target. A peer without such a target loads neither driver nor resolver.
     private static Optional<Source> discovery(JoinTarget target, JGroupsSettings settings) {
         return switch (target) {
             case JoinTarget.Service(String name) -> Optional.of(new SrvPing(name));

@@ -296,6 +296,7 @@ public final class JGroupsNetwork implements Network {
             return started;
         } catch (IOException e) {
             problems.fails(
+                    JoinProblems.Fault.FAILS,
                     new JoinProblem(
                             target.get().label(),
                             "is not available: " + e.getMessage(),

@@ -9,6 +9,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -28,15 +29,27 @@ final class JoinProblems {
 
     private final Set<Logged> logged = ConcurrentHashMap.newKeySet();
 
-    /// A source has failed.
-    void fails(JoinProblem problem) {
-        if (sources.put(problem.target(), problem) == null) {
+    /// Each is logged once until the source works again, so that one does not hide the next.
+    enum Fault {
+        HANGS,
+        FAILS,
+        FLAWED
+    }
+
+    private final Map<String, Set<Fault>> faults = new ConcurrentHashMap<>();
+
+    /// A source has a fault.
+    void fails(Fault fault, JoinProblem problem) {
+        sources.put(problem.target(), problem);
+        if (faults.computeIfAbsent(problem.target(), _ -> ConcurrentHashMap.newKeySet())
+                .add(fault)) {
             log(problem);
         }
     }
 
     /// A source has answered.
     void works(String target) {
+        faults.remove(target);
         if (sources.remove(target) != null) {
             LOG.log(Level.INFO, "join {0}: works again", target);
         }

@@ -1,6 +1,7 @@
 package io.epmesh.gossip.jgroups;
 
 import io.epmesh.gossip.JoinProblem;
+import io.epmesh.gossip.jgroups.JoinProblems.Fault;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -74,14 +75,16 @@ final class Poller implements AutoCloseable {
         // A resolver or a network file system would block the carrier of a virtual thread.
         Thread asking = Thread.ofPlatform().daemon().name("join-source").start(question);
         if (!asking.join(Duration.ofSeconds(PATIENCE_SECONDS))) {
-            fails("no answer within %d s".formatted(PATIENCE_SECONDS));
+            fails(Fault.HANGS, "no answer within %d s".formatted(PATIENCE_SECONDS));
         }
         try {
             Source.Found answer = question.get();
             found.accept(answer.addresses());
-            answer.flaw().ifPresentOrElse(this::fails, () -> problems.works(name));
+            answer.flaw()
+                    .ifPresentOrElse(flaw -> fails(Fault.FLAWED, flaw), () -> problems.works(name));
         } catch (ExecutionException e) {
             fails(
+                    Fault.FAILS,
                     String.valueOf(
                             e.getCause() instanceof IOException expected
                                     ? expected.getMessage()
@@ -89,7 +92,7 @@ final class Poller implements AutoCloseable {
         }
     }
 
-    private void fails(String text) {
-        problems.fails(new JoinProblem(name, text, source.advice()));
+    private void fails(Fault fault, String text) {
+        problems.fails(fault, new JoinProblem(name, text, source.advice()));
     }
 }

@@ -55,6 +55,9 @@ class FailingSourcesTest {
                         .hasSize(4)
                         .endsWith("join file:" + volume + ": works again");
                 assertThat(two.network.problems()).hasSize(2);
+                mute.accept().close();
+                log.await(5);
+                assertThat(log.lines().getLast()).as("the reason after a hang").contains(url + "a");
             }
         }
     }
