@@ -15,11 +15,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Fleets without a fixed host, against a real name server and a real database.
 final class JoinSourcesTest {
     private static final String ON_REQUEST = "takes minutes: bin/verify --long runs it";
-    private static final Duration CLEANED = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static void awaitMet(List<Host> hosts) {
+        awaitMet(hosts, PATIENCE);
+    }
+
+    private static void awaitMet(List<Host> hosts, Duration bound) {
         Await.within(
-                SETTLED,
+                bound,
                 () ->
                         hosts.forEach(host ->
                                 assertThat(host.api("peers").having("id"))
@@ -74,7 +78,7 @@ final class JoinSourcesTest {
             Peer.start(hosts.host(1), "join = dns:" + NameServer.SEED).awaitHttp();
             Await.within(SETTLED, () -> assertThat(dns.queries()).isGreaterThan(before));
             dns.point(hosts.host(2));
-            awaitMet(hosts.all());
+            awaitMet(hosts.all(), SETTLED);
         }
     }
 
@@ -134,7 +138,7 @@ final class JoinSourcesTest {
             List<String> rows =
                     fresh.stream().map(it -> it.address() + ":" + NameServer.port(it)).toList();
             Await.within(
-                    CLEANED,
+                    PATIENCE,
                     () ->
                             assertThat(database.sql("SELECT ip FROM epmesh_peers LIMIT 9"))
                                     .hasSameElementsAs(rows));

@@ -134,7 +134,9 @@ final class Peer implements AutoCloseable {
     /// @throws AssertionError if this build has not packaged it
     static ProcessBuilder withApp(ProcessBuilder builder) {
         checkPackaged();
-        builder.environment().put("EPMESH_APP", APP.toString());
+        if (System.getProperty("epmesh.launcher") == null) { // a package has its own jars
+            builder.environment().put("EPMESH_APP", APP.toString());
+        }
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         return builder;
     }
