@@ -4,7 +4,8 @@ groups:
     rules:
       - alert: EpmeshDown
         expr: up{job="epmesh"} == 0
-        for: 1m
+        # Longer than the replacement of a pod may take: its startup probe allows two minutes.
+        for: 3m
         labels: {severity: critical}
         annotations:
           summary: The peer on {{ $labels.instance }} does not answer.
