@@ -1,5 +1,6 @@
 package io.epmesh.bench;
 
+import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +105,7 @@ public final class DnsBenchmark {
     private void memory() throws IOException, InterruptedException {
         try (NameServer off = peer(EPMD_PORT, "off");
                 NameServer on = peer(EPMD_PORT + 1, "127.0.0.1:" + PEER_PORT)) {
-            LockSupport.parkNanos(REST.toNanos());
+            TimeUnit.SECONDS.sleep(REST.toSeconds());
             print(
                     "%nResident after %d s without queries: %.1f MiB, and %.1f with `dns = off`.",
                     REST.toSeconds(),
