@@ -9,6 +9,7 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
 /// Records what a class logs while this is open. Safe for any thread.
+@SuppressWarnings("exports") // tests are no part of the module's interface
 public final class Warnings extends Handler implements AutoCloseable {
     private final Logger logger;
     private final List<String> lines = new CopyOnWriteArrayList<>();
