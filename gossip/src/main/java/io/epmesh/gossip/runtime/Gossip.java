@@ -6,7 +6,6 @@ import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.GossipStatistics;
 import io.epmesh.gossip.Key;
-import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
@@ -220,7 +219,7 @@ public final class Gossip implements AutoCloseable {
 
     /// Makes several changes of mappings, all or none.
     ///
-    /// @param changes 1..[Limits#CHANGES]
+    /// @param changes from 1 to [io.epmesh.gossip.Limits#CHANGES]
     /// @return the outcome, complete when they are durable
     /// @throws IllegalArgumentException if there are none, or too many
     public CompletionStage<WriteOutcome> write(List<MappingChange> changes) {
