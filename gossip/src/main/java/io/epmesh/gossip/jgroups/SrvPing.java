@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class SrvPing extends DNS_PING implements Source {
     private static final int LOOKUPS_PER_ROUND = 8;
 
+    /// About this many members of a mesh ask in each turn.
+    private static final int READERS = 10;
+
     private record Service(String host, String port) {}
 
     /// Invariant: the one to resolve next comes first.
@@ -71,6 +74,12 @@ final class SrvPing extends DNS_PING implements Source {
                             + services.lastEntry().getKey().host());
         }
         return new Found(List.copyOf(requested), Optional.empty());
+    }
+
+    /// The answer grows with the mesh, and one member that finds a stranger is enough.
+    @Override
+    public int turns() {
+        return Math.max(1, view.size() / READERS);
     }
 
     @Override
