@@ -80,7 +80,13 @@ public final class SessionServer implements AutoCloseable {
                 () -> {
                     var _ = listener.close();
                     // In a later turn of the loop: NIO frees the port only at its next select.
-                    var _ = group.schedule(() -> channels.close(), 10, TimeUnit.MILLISECONDS);
+                    var _ =
+                            group.schedule(
+                                    () -> {
+                                        var _ = channels.close();
+                                    },
+                                    10,
+                                    TimeUnit.MILLISECONDS);
                 };
         var _ = group.schedule(end, 300, TimeUnit.MILLISECONDS);
     }
