@@ -50,7 +50,7 @@ class EnvCommandTest {
     @Test
     void env_dnsIsOff_saysWhatToSet(@TempDir Path home) {
         assertThat(env(home, Map.of("EPMESH_DNS", "off"))).isEqualTo(1);
-        assertThat(text()).contains("Set the key dns").doesNotContain("export");
+        assertThat(text()).contains("Set dns to a free").doesNotContain("export");
     }
 
     private String text() {

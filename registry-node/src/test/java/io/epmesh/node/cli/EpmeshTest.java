@@ -134,7 +134,7 @@ class EpmeshTest {
     @Test
     void writes_reachTheMesh() {
         assertThat(run("add-node", "b@h2", "8002")).isZero();
-        assertThat(out()).isEqualTo("added b@h2 at 8002\n");
+        assertThat(out()).startsWith("added b@h2 at 8002\nnote: only nodes with -epmd_module");
         assertThat(run("add-node", "b@h2", "db.test:8002", "--format=json")).isZero();
         assertThat(out()).isEqualTo("{\"result\":\"done\"}\n");
         assertThat(run("add-node", "b@h2", "[2001:db8::9]:8002")).isZero();
