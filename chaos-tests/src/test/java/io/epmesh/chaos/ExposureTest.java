@@ -22,7 +22,10 @@ final class ExposureTest {
             // JGroups' diagnostics would be a UDP socket that answers anybody.
             assertThat(host.run("cat", "/proc/net/udp", "/proc/net/udp6").orFail().out().lines())
                     .as("UDP sockets")
-                    .allMatch(line -> line.strip().startsWith("sl"));
+                    .filteredOn(line -> !line.strip().startsWith("sl"))
+                    .singleElement()
+                    .asString()
+                    .contains("0100007F:1115 "); // DNS at 127.0.0.1:4373
             assertThat(
                             host.run("cat", "/proc/net/tcp", "/proc/net/tcp6")
                                     .orFail()
@@ -33,7 +36,7 @@ final class ExposureTest {
                                     .map(fields -> Integer.parseInt(fields[1].split(":", 2)[1], 16))
                                     .distinct())
                     .as("TCP ports that are listened on")
-                    .containsExactlyInAnyOrder(4369, 4370, 4371);
+                    .containsExactlyInAnyOrder(4369, 4370, 4371, 4373);
             Path options =
                     Stream.of(peer.commandLine().split(" "))
                             .filter(word -> word.startsWith("@"))

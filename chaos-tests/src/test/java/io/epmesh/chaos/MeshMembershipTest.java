@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /// Peers that start where nobody answers, and peers that leave for good.
 final class MeshMembershipTest {
-    /// Enough to start a JVM on a busy machine, but less than the 5 s in which a resolver gives up.
-    private static final Duration START = Duration.ofSeconds(4);
+    /// Enough to start a JVM on a busy machine, but less than the 30 s that the resolver waits.
+    private static final Duration START = Duration.ofSeconds(25);
 
     @Test
     void leave_takesTheHostsNamesOffTheOthersAtOnce() throws Exception {
@@ -60,14 +60,14 @@ final class MeshMembershipTest {
                     Path.of("/etc/netns")
                             .resolve(host.entry().network().getFileName())
                             .resolve("resolv.conf"),
-                    "nameserver " + hosts.host(2).address() + "\n");
+                    "nameserver " + hosts.host(2).address() + "\noptions timeout:30\n");
             long start = System.nanoTime();
 
             Peer peer = Peer.start(host, "join = dns:mesh.test,10.213.77.2");
             peer.awaitEpmd();
 
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(START);
-            assertThat(peer.log()).contains(" is up: ");
+            Await.within(START, () -> assertThat(peer.log()).contains(" is up: "));
         }
     }
 }

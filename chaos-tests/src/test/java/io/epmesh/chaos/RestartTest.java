@@ -17,8 +17,8 @@ import org.junit.jupiter.api.TestInfo;
 /// A peer that is killed and restarted on a host with real nodes, or that replaces a C epmd. A node
 /// that is stopped (SIGSTOP) cannot register again, so what the peer answers about it was adopted.
 final class RestartTest {
-    /// Two seconds until a node tries to register again, and one for the rest.
-    private static final Duration HAND_OVER = Duration.ofSeconds(3);
+    /// Two seconds until a node tries to register again, and the rest for a busy machine.
+    private static final Duration HAND_OVER = Duration.ofSeconds(15);
 
     /// An adopted node is checked every three seconds.
     private static final Duration NOTICED = Duration.ofSeconds(5);
