@@ -63,7 +63,7 @@ final class UnusualHostTest {
                     mkdir jdk shims && mount --bind "$JAVA_HOME" jdk
                     printf '#!/bin/sh\\nexec %s/jdk/bin/java "$@"\\n' "$PWD" >shims/java
                     chmod +x shims/java
-                    export EPMESH_JAVA_OPTIONS='-XX:MaxNewSize=5m -XshowSettings:properties'
+                    export EPMESH_JAVA_OPTIONS='-Xlog:gc+jni+os:stderr -XshowSettings:properties'
                     JAVA_HOME= PATH=$PWD/shims:$PATH exec "$0" version --format json
                     """;
             Finished version = Commands.run(script(hosts.host(1), shim)).orFail();
