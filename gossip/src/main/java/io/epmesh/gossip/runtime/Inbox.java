@@ -123,19 +123,18 @@ final class Inbox {
         return dropped.get();
     }
 
-    /// Runs the next events. Waits up to `nanos` for the first one.
+    /// Runs the events that are queued. Waits up to `nanos` for the first one. Those that arrive
+    /// meanwhile are left for the next call, or a steady stream would hold back all answers.
     ///
-    /// @param pulse notified while this waits
+    /// @param pulse notified of each event, and while this waits
     void take(Replica replica, long nanos, Pulse pulse) throws InterruptedException {
-        Event event = queue.poll();
-        if (event == null) {
-            pulse.waiting();
-            event = queue.poll(nanos, TimeUnit.NANOSECONDS);
-        }
+        pulse.waiting();
+        Event event = queue.poll(nanos, TimeUnit.NANOSECONDS);
         pulse.working();
-        for (int taken = 1; event != null; taken++) {
+        for (int more = Math.min(queue.size(), HANDFUL - 1); event != null; more--) {
             event.happen(replica, System.nanoTime());
-            event = taken < HANDFUL ? queue.poll() : null;
+            pulse.working();
+            event = more > 0 ? queue.poll() : null;
         }
     }
 

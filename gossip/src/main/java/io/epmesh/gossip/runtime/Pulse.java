@@ -4,14 +4,12 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Shows whether a thread makes progress. Written by that thread, read by the [Watchdog].
 final class Pulse {
-    /// Rises with each change between waiting (even) and working (odd).
+    /// Rises with each task (odd) and each wait (even).
     private final AtomicLong turns = new AtomicLong();
 
-    /// The thread begins to work.
+    /// The thread begins a task.
     void working() {
-        if (turns.get() % 2 == 0) {
-            turns.incrementAndGet();
-        }
+        turns.set((turns.get() + 1) | 1);
     }
 
     /// The thread has nothing to do and waits.
@@ -21,7 +19,7 @@ final class Pulse {
         }
     }
 
-    /// Number of the current stretch of work; 0 if there is none.
+    /// Number of the current task; 0 if there is none.
     long work() {
         long now = turns.get();
         return now % 2 == 0 ? 0 : now;

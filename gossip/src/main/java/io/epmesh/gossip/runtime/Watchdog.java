@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
-/// Logs when a thread has worked without a pause for too long: once with its stack, and again when
-/// it continues. Checks once a second, on the thread `watchdog`. It counts checks instead of using
-/// the clock, so that a peer that was suspended raises no alarm.
+/// Logs when a thread has spent too long on one task: once with its stack, and again when it
+/// continues. Checks once a second, on the thread `watchdog`. It counts checks instead of using the
+/// clock, so that a peer that was suspended raises no alarm.
 final class Watchdog {
     private static final Logger LOG = System.getLogger(Watchdog.class.getName());
 

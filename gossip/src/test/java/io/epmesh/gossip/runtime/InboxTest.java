@@ -13,6 +13,9 @@ class InboxTest {
     private static final int FIT = (int) (Inbox.BYTES / MEBIBYTE.length);
 
     private final Inbox inbox = new Inbox();
+    private final Pulse pulse = new Pulse();
+    private final Replica replica =
+            new Replica(new PeerId(1, 1), 1, Mappings.EMPTY, new SplittableRandom(1), 0);
 
     /// The queue used to be bounded only by the number of messages, and that many parts of 32 KiB
     /// take twice the memory of a peer.
@@ -26,14 +29,35 @@ class InboxTest {
         assertThat(inbox.droppedCount()).isEqualTo(1);
         assertThat(inbox.size()).isEqualTo(FIT);
 
-        inbox.take(
-                new Replica(new PeerId(1, 1), 1, Mappings.EMPTY, new SplittableRandom(1), 0),
-                0,
-                new Pulse());
+        inbox.take(replica, 0, pulse);
         assertThat(inbox.size()).isZero();
         for (int i = 0; i < FIT; i++) {
             inbox.arrived(MEBIBYTE);
         }
         assertThat(inbox.droppedCount()).isEqualTo(1);
+    }
+
+    /// Answers leave after a step. A peer that was short of processor time sent none for 15 s.
+    @Test
+    void events_thatArriveDuringAStep_waitForTheNext() throws InterruptedException {
+        inbox.tell((_, _) -> inbox.wake());
+        inbox.wake();
+
+        inbox.take(replica, 0, pulse);
+
+        assertThat(inbox.size()).isEqualTo(1);
+    }
+
+    @Test
+    void events_withoutAPause_areNoStall() throws InterruptedException {
+        Watchdog watchdog = new Watchdog();
+        watchdog.watch(Thread.currentThread(), pulse);
+        for (int i = 0; i < 3 * Watchdog.PATIENCE_SECONDS; i++) {
+            inbox.tell((_, _) -> watchdog.look());
+        }
+
+        inbox.take(replica, 0, pulse);
+
+        assertThat(watchdog.stallCount()).isZero();
     }
 }
