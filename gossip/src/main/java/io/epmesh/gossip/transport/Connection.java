@@ -100,7 +100,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /// Fills the pipeline. Until TCP has connected, an attempt costs only a socket.
-    void connected(Channel connected, Optional<Tls> tls) {
+    void connected(Channel connected, Optional<Tls> tls, DialTimeouts timeouts) {
         channel = connected;
         state = State.SECURING;
         shown = tls.map(Tls::key).orElse(null);
@@ -119,7 +119,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 .addLast(this);
         if (tls.isPresent()) {
             SslHandler handler =
-                    dialled == null ? tls.get().accepting(connected) : tls.get().opening(connected);
+                    dialled == null
+                            ? tls.get().accepting(connected)
+                            : tls.get().opening(connected, timeouts);
             connected.pipeline().addFirst(handler);
         } else {
             open();

@@ -32,9 +32,6 @@ final class Connections implements Connection.Owner {
     /// From the first to the second attempt to reopen a connection.
     private static final long REOPEN_MILLIS = 50;
 
-    /// How long a stranger has to answer before its address is dialled again.
-    private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private final Hello hello;
     private final Bootstrap connector;
     private final Backlog backlog;
@@ -42,6 +39,7 @@ final class Connections implements Connection.Owner {
     private final PendingHellos pendingHellos = new PendingHellos(System::nanoTime);
     private final PeerWarnings warnings = new PeerWarnings();
     private final Routes routes = new Routes();
+    private final DialTimeouts timeouts = new DialTimeouts();
     private final ChannelGroup channels;
 
     /// A connection whose link is evicted idles out.
@@ -89,7 +87,7 @@ final class Connections implements Connection.Owner {
     void explore(InetSocketAddress address, byte[] frame) {
         Link link = link(address);
         Connection before = link.open;
-        if (before != null && before.hasBeenOpenFor(ANSWER_NANOS)) {
+        if (before != null && before.hasBeenOpenFor(timeouts.answerNanos())) {
             link.remove(before);
             if (!before.isTwoWay()) {
                 listener.failed(address, DialFailure.SILENCE);
@@ -118,7 +116,7 @@ final class Connections implements Connection.Owner {
                                 pendingHellos.spoke(channel);
                                 channel.pipeline().remove(this);
                                 new Connection(hello, null, backlog, Connections.this)
-                                        .connected(channel, tls);
+                                        .connected(channel, tls, timeouts);
                                 channel.pipeline().fireChannelRead(first);
                             }
 
@@ -168,7 +166,7 @@ final class Connections implements Connection.Owner {
         var _ =
                 attempt.addListener(_ -> {
                     if (attempt.isSuccess()) {
-                        connection.connected(attempt.channel(), tls);
+                        connection.connected(attempt.channel(), tls, timeouts);
                     } else {
                         connection.end(attempt.cause());
                     }

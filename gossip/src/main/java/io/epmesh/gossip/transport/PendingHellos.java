@@ -18,9 +18,12 @@ import java.util.function.LongSupplier;
 /// twice as long each time it continues right afterwards, since every attempt costs a handshake.
 /// Owned by the event loop.
 final class PendingHellos {
-    /// The time for TLS and the hello, however slowly they arrive: enough for a round trip of 1 s,
-    /// a lost packet, and a busy host.
-    static final long DEADLINE_MILLIS = 5_000;
+    /// The time for a caller's first byte.
+    static final long SILENT_MILLIS = 5_000;
+
+    /// The time for TLS and the hello, however slowly they arrive. It is long because a busy host
+    /// that gives up handshakes half done gets them all again.
+    static final long DEADLINE_MILLIS = 30_000;
 
     static final int MAX = 128;
     static final int MAX_PER_SOURCE = 16;
@@ -77,21 +80,21 @@ final class PendingHellos {
             close(oldest(silent).or(() -> oldest(speaking)));
         }
         silent.put(channel, source);
-        Future<?> deadline =
-                channel.eventLoop()
-                        .schedule(() -> expire(channel), DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
-        var _ =
-                channel.closeFuture()
-                        .addListener(_ -> {
-                            deadline.cancel(false);
-                            remove(channel);
-                        });
+        expire(channel, silent, SILENT_MILLIS);
+        expire(channel, speaking, DEADLINE_MILLIS);
+        var _ = channel.closeFuture().addListener(_ -> remove(channel));
     }
 
-    private void expire(Channel channel) {
-        if (silent.containsKey(channel) || speaking.containsKey(channel)) {
-            var _ = channel.close();
-        }
+    /// Closes a connection that is among the `waiting` ones after that time.
+    private static void expire(Channel channel, Map<Channel, InetAddress> waiting, long millis) {
+        Runnable check =
+                () -> {
+                    if (waiting.containsKey(channel)) {
+                        var _ = channel.close();
+                    }
+                };
+        Future<?> timer = channel.eventLoop().schedule(check, millis, TimeUnit.MILLISECONDS);
+        var _ = channel.closeFuture().addListener(_ -> timer.cancel(false));
     }
 
     /// Notes that a connection has sent something.

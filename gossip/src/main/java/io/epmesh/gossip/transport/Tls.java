@@ -3,6 +3,7 @@ package io.epmesh.gossip.transport;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.Executor;
@@ -21,12 +22,26 @@ record Tls(MeshKey key, SslContext server, SslContext client, Executor computing
         return new Tls(key, key.forServer(), key.forClient(), computing);
     }
 
+    /// Its time is limited by [PendingHellos].
     SslHandler accepting(Channel channel) {
-        return limited(server.newHandler(channel.alloc(), computing));
+        SslHandler handler = server.newHandler(channel.alloc(), computing);
+        handler.setHandshakeTimeoutMillis(0);
+        return handler;
     }
 
-    SslHandler opening(Channel channel) {
-        return limited(client.newHandler(channel.alloc(), computing));
+    SslHandler opening(Channel channel, DialTimeouts timeouts) {
+        SslHandler handler = client.newHandler(channel.alloc(), computing);
+        handler.setHandshakeTimeout(timeouts.handshakeNanos(), TimeUnit.NANOSECONDS);
+        long startedAt = System.nanoTime();
+        var _ =
+                handler.handshakeFuture()
+                        .addListener(done -> {
+                            if (done.isSuccess()
+                                    || done.cause() instanceof SslHandshakeTimeoutException) {
+                                timeouts.measured(System.nanoTime() - startedAt);
+                            }
+                        });
+        return handler;
     }
 
     /// Whether the other side of a connection has proved a key that is still trusted.
@@ -42,10 +57,5 @@ record Tls(MeshKey key, SslContext server, SslContext client, Executor computing
         } catch (SSLPeerUnverifiedException e) {
             return true; // nothing proved yet: asked again after the handshake
         }
-    }
-
-    private static SslHandler limited(SslHandler handler) {
-        handler.setHandshakeTimeout(PendingHellos.DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
-        return handler;
     }
 }

@@ -25,6 +25,17 @@ class PendingHellosTest {
     }
 
     @Test
+    void deadline_withoutAByte_closesSoon() {
+        EmbeddedChannel silent = new EmbeddedChannel();
+        pendingHellos.add(silent, ONE);
+
+        silent.advanceTimeBy(PendingHellos.SILENT_MILLIS, TimeUnit.MILLISECONDS);
+        silent.runScheduledPendingTasks();
+
+        assertThat(silent.isOpen()).isFalse();
+    }
+
+    @Test
     void deadline_withoutAHello_closesHoweverItDrips() {
         EmbeddedChannel slow = new EmbeddedChannel();
         slow.freezeTime();
