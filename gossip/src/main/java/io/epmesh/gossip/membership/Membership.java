@@ -235,6 +235,20 @@ public final class Membership {
         }
     }
 
+    /// Probes a member whose entries do not arrive. If it ended right after it was met, no other
+    /// peer knows it, so none would probe it.
+    public void verify(PeerId id, long now) {
+        Member member = members.find(id).orElseThrow();
+        if (Math.min(member.age(now), now - member.since()) > health.scale(DETECTION_NANOS)) {
+            probe(id, now);
+        }
+    }
+
+    /// Whether this peer has heard the current run of a member itself.
+    public boolean isContact(PeerId id) {
+        return contacts.contains(id);
+    }
+
     /// Asks a peer for its digest. Its silence has no consequence.
     public void greet(PeerId id, long now) {
         outbox.send(id, question(new Probe(health.clock(now), rota.enlist(id), false)));

@@ -152,8 +152,7 @@ final class AntiEntropy {
         pullWanted(now);
     }
 
-    /// Asks again for entries that were announced. If many are missing, one neighbour is asked for
-    /// all of them, since it would take a new connection to ask each owner.
+    /// Asks again for entries that were announced.
     private void pullWanted(long now) {
         List<Owner> wanted = new ArrayList<>();
         for (Owner owner : owners.behind()) {
@@ -162,16 +161,12 @@ final class AntiEntropy {
             }
         }
         if (!wanted.isEmpty()) {
-            verify(wanted.getFirst(), now);
-        }
-        if (wanted.size() > GREETED) {
-            List<OwnerLine> held = wanted.stream().map(owner -> lines.of(owner, now)).toList();
-            outbox.send(someNeighbour(wanted.getFirst()), new OwnersPull(false, false, held));
-        } else {
-            for (Owner owner : wanted) {
-                PeerId holder = random.nextBoolean() ? owner.id() : someNeighbour(owner);
-                outbox.send(holder, new OwnersPull(false, false, List.of(lines.of(owner, now))));
+            Owner one = wanted.get(random.nextInt(wanted.size()));
+            if (!one.isLiving()) {
+                membership.verify(one.id(), now);
             }
+            List<OwnerLine> held = wanted.stream().map(owner -> lines.of(owner, now)).toList();
+            outbox.send(someHolder(one.id()), new OwnersPull(false, false, held));
         }
     }
 
@@ -204,19 +199,14 @@ final class AntiEntropy {
                 : SEEK_NANOS;
     }
 
-    /// If an owner ended right after it was met, no other peer knows it, so none would probe it.
-    private void verify(Owner owner, long now) {
-        long silence = owners.members().find(owner.id()).orElseThrow().age(now);
-        if (!owner.isLiving() && silence > Membership.DETECTION_NANOS) {
-            membership.probe(owner.id(), now);
-        }
-    }
-
-    /// The owner may be unreachable while others have its news.
-    private PeerId someNeighbour(Owner owner) {
+    /// Chooses whom to ask for an owner's entries. The owner may be the only one that has them, but
+    /// it may also be unreachable, or take a new connection.
+    private PeerId someHolder(PeerId owner) {
         List<PeerId> others = new ArrayList<>(membership.neighbours().all());
-        others.remove(owner.id());
-        return others.isEmpty() ? owner.id() : others.get(random.nextInt(others.size()));
+        others.remove(owner);
+        return others.isEmpty() || (membership.isContact(owner) && random.nextBoolean())
+                ? owner
+                : others.get(random.nextInt(others.size()));
     }
 
     /// Compares state with some of these peers.

@@ -12,13 +12,16 @@ import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Bundle;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
 import io.epmesh.gossip.wire.Message.Summary;
+import io.epmesh.gossip.wire.Message.Witness;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
 import io.epmesh.gossip.wire.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -121,5 +124,24 @@ class NewcomerTest {
         }
         hear(2, new Summary(new Digest(2, 1)));
         assertThat(pulls()).filteredOn(OwnersPull::all).hasSize(1);
+    }
+
+    /// Nobody reports on a healthy member, so a long silence is no reason to dial it.
+    @Test
+    void newcomer_thatWaitsForOneOwner_doesNotDialIt() {
+        List<OwnerLine> mesh = IntStream.rangeClosed(1, 200).mapToObj(NewcomerTest::line).toList();
+        mesh.forEach(line -> hear(1, new OwnerState(line, Map.of(), Verdict.NONE)));
+        PeerId far = new PeerId(3, 1);
+        OwnerLine unheard =
+                new OwnerLine(
+                        far, new Stamp(1, 3), Set.of(), new Beat(1, 5), 3, 60_000, Verdict.NONE);
+        hear(1, new Witness(List.of(unheard)));
+
+        for (; now < 2_000 * MILLI; now += 250 * MILLI) {
+            newcomer.tick(now, now);
+        }
+
+        assertThat(newcomer.ready().packets())
+                .noneMatch(packet -> packet instanceof Packet.To to && to.peer().equals(far));
     }
 }
