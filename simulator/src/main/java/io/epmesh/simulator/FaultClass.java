@@ -33,7 +33,7 @@ enum FaultClass {
     FALSE_SUSPICION,
     /// A peer leaves the mesh, and comes back later.
     LEAVE,
-    /// A peer forgets another one that it believes to be gone.
+    /// During a partition, a peer forgets another one that it believes to be gone.
     FORGET,
     /// A host is installed again, at its address but without its data directory.
     REPLACEMENT,

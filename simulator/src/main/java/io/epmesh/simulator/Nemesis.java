@@ -23,6 +23,9 @@ final class Nemesis {
     private static final long SLOW_SYNC = 3 * SECOND;
     private static final long CLOCK_STEP_MILLIS = 86_400_000;
 
+    /// Most faults end before any peer is orphaned. Those that need orphans last this much longer.
+    private static final long UNTIL_ORPHANED = 8 * SECOND;
+
     /// How groups are cut off from each other.
     private enum Shape {
         ONE_WAY,
@@ -45,8 +48,10 @@ final class Nemesis {
     void strike(Fault fault) {
         mesh.network.traffic.hit("fault " + fault.kind());
         Runnable end = begin(fault);
+        boolean needsOrphans =
+                fault.kind() == FaultClass.DAYS_APART || fault.kind() == FaultClass.FORGET;
         mesh.time.after(
-                fault.duration(),
+                fault.duration() + (needsOrphans ? UNTIL_ORPHANED : 0),
                 () -> {
                     if (!over) {
                         end.run();
@@ -101,7 +106,7 @@ final class Nemesis {
                 yield Nemesis::nothing;
             }
             case LEAVE -> leave(first);
-            case FORGET -> () -> forgetAnOrphan(first);
+            case FORGET -> forgetBehindACut(fault, first);
             case REPLACEMENT -> replace(first);
             case SLOW_LINK -> moveAway(first, (long) (SECOND / 2.0 * Math.sqrt(fault.rate())));
             case HUBS ->
@@ -249,6 +254,14 @@ final class Nemesis {
         mesh.leave(peer);
         mesh.crash(peer);
         return () -> mesh.start(peer, Users.description(peer));
+    }
+
+    private Runnable forgetBehindACut(Fault fault, SimulatedPeer peer) {
+        Runnable heal = cut(split(fault, 2), Shape.ISLANDS);
+        return () -> {
+            forgetAnOrphan(peer);
+            heal.run();
+        };
     }
 
     private void forgetAnOrphan(SimulatedPeer peer) {
