@@ -61,9 +61,6 @@ record Dump(
     private static String line(String kind, Fields object) {
         Map<String, Json> fields = new LinkedHashMap<>(object.values());
         fields.keySet().removeAll(OWN);
-        if (kind.equals("peer") && object.text("state").equals("left")) {
-            fields.remove("hosts"); // known only to the peers that saw it before it left
-        }
         return kind + " " + fields;
     }
 

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// @param kind 0..65,535, assigned by the users of this module, never reused
 /// @param name at most [Limits#KEY_BYTES] bytes
 public record Key(int kind, Bytes name) implements Comparable<Key> {
+    /// The entry in which a peer describes itself. Its last value outlives the owner's entries.
+    public static final Key DESCRIPTION = new Key(2, Bytes.EMPTY);
+
     /// Checks the ranges.
     public Key {
         if (kind < 0 || kind > 0xffff) {

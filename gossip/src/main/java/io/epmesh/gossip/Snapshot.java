@@ -37,6 +37,7 @@ public record Snapshot(PeerId self, PMap<PeerId, OwnerView> owners, PMap<Key, Ma
     /// @param quarantined it published more than one owner may, so its entries are ignored
     /// @param entries what it published; none while it is quarantined
     /// @param findings about its entries; empty while it is living
+    /// @param description its last value under [Key#DESCRIPTION], also after it left; may be empty
     public record OwnerView(
             PeerId id,
             Stamp stamp,
@@ -44,5 +45,6 @@ public record Snapshot(PeerId self, PMap<PeerId, OwnerView> owners, PMap<Key, Ma
             Phase phase,
             boolean quarantined,
             PMap<Key, Bytes> entries,
-            PMap<Key, Finding> findings) {}
+            PMap<Key, Finding> findings,
+            Bytes description) {}
 }

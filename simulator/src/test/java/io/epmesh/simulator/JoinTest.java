@@ -29,4 +29,22 @@ class JoinTest {
     private long pulls() {
         return mesh.network.traffic.hits().getOrDefault("sent OwnersPull", 0L);
     }
+
+    @Test
+    void peer_thatStartsAfterAnotherLeft_knowsItsHostName() {
+        SimulatedMesh mesh = new SimulatedMesh(1, 3);
+        SimulatedPeer gone = mesh.peer(1);
+        SimulatedPeer late = mesh.peer(3);
+        mesh.crash(late);
+        mesh.own(gone, Users.description(gone));
+        mesh.run(3 * VirtualTime.SECOND);
+        mesh.leave(gone);
+        mesh.crash(gone);
+        mesh.run(VirtualTime.SECOND);
+
+        mesh.start(late);
+        mesh.run(3 * VirtualTime.SECOND);
+
+        assertThat(late.observer().table().hostsOf(gone.id())).startsWith("h1");
+    }
 }

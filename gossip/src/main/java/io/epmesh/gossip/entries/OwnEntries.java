@@ -123,6 +123,7 @@ public final class OwnEntries {
                 stamp().isLeft() ? Snapshot.Phase.LEFT : Snapshot.Phase.LIVING,
                 false,
                 entries(),
-                Verdict.NONE.findings());
+                Verdict.NONE.findings(),
+                entries.getOrDefault(Key.DESCRIPTION, Bytes.EMPTY));
     }
 }

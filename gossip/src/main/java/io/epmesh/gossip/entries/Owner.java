@@ -42,6 +42,9 @@ public final class Owner {
     private Stamp stamp = Stamp.NONE;
     private OwnerEntries entries = OwnerEntries.EMPTY;
 
+    /// Names the owner while it has no entries.
+    private Bytes lastDescription = Bytes.EMPTY;
+
     /// Its entries at `stamp` exceed the limits of one owner.
     private boolean quarantined;
 
@@ -75,6 +78,10 @@ public final class Owner {
 
     public PMap<Key, Bytes> entries() {
         return entries.byKey();
+    }
+
+    public Bytes description() {
+        return entries().getOrDefault(Key.DESCRIPTION, lastDescription);
     }
 
     /// Size of its entries.
@@ -161,6 +168,15 @@ public final class Owner {
         return become(newer, OwnerEntries.of(newEntries));
     }
 
+    /// Drops the entries for good. Returns their keys.
+    ///
+    /// @param described as another peer last knew it; may be empty
+    Set<Key> leave(Stamp left, Bytes described) {
+        Set<Key> changed = become(left, OwnerEntries.EMPTY);
+        lastDescription = described.length() > 0 ? described : lastDescription;
+        return changed;
+    }
+
     /// Another peer holds a newer stamp, whose entries exceed the limits.
     Set<Key> quarantine(Stamp newer) {
         Set<Key> changed = become(newer, OwnerEntries.EMPTY);
@@ -186,6 +202,7 @@ public final class Owner {
             throw new IllegalArgumentException(
                     "stamp: %s (expected: > %s)".formatted(newer, stamp));
         }
+        lastDescription = description();
         quarantined = !wanted.areWithinLimits();
         OwnerEntries next = quarantined ? OwnerEntries.EMPTY : wanted;
         Set<Key> changed = difference(entries.byKey(), next.byKey());
@@ -255,6 +272,13 @@ public final class Owner {
     OwnerView view() {
         Phase phase = living ? Phase.LIVING : stamp.isLeft() ? Phase.LEFT : Phase.ORPHANED;
         return new OwnerView(
-                id, stamp, beat(), phase, quarantined, entries.byKey(), verdict.findings());
+                id,
+                stamp,
+                beat(),
+                phase,
+                quarantined,
+                entries.byKey(),
+                verdict.findings(),
+                description());
     }
 }

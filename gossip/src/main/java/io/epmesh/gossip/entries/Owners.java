@@ -3,6 +3,7 @@ package io.epmesh.gossip.entries;
 import static java.util.Objects.requireNonNull;
 
 import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
@@ -120,7 +121,7 @@ public final class Owners {
         Stamp newer = state.line().stamp();
         boolean isNews = newer.isAfter(owner.stamp());
         if (isNews && newer.isLeft()) {
-            leave(owner, newer, now);
+            leave(owner, newer, state.description(), now);
         } else if (isNews && state.line().is(Mark.QUARANTINED)) {
             update(owner, () -> owner.quarantine(newer));
         } else if (isNews) {
@@ -170,11 +171,11 @@ public final class Owners {
 
     /// Removes an owner's entries for good, unless it returns with a new incarnation.
     public void forget(Owner owner, long now) {
-        leave(owner, owner.stamp().left(), now);
+        leave(owner, owner.stamp().left(), owner.description(), now);
     }
 
-    private void leave(Owner owner, Stamp left, long now) {
-        update(owner, () -> owner.replace(left, Map.of()));
+    private void leave(Owner owner, Stamp left, Bytes description, long now) {
+        update(owner, () -> owner.leave(left, description));
         members.merge(owner.id(), new Left(new Beat(left.incarnation(), 0)), now);
     }
 

@@ -143,6 +143,7 @@ final class Lines {
     }
 
     OwnerState state(Owner owner, long now) {
-        return new OwnerState(of(owner, now), owner.entries(), owner.verdict());
+        return new OwnerState(
+                of(owner, now), owner.entries(), owner.verdict(), owner.description());
     }
 }

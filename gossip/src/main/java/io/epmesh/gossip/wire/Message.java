@@ -101,8 +101,14 @@ public sealed interface Message {
             implements Message {}
 
     /// All that the sender knows of one owner.
-    record OwnerState(OwnerLine line, Map<Key, Bytes> entries, Verdict verdict)
-            implements Message {}
+    ///
+    /// @param description sent only for an owner that left; empty from peers that keep none
+    record OwnerState(OwnerLine line, Map<Key, Bytes> entries, Verdict verdict, Bytes description)
+            implements Message {
+        public OwnerState(OwnerLine line, Map<Key, Bytes> entries, Verdict verdict) {
+            this(line, entries, verdict, Bytes.EMPTY);
+        }
+    }
 
     /// A verdict on the entries that an orphaned owner had at `stamp`.
     record Judgement(PeerId owner, Stamp stamp, Verdict verdict) implements Message {}

@@ -373,11 +373,18 @@ public final class MessageCodec {
         line(out, state.line());
         entries(out, state.entries());
         findings(out, state.verdict());
+        if (state.line().stamp().isLeft()) {
+            out.bytes(state.description());
+        }
     }
 
     private static OwnerState ownerState(WireReader in) throws MalformedMessageException {
         OwnerLine line = line(in);
-        return new OwnerState(line, entries(in), line.verdict().with(findings(in)));
+        return new OwnerState(
+                line,
+                entries(in),
+                line.verdict().with(findings(in)),
+                line.stamp().isLeft() && in.hasMore() ? in.bytes(Limits.VALUE_BYTES) : Bytes.EMPTY);
     }
 
     private static void judgement(WireWriter out, Judgement judgement) {

@@ -83,6 +83,10 @@ public final class WireReader {
         return raw((int) length).unsafeArray();
     }
 
+    boolean hasMore() {
+        return in.hasRemaining();
+    }
+
     Bytes rest() throws MalformedMessageException {
         return raw(in.remaining());
     }

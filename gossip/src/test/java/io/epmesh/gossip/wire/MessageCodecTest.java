@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -267,5 +268,26 @@ class MessageCodecTest {
         byte[] ones = new byte[count];
         Arrays.fill(ones, (byte) 0xff);
         return ones;
+    }
+
+    @Test
+    void decode_ownerThatLeft_hasADescriptionUnlessAnOlderPeerSentIt()
+            throws MalformedMessageException {
+        Message.OwnerLine left =
+                new Message.OwnerLine(
+                        new PeerId(1, 1),
+                        new Stamp(1, 1).left(),
+                        Set.of(),
+                        new Beat(1, 1),
+                        1,
+                        0,
+                        Verdict.NONE);
+        Message state = new Message.OwnerState(left, Map.of(), Verdict.NONE, Bytes.utf8("h1"));
+        byte[] bytes = MessageCodec.encode(GoldenMessages.HEADER, state);
+
+        assertThat(bytes).endsWith(0, 2, 'h', '1');
+        assertThat(MessageCodec.decode(bytes).message()).isEqualTo(state);
+        assertThat(MessageCodec.decode(Arrays.copyOf(bytes, bytes.length - 4)).message())
+                .isEqualTo(new Message.OwnerState(left, Map.of(), Verdict.NONE));
     }
 }

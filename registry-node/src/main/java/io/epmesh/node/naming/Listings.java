@@ -7,7 +7,6 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.node.naming.RankedEntry.Ref;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -19,15 +18,12 @@ import org.pcollections.TreePSet;
 /// @param mappings names of all mappings, also of those that lookups here do not return
 /// @param localKeys the keys of each mapped `localhost` name, which has one for each writer
 /// @param peers all owners
-/// @param hosts the last host names of the owners that have no description any more
 record Listings(
         TreePSet<FullName> mappings,
         PMap<FullName, TreePSet<Key>> localKeys,
-        TreePSet<PeerPlace> peers,
-        PMap<PeerId, List<String>> hosts) {
+        TreePSet<PeerPlace> peers) {
     static final Listings EMPTY =
-            new Listings(
-                    TreePSet.empty(), HashTreePMap.empty(), TreePSet.empty(), HashTreePMap.empty());
+            new Listings(TreePSet.empty(), HashTreePMap.empty(), TreePSet.empty());
 
     /// The keys under which a name may be mapped.
     Set<Key> keys(FullName name) {
@@ -62,7 +58,6 @@ record Listings(
             named = isMapped ? named.plus(name) : named.minus(name);
         }
         TreePSet<PeerPlace> placed = peers;
-        PMap<PeerId, List<String>> hostNames = hosts;
         Set<PeerId> owners = new HashSet<>(changes.owners());
         owners.addAll(changes.entries().keySet());
         for (PeerId owner : owners) {
@@ -75,14 +70,8 @@ record Listings(
             if (known && !placed.contains(is)) {
                 placed = placed.plus(is);
             }
-            PeerDescription last = before.descriptions().get(owner);
-            if (!known || after.descriptions().containsKey(owner)) {
-                hostNames = hostNames.minus(owner);
-            } else if (last != null) {
-                hostNames = hostNames.plus(owner, last.hosts());
-            }
         }
-        return new Listings(named, local, placed, hostNames);
+        return new Listings(named, local, placed);
     }
 
     private static boolean isReadable(Key key, Snapshot snapshot) {

@@ -317,11 +317,12 @@ public final class NameTable {
         return listings.peers();
     }
 
-    /// {@return a peer's host names; of one that left, the last that this peer knew}
+    /// {@return a peer's host names; of one that left, its last ones}
     public List<String> hostsOf(PeerId peer) {
-        return description(peer)
+        return Optional.ofNullable(snapshot().owners().get(peer))
+                .flatMap(owner -> PeerDescription.decode(owner.description()))
                 .map(PeerDescription::hosts)
-                .orElse(listings.hosts().getOrDefault(peer, List.of()));
+                .orElse(List.of());
     }
 
     /// {@return what all peers but those that left say about themselves; the same map as in the

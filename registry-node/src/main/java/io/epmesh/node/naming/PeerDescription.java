@@ -5,7 +5,7 @@ import io.epmesh.gossip.Key;
 import java.util.List;
 import java.util.Optional;
 
-/// A peer's description of itself: the value under the only key of kind [#KIND].
+/// A peer's description of itself: the value under [#KEY].
 ///
 /// ```
 /// | epmdPort 16 | version | gossipAddress | hosts: count 16, texts | advertise: the same |
@@ -27,9 +27,7 @@ public record PeerDescription(
         List<String> hosts,
         List<String> advertise,
         int relayPort) {
-    public static final int KIND = 2;
-
-    public static final Key KEY = new Key(KIND, Bytes.EMPTY);
+    public static final Key KEY = Key.DESCRIPTION;
 
     /// Checks that there is a host name and an address.
     public PeerDescription {

@@ -138,7 +138,8 @@ public final class MeshState {
                                 empty.phase(),
                                 true,
                                 empty.entries(),
-                                empty.findings()));
+                                empty.findings(),
+                                was.description()));
     }
 
     /// Forgets a peer that has left.
@@ -291,6 +292,7 @@ public final class MeshState {
 
     private OwnerView view(
             int peer, Phase phase, PMap<Key, Bytes> entries, PMap<Key, Finding> findings) {
+        Bytes last = owners.containsKey(id(peer)) ? owner(peer).description() : Bytes.EMPTY;
         return new OwnerView(
                 id(peer),
                 new Stamp(1, ++counter),
@@ -298,6 +300,7 @@ public final class MeshState {
                 phase,
                 false,
                 entries,
-                findings);
+                findings,
+                entries.getOrDefault(Key.DESCRIPTION, last));
     }
 }

@@ -3,6 +3,7 @@ package io.epmesh.node.naming;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.Beat;
+import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
@@ -94,6 +95,7 @@ class VerifierTest {
                 phase,
                 false,
                 HashTreePMap.empty(),
-                HashTreePMap.empty());
+                HashTreePMap.empty(),
+                Bytes.EMPTY);
     }
 }
