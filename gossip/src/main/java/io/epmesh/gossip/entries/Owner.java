@@ -18,6 +18,7 @@ import io.epmesh.gossip.wire.WireWriter;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.pcollections.PMap;
 
@@ -220,17 +221,9 @@ public final class Owner {
     }
 
     private static Set<Key> difference(PMap<Key, Bytes> before, PMap<Key, Bytes> after) {
-        Set<Key> changed = new HashSet<>();
-        after.forEach((key, value) -> {
-            if (!value.equals(before.get(key))) {
-                changed.add(key);
-            }
-        });
-        for (Key key : before.keySet()) {
-            if (!after.containsKey(key)) {
-                changed.add(key);
-            }
-        }
+        Set<Key> changed = new HashSet<>(before.keySet());
+        changed.addAll(after.keySet());
+        changed.removeIf(key -> Objects.equals(before.get(key), after.get(key)));
         return changed;
     }
 

@@ -5,7 +5,7 @@ import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.Witness;
 import io.epmesh.gossip.wire.Outbox;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,8 @@ public final class Broadcast {
     /// What waits to be sent, with its receivers. A copy that arrives meanwhile saves one.
     private final Map<Message, Set<PeerId>> news = new LinkedHashMap<>();
 
-    private final Map<PeerId, Set<PeerId>> reports = new LinkedHashMap<>();
+    /// For each receiver, the members to report on.
+    private final Map<PeerId, Set<PeerId>> reports = new TreeMap<>();
 
     Broadcast(Neighbours neighbours, Outbox outbox) {
         this.neighbours = neighbours;
@@ -34,7 +35,7 @@ public final class Broadcast {
 
     /// Sends a message of `origin` on its way, at the end of this step.
     public void spread(Message message, PeerId origin) {
-        Set<PeerId> receivers = new TreeSet<>(neighbours.fanOut());
+        Set<PeerId> receivers = new TreeSet<>(neighbours.choice().fanOut());
         receivers.remove(origin);
         news.put(message, receivers);
     }
@@ -55,19 +56,16 @@ public final class Broadcast {
 
     /// Reports the state of `subject` to all peers.
     void report(PeerId subject) {
-        neighbours.fanOut().forEach(to -> report(subject, to));
+        neighbours.choice().fanOut().forEach(to -> report(subject, to));
     }
 
     void report(PeerId subject, PeerId to) {
-        reports.computeIfAbsent(subject, _ -> new TreeSet<>()).add(to);
+        reports.computeIfAbsent(to, _ -> new TreeSet<>()).add(subject);
     }
 
     /// `sender` has reported the same. Links may be failing, so nothing is assumed about others.
     void agreed(PeerId subject, PeerId sender) {
-        Set<PeerId> receivers = reports.get(subject);
-        if (receivers != null) {
-            receivers.remove(sender);
-        }
+        reports.getOrDefault(sender, Collections.emptySet()).remove(subject);
     }
 
     boolean hasReports() {
@@ -76,15 +74,12 @@ public final class Broadcast {
 
     /// Sends each receiver its reports in one message.
     void flushReports(Function<PeerId, Optional<OwnerLine>> lines) {
-        Map<PeerId, List<OwnerLine>> byReceiver = new TreeMap<>();
-        reports.forEach((subject, receivers) -> {
-            Optional<OwnerLine> line = lines.apply(subject);
-            for (PeerId to : receivers) {
-                line.ifPresent(
-                        it -> byReceiver.computeIfAbsent(to, _ -> new ArrayList<>()).add(it));
+        reports.forEach((to, subjects) -> {
+            List<OwnerLine> some = subjects.stream().map(lines).flatMap(Optional::stream).toList();
+            if (!some.isEmpty()) {
+                outbox.send(to, new Witness(some));
             }
         });
         reports.clear();
-        byReceiver.forEach((to, some) -> outbox.send(to, new Witness(some)));
     }
 }

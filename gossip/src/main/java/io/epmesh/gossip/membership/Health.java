@@ -29,6 +29,11 @@ final class Health {
         return (long) (nanos * Math.max(1, (double) roundTrip / PROMPT_NANOS));
     }
 
+    /// The time on the [#clock] at which a timeout ends that starts now.
+    long deadline(long timeout, long now) {
+        return clock(now) + scale(timeout);
+    }
+
     void measured(long nanos) {
         roundTrip += (Math.clamp(nanos, 0, MAX_MULTIPLIER * PROMPT_NANOS) - roundTrip) / 8;
     }

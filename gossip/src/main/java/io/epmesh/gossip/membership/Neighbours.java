@@ -37,7 +37,11 @@ public final class Neighbours {
     /// Null after a change of the rings or of the fields above.
     private @Nullable Choice choice;
 
-    private record Choice(
+    /// @param rings without the passive members
+    /// @param adjacent the members next to this peer on the rings, reachable or not
+    /// @param reliedOn the neighbours that are detours
+    /// @param fanOut the neighbours that get a broadcast
+    record Choice(
             Rings rings,
             Set<PeerId> adjacent,
             Set<PeerId> reliedOn,
@@ -53,23 +57,9 @@ public final class Neighbours {
         return choice().all();
     }
 
-    /// The members next to this peer on the rings, reachable or not.
-    Set<PeerId> adjacent() {
-        return choice().adjacent();
-    }
-
-    Set<PeerId> reliedOn() {
-        return choice().reliedOn();
-    }
-
-    /// The neighbours that get a broadcast.
-    Set<PeerId> fanOut() {
-        return choice().fanOut();
-    }
-
     /// The members that get a broadcast from `sender` itself, as far as this peer can tell.
     Set<PeerId> coveredBy(PeerId sender) {
-        return dependents.isEmpty() && reliedOn().isEmpty()
+        return dependents.isEmpty() && choice().reliedOn().isEmpty()
                 ? choice().rings().linked(sender)
                 : Set.of();
     }
@@ -121,7 +111,7 @@ public final class Neighbours {
         choice = null;
     }
 
-    private Choice choice() {
+    Choice choice() {
         if (choice == null) {
             choice = choose();
         }

@@ -43,9 +43,12 @@ final class Probes {
     private final Map<PeerId, Long> roundTrips = new HashMap<>();
 
     /// @param wasReachable whether an answer was to be expected
-    /// @param timeouts how many have passed
-    private record Pending(
-            long startedAt, boolean wasReachable, boolean refused, int timeouts, long dueAt) {}
+    /// @param round how many timeouts have passed
+    private record Pending(long since, boolean wasReachable, boolean refused, int round, long due) {
+        Pending next(long nextDue) {
+            return new Pending(since, wasReachable, refused, round + 1, nextDue);
+        }
+    }
 
     Probes(
             Members members,
@@ -64,10 +67,8 @@ final class Probes {
     void start(PeerId id, long now) {
         long clock = health.clock(now);
         boolean isReachable = !neighbours.unreachable().contains(id);
-        long timeout =
-                Math.max(
-                        health.scale(TIMEOUT_NANOS),
-                        TIMEOUT_NANOS + roundTrips.getOrDefault(id, 0L));
+        long far = TIMEOUT_NANOS + roundTrips.getOrDefault(id, 0L);
+        long timeout = Math.max(health.scale(TIMEOUT_NANOS), far);
         pending.putIfAbsent(id, new Pending(clock, isReachable, false, 0, clock + timeout));
     }
 
@@ -84,11 +85,8 @@ final class Probes {
     void refused(PeerId id, long now) {
         Pending before = pending.get(id);
         if (before == null || !before.refused()) {
-            long clock = health.clock(now);
-            pending.put(
-                    id,
-                    new Pending(
-                            clock, false, true, ROUNDS - 1, clock + health.scale(REFUSED_NANOS)));
+            long due = health.deadline(REFUSED_NANOS, now);
+            pending.put(id, new Pending(health.clock(now), false, true, ROUNDS - 1, due));
             ping(id, id);
             askWitnesses(id);
         }
@@ -101,7 +99,7 @@ final class Probes {
     /// Another peer heard the member at `at`. Returns whether that answers a probe.
     boolean witnessed(PeerId id, long at) {
         Pending probe = pending.get(id);
-        if (probe == null || health.clock(at) < probe.startedAt()) {
+        if (probe == null || health.clock(at) < probe.since()) {
             return false;
         }
         if (probe.refused()) {
@@ -117,38 +115,35 @@ final class Probes {
 
     boolean isOverdue(PeerId id) {
         Pending probe = pending.get(id);
-        return probe != null && probe.timeouts() > 0;
+        return probe != null && probe.round() > 0;
     }
 
     /// When the last probe started that has failed unexpectedly; `Long.MIN_VALUE` without one.
     long failingSince() {
         long since = Long.MIN_VALUE;
         for (Pending probe : pending.values()) {
-            if (probe.wasReachable() && probe.timeouts() >= DIRECT_ROUNDS) {
-                since = Math.max(since, probe.startedAt());
+            if (probe.wasReachable() && probe.round() >= DIRECT_ROUNDS) {
+                since = Math.max(since, probe.since());
             }
         }
         return since;
     }
 
     void tick(long now) {
-        pending.replaceAll(
-                (id, probe) -> probe.dueAt() > health.clock(now) ? probe : timeOut(id, probe, now));
+        pending.replaceAll((id, it) -> it.due() > health.clock(now) ? it : timeOut(id, it, now));
     }
 
     /// A probe outlasts its suspicion, which a beat from before the probe may refute.
-    private Pending timeOut(PeerId id, Pending probe, long now) {
-        int timeouts = probe.timeouts() + 1;
+    private Pending timeOut(PeerId id, Pending before, long now) {
+        Pending probe = before.next(health.deadline(TIMEOUT_NANOS, now));
         ping(id, id);
-        if (timeouts >= ROUNDS) {
+        if (probe.round() >= ROUNDS) {
             members.merge(id, new Suspect(members.state(id).beat(), probe.refused()), now);
-        } else if (timeouts >= DIRECT_ROUNDS) {
+        } else if (probe.round() >= DIRECT_ROUNDS) {
             neighbours.setUnreachable(id, true);
             askWitnesses(id);
         }
-        long dueAt = health.clock(now) + health.scale(TIMEOUT_NANOS);
-        return new Pending(
-                probe.startedAt(), probe.wasReachable(), probe.refused(), timeouts, dueAt);
+        return probe;
     }
 
     private void askWitnesses(PeerId target) {
@@ -166,7 +161,7 @@ final class Probes {
     long dueAt() {
         long at = Long.MAX_VALUE;
         for (Pending probe : pending.values()) {
-            at = Math.min(at, probe.dueAt());
+            at = Math.min(at, probe.due());
         }
         return at;
     }

@@ -1,19 +1,20 @@
 package io.epmesh.gossip.membership;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import io.epmesh.gossip.PeerId;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/// Peers on a few rings, each of which has them in another order. Whoever knows the same peers has
-/// the same rings, without any agreement, so those next to each other both know it. Such rings form
-/// an expander: all peers are a few hops apart, even after many are lost.
+/// Peers on a few rings, each of which has them in another order. Peers that know the same members
+/// have the same rings, without any agreement, so those next to each other both know it. Such rings
+/// form an expander: all peers are a few hops apart, even after many are lost.
 ///
 /// After "Stable and consistent membership at scale with Rapid" (Suresh, Malkhi, Gopalan, Carreiro,
 /// Lokhandwala; 2018). Immutable and thread-safe; a change takes logarithmic time.
@@ -64,45 +65,30 @@ public final class Rings {
 
     /// The peers that a peer exchanges news with. There are three on average, since each further
     /// one would add a copy for every peer. If any one peer is lost, news still reaches all others.
+    /// This choice is part of the protocol, as is [#place].
     Set<PeerId> linked(PeerId peer) {
-        return select(peer, Rings::isLinked);
+        return select(peer, (ring, place) -> ring == 0 || (ring == 1 && place % 2 == 0));
     }
 
-    /// Part of the protocol, as is [#place].
-    private static boolean isLinked(int ring, long place) {
-        return ring == 0 || (ring == 1 && place % 2 == 0);
-    }
-
-    /// Chooses among the pairs of peers that are beside each other.
-    private interface Choice {
-        /// Whether to take the peer at a place and the next one on the ring.
-        boolean takes(int ring, long place);
-    }
-
-    private Set<PeerId> select(PeerId peer, Choice choice) {
-        Set<PeerId> some = new TreeSet<>();
+    /// @param joins whether the peer at a place of a ring and its successor select each other
+    private Set<PeerId> select(PeerId peer, BiPredicate<Integer, Long> joins) {
         if (size() <= EVERYBODY) {
-            some.addAll(rings.getFirst().values());
-        } else {
-            for (int ring = 0; ring < COUNT; ring++) {
-                TreePMap<Long, PeerId> peers = rings.get(ring);
-                long place = place(peer, ring);
-                if (choice.takes(ring, place)) {
-                    some.add(either(peers.higherEntry(place), peers.firstEntry()).getValue());
-                }
-                var last = either(peers.lowerEntry(place), peers.lastEntry());
-                if (choice.takes(ring, last.getKey())) {
-                    some.add(last.getValue());
-                }
+            return new TreeSet<>(rings.getFirst().minus(place(peer, 0)).values());
+        }
+        Set<PeerId> some = new TreeSet<>();
+        for (int ring = 0; ring < COUNT; ring++) {
+            TreePMap<Long, PeerId> peers = rings.get(ring);
+            long place = place(peer, ring);
+            var next = requireNonNullElseGet(peers.higherEntry(place), peers::firstEntry);
+            var previous = requireNonNullElseGet(peers.lowerEntry(place), peers::lastEntry);
+            if (joins.test(ring, place)) {
+                some.add(next.getValue());
+            }
+            if (joins.test(ring, previous.getKey())) {
+                some.add(previous.getValue());
             }
         }
-        some.remove(peer);
         return some;
-    }
-
-    private static Map.Entry<Long, PeerId> either(
-            Map.@Nullable Entry<Long, PeerId> next, Map.Entry<Long, PeerId> around) {
-        return next == null ? around : next;
     }
 
     /// A peer's position on a ring. Part of the protocol: if peers computed it differently,

@@ -49,7 +49,7 @@ final class Rota {
     /// Returns whether this peer relies on a member, which is about to be told.
     boolean enlist(PeerId id) {
         enlisted.remove(id);
-        return neighbours.reliedOn().contains(id) && enlisted.add(id);
+        return neighbours.choice().reliedOn().contains(id) && enlisted.add(id);
     }
 
     /// A run of a member has ended.
@@ -82,18 +82,19 @@ final class Rota {
     }
 
     private List<PeerId> urgent() {
+        Neighbours.Choice choice = neighbours.choice();
         List<PeerId> urgent = new ArrayList<>(enlisted);
-        urgent.removeAll(neighbours.reliedOn());
+        urgent.removeAll(choice.reliedOn());
         long failingSince = probes.failingSince();
-        for (PeerId id : neighbours.all()) {
-            boolean isUnaware = neighbours.reliedOn().contains(id) && !enlisted.contains(id);
+        for (PeerId id : choice.all()) {
+            boolean isUnaware = choice.reliedOn().contains(id) && !enlisted.contains(id);
             if (isUnaware || exchangedAt(id) < failingSince) {
                 urgent.add(id);
             }
         }
         urgent.removeAll(neighbours.unreachable());
         for (PeerId id : neighbours.unreachable()) {
-            boolean isOurs = neighbours.adjacent().contains(id) || neighbours.all().isEmpty();
+            boolean isOurs = choice.adjacent().contains(id) || choice.all().isEmpty();
             if (isOurs && exchangedAt(id) < lossAt) {
                 urgent.add(id);
             }

@@ -36,7 +36,7 @@ final class Suspicions {
 
     private void schedule(PeerId id, Suspect state, int round, long now) {
         long timeout = state.refused() ? Probes.REFUSED_NANOS : Probes.TIMEOUT_NANOS;
-        timers.add(new Timer(id, state, round, health.clock(now) + health.scale(timeout)));
+        timers.add(new Timer(id, state, round, health.deadline(timeout, now)));
     }
 
     void tick(long now) {
