@@ -36,7 +36,7 @@ public final class Membership {
     /// The time in which a peer probes all its neighbours on the rings.
     private static final long TURN_NANOS = 2 * Rings.COUNT * PERIOD_NANOS;
 
-    /// Reports wait this long, so that several share a message.
+    /// Reports wait this long, and ticks are this far apart, so that reports share a message.
     private static final long BATCH_NANOS = 20_000_000L;
 
     private final Members members;
@@ -61,6 +61,7 @@ public final class Membership {
     private long stalledAt;
     private long enteredAt;
     private long turnedAt;
+    private long tickedAt;
 
     /// What the replica adds to the messages of membership, which does not read it.
     public interface Payload {
@@ -92,6 +93,7 @@ public final class Membership {
         this.stalledAt = now - TURN_NANOS;
         this.enteredAt = now;
         this.turnedAt = now;
+        this.tickedAt = now - BATCH_NANOS;
         members.listen(new Transitions());
     }
 
@@ -293,6 +295,7 @@ public final class Membership {
     /// Runs the timers. `due` is when this should have been called.
     public void tick(long due, long now) {
         wake(now);
+        tickedAt = now;
         health.heldUp(due, now);
         rota.next(health.clock(now)).ifPresent(id -> probe(id, now));
         probes.tick(now);
@@ -311,8 +314,8 @@ public final class Membership {
     /// How long until the next [#tick] is due.
     public long nextTickIn(long now) {
         long dueAt = Math.min(rota.dueAt(), Math.min(probes.dueAt(), suspicions.dueAt()));
-        return Math.clamp(
-                dueAt - health.clock(now), 1, broadcast.hasReports() ? BATCH_NANOS : PERIOD_NANOS);
+        long in = Math.max(dueAt - health.clock(now), tickedAt + BATCH_NANOS - now);
+        return Math.clamp(in, 1, broadcast.hasReports() ? BATCH_NANOS : PERIOD_NANOS);
     }
 
     /// Tells the suspect again, and one neighbour, which answers if it knows a later beat.

@@ -107,4 +107,20 @@ class SuspicionsTest extends MembershipScene {
 
         assertThat(members.find(far).orElseThrow().age(now)).isEqualTo(60_000 * MILLI);
     }
+
+    /// Each timer used to send its own message, so a large loss cost as many as it had members.
+    @Test
+    void suspicions_thatAreRepeated_shareMessages() {
+        grow();
+        for (int i = 0; i < 50; i++) {
+            tell(B, new PeerId(1, i), 1, 0, Mark.GONE);
+            now += MILLI / 4;
+        }
+        run(100);
+
+        run(500);
+
+        assertThat(receivers(Witness.class))
+                .hasSizeBetween(1, 2 * membership.neighbours().all().size());
+    }
 }
