@@ -87,11 +87,12 @@ public final class Members {
     /// @return whether the member is in the table
     public boolean admit(PeerId id, MemberState reported, long heardAt, long now) {
         if (!table.containsKey(id)) {
-            Member candidate = new Member(id, reported, heardAt, heardAt);
+            long since = reported.isUp() ? now : heardAt;
+            Member candidate = new Member(id, reported, since, heardAt);
             if (candidate.isExpired(now) || !makeRoom(candidate, now)) {
                 return false;
             }
-            put(new Member(id, UNKNOWN, heardAt, heardAt), UNKNOWN, now);
+            put(new Member(id, UNKNOWN, since, heardAt), UNKNOWN, now);
         }
         return true;
     }

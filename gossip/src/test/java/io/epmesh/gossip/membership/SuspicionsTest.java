@@ -8,6 +8,7 @@ import io.epmesh.gossip.membership.MemberState.Dead;
 import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Witness;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class SuspicionsTest extends MembershipScene {
@@ -122,5 +123,18 @@ class SuspicionsTest extends MembershipScene {
 
         assertThat(receivers(Witness.class))
                 .hasSizeBetween(1, 2 * membership.neighbours().all().size());
+    }
+
+    /// It was reaped at once, and then learned again from the others.
+    @Test
+    void unknownMember_thatAnUnsurePeerHasNotHeardForDays_isKept() {
+        PeerId id = new PeerId(9, 9);
+        long silence = TimeUnit.DAYS.toMillis(2);
+        members.admit(id, new Alive(beat(1)), now - silence * MILLI, now);
+        tell(B, id, 1, silence, Mark.DOUBTED);
+
+        run(20_000);
+
+        assertThat(members.find(id)).isPresent();
     }
 }
