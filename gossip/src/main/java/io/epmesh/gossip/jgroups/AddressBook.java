@@ -67,15 +67,18 @@ public final class AddressBook {
         }
     }
 
-    /// @param other the run besides the newest that was heard of last, as when a host was cloned
-    private record Runs(Destination newest, Destination other) {
-        Runs and(Destination run) {
-            if (run.incarnation() == newest.incarnation()) {
-                return new Runs(run, other);
+    /// The newest run is current, unless it is silent while an older one speaks: a clone may have
+    /// ended before its original heard of it.
+    ///
+    /// @param other the run besides the current one that was heard of last
+    private record Runs(Destination current, long heardAt, Destination other) {
+        Runs and(Destination run, long now) {
+            if (run.incarnation() == current.incarnation()) {
+                return new Runs(run, now, other);
             }
-            return run.incarnation() > newest.incarnation()
-                    ? new Runs(run, newest)
-                    : new Runs(newest, run);
+            return run.incarnation() > current.incarnation() || now - heardAt > LONGEST_PAUSE
+                    ? new Runs(run, now, current)
+                    : new Runs(current, heardAt, run);
         }
     }
 
@@ -111,14 +114,15 @@ public final class AddressBook {
     /// Records where a peer listens. A full book drops the oldest peer that is not living.
     ///
     /// @param peer any peer
-    /// @param incarnation of the peer; the newest one counts
+    /// @param incarnation of the run that was heard of
     /// @param listens where it is dialled, resolved
     public synchronized void learn(PeerId peer, long incarnation, InetSocketAddress listens) {
         if (peer.equals(self)) {
             return;
         }
         Destination run = new Destination(peer, incarnation, listens);
-        peers.merge(peer, new Runs(run, run), (known, _) -> known.and(run));
+        long now = nanoTime.getAsLong();
+        peers.merge(peer, new Runs(run, now, run), (known, _) -> known.and(run, now));
         if (peers.size() > Limits.OWNERS) {
             peers.keySet().stream()
                     .filter(it -> !living.contains(it))
@@ -128,20 +132,20 @@ public final class AddressBook {
         meet(listens);
     }
 
-    /// {@return where a peer's newest incarnation listens; empty if unknown}
+    /// {@return where a peer's current run listens; empty if unknown}
     ///
     /// @param peer any peer
     public synchronized Optional<Destination> find(PeerId peer) {
-        return Optional.ofNullable(peers.get(peer)).map(Runs::newest);
+        return Optional.ofNullable(peers.get(peer)).map(Runs::current);
     }
 
     /// {@return where one run of a peer listens; empty if unknown}
     ///
     /// @param peer any peer
-    /// @param incarnation its newest one, or one that has just spoken
+    /// @param incarnation its current one, or one that has just spoken
     public synchronized Optional<Destination> find(PeerId peer, long incarnation) {
         return Optional.ofNullable(peers.get(peer)).stream()
-                .flatMap(runs -> Stream.of(runs.newest(), runs.other()))
+                .flatMap(runs -> Stream.of(runs.current(), runs.other()))
                 .filter(run -> run.incarnation() == incarnation)
                 .findFirst();
     }

@@ -157,7 +157,7 @@ public final class JGroupsNetwork implements Network {
     /// Thread-safe.
     ///
     /// @param peer any peer
-    /// @param incarnation of the peer; the newest one counts
+    /// @param incarnation of the run that was heard of
     /// @param listens where it is dialled, resolved
     public void learn(PeerId peer, long incarnation, InetSocketAddress listens) {
         book.learn(peer, incarnation, listens);

@@ -52,6 +52,19 @@ class AddressBookTest {
         assertThat(book.find(ONE, 1)).contains(new Destination(ONE, 1, A));
     }
 
+    /// A clone ended, and was reaped. All answers to its original still went to the clone's host.
+    @Test
+    void learn_ofAnEarlierRunWhileTheLaterIsSilent_takesTheOneThatSpeaks() {
+        book.learn(ONE, 2, B);
+        now += Duration.ofSeconds(7).toNanos();
+
+        book.learn(ONE, 1, A);
+        assertThat(book.find(ONE)).contains(new Destination(ONE, 1, A));
+
+        book.learn(ONE, 2, B);
+        assertThat(book.find(ONE)).contains(new Destination(ONE, 2, B));
+    }
+
     @Test
     void learn_full_dropsTheOldestThatIsNotLiving() {
         book.view(Set.of(ONE));
