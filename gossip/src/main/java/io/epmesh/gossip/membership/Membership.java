@@ -267,6 +267,7 @@ public final class Membership {
 
     /// A connection has ended. Only neighbours act on that, or each witness would start a probe.
     public void missed(PeerId id, long now) {
+        wake(now);
         if (neighbours.all().contains(id)) {
             probe(id, now);
         }
@@ -275,6 +276,7 @@ public final class Membership {
     /// A member's host refuses connections. That says little if it has never been reached, or if an
     /// earlier run was dialled, such as the original of a clone.
     public void refused(PeerId id, long incarnation, long now) {
+        wake(now);
         boolean isCurrent = incarnation >= members.state(id).beat().incarnation();
         if (isCurrent && neighbours.all().contains(id) && contacts.contains(id)) {
             probes.refused(id, now);
@@ -283,7 +285,8 @@ public final class Membership {
         }
     }
 
-    /// Call before each message, which may be the first event after this peer stood still.
+    /// Call before each event, which may be the first after this peer stood still. A timer that is
+    /// set before the stall is noticed would be late by its whole length.
     public void wake(long now) {
         if (now - awakeAt > PERIOD_NANOS + 2 * Probes.TIMEOUT_NANOS) {
             health.heldUp(awakeAt, now);

@@ -228,6 +228,7 @@ public final class Replica {
 
     /// A peer looks for the mesh by other means than gossip, as peers of version 1 do.
     public void asked(PeerId peer, long now) {
+        membership.wake(now);
         if (owners.find(peer).filter(Owner::isLiving).isEmpty()) {
             membership.greet(peer, now);
         }

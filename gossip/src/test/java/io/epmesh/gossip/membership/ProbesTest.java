@@ -14,6 +14,8 @@ import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Witness;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProbesTest extends MembershipScene {
     @Test
@@ -167,6 +169,23 @@ class ProbesTest extends MembershipScene {
         run(2_400);
         assertThat(members.state(A)).isInstanceOf(Suspect.class);
         run(200);
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    /// The first thing that a resumed peer notices is usually that its connections have ended.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stall_beforeAProbe_doesNotExtendIt(boolean isRefused) {
+        silent.add(A);
+        now += 60_000 * MILLI;
+        if (isRefused) {
+            membership.refused(A, 5, now);
+        } else {
+            membership.missed(A, now);
+        }
+
+        run(3_600);
+
         assertThat(members.state(A)).isInstanceOf(Dead.class);
     }
 
