@@ -37,6 +37,12 @@ record Clock(Path file) {
         }
     }
 
+    /// How many seconds it is ahead of the machine's clock.
+    long offset() throws IOException {
+        byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[Long.BYTES];
+        return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong();
+    }
+
     /// The words that a command must begin with to use this clock.
     List<String> command() {
         return Files.exists(file)

@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,7 +24,6 @@ import java.util.regex.Pattern;
 /// (`line`), and what only a newer version says becomes `newer` (`line`).
 final class LogWatch {
     private static final Duration PAUSE = Duration.ofMillis(500);
-    private static final Duration STEPPED = Duration.ofSeconds(20);
     private static final Pattern LINE = Pattern.compile("(\\S+Z) ([A-Z]+) (\\S+ .*)");
     private static final Pattern PEER =
             Pattern.compile("events peer-(up|merged|orphaned) host=(\\S+) .*");
@@ -36,6 +37,10 @@ final class LogWatch {
     private final List<Host> hosts;
     private final History history;
     private final Map<Host, Integer> read = new HashMap<>();
+
+    /// The offset of each host's clock at the last poll.
+    private final Map<Host, Long> offsets = new HashMap<>();
+
     private volatile boolean ended;
 
     LogWatch(List<Host> hosts, History history) {
@@ -68,6 +73,8 @@ final class LogWatch {
             if (!Files.exists(log)) {
                 return;
             }
+            long before = offsets.getOrDefault(host, 0L);
+            offsets.put(host, Clock.of(host).offset());
             int from = read.getOrDefault(host, 0);
             if (Files.size(log) == from) {
                 return;
@@ -82,15 +89,27 @@ final class LogWatch {
                 end--;
             }
             read.put(host, from + end);
+            List<Long> possible = List.of(before, Clock.of(host).offset());
             new String(bytes, 0, end, StandardCharsets.UTF_8)
                     .lines()
-                    .forEach(line -> take(host, line));
+                    .forEach(line -> take(host, line, possible));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void take(Host host, String line) {
+    /// When a line was written, in microseconds of the history. That was shortly before `now`.
+    ///
+    /// @param said its time by the host's clock
+    /// @param possible the offsets in seconds that this clock has had since the last poll
+    static long writtenAt(long said, List<Long> possible, long now) {
+        return possible.stream()
+                .map(offset -> said - TimeUnit.SECONDS.toMicros(offset))
+                .min(Comparator.comparingLong(at -> Math.abs(now - at)))
+                .orElseThrow();
+    }
+
+    private void take(Host host, String line, List<Long> possible) {
         Matcher parts = LINE.matcher(line);
         if (!parts.matches()) {
             if (TRACE.matcher(line).matches()) {
@@ -98,10 +117,8 @@ final class LogWatch {
             }
             return;
         }
-        long now = history.now();
         long said = history.at(Instant.parse(parts.group(1)).toEpochMilli());
-        // The clock was stepped; the line was written since the last poll.
-        long at = Math.abs(now - said) > STEPPED.toNanos() / 1_000 ? now : said;
+        long at = writtenAt(said, possible, history.now());
         Matcher peer = PEER.matcher(parts.group(3));
         if (peer.matches()) {
             String heard = peer.group(1).equals("orphaned") ? "orphaned" : "up";

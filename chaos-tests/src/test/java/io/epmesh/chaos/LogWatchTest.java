@@ -1,0 +1,33 @@
+package io.epmesh.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Steps of less than 20 s went unnoticed. A host whose clock was 7 s behind seemed to consider a
+/// peer gone before it was killed.
+class LogWatchTest {
+    private static final long SECOND = 1_000_000;
+    private static final long NOW = 100 * SECOND + 300_000;
+
+    @Test
+    void line_ofAClockThatIsBehind_getsTheMachinesTime(@TempDir Path directory) throws IOException {
+        Clock clock = new Clock(directory.resolve("clock"));
+        clock.step(-7);
+
+        assertThat(LogWatch.writtenAt(93 * SECOND, List.of(clock.offset()), NOW))
+                .isEqualTo(100 * SECOND);
+    }
+
+    @Test
+    void lines_onBothSidesOfAStep_getTheSameTime() {
+        List<Long> possible = List.of(0L, 600L);
+
+        assertThat(LogWatch.writtenAt(100 * SECOND, possible, NOW)).isEqualTo(100 * SECOND);
+        assertThat(LogWatch.writtenAt(700 * SECOND, possible, NOW)).isEqualTo(100 * SECOND);
+    }
+}
