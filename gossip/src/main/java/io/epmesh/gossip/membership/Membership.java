@@ -355,6 +355,9 @@ public final class Membership {
                 reaped(id);
                 rota.lost(health.clock(now));
             }
+            if (member.isUp() && !(before.isUp() && isSameRun)) {
+                rota.exchanged(id, health.clock(member.heardAt())); // a newcomer waits its turn
+            }
             switch (member.state()) {
                 case Alive _ -> alive(id, before);
                 case Suspect suspect -> {

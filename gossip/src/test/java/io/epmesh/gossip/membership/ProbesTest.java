@@ -27,11 +27,25 @@ class ProbesTest extends MembershipScene {
 
     @Test
     void neighbour_thatHasProbedThisPeer_comesLast() {
+        now += MILLI;
         membership.probed(A, new Summary(true, DIGEST, Optional.empty()), now);
         run(0);
 
         run(4_000);
         assertThat(receivers(Summary.class)).containsExactly(B, C, A);
+    }
+
+    /// Each newcomer used to go first, so a stream of them kept an old neighbour from its turn.
+    @Test
+    void newcomers_oneInEachPeriod_doNotDelayTheDeathOfANeighbour() {
+        run(4_000);
+        silent.add(A);
+        for (int i = 0; i < 6; i++) {
+            meet(new PeerId(1, i));
+            run(1_500);
+        }
+
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
     }
 
     @Test
