@@ -98,8 +98,7 @@ public final class OwnEntries {
         Set<Key> touched = new HashSet<>();
         for (OwnerDelta delta : deltas) {
             if (delta.version() > held.version()) {
-                touched.addAll(delta.puts().keySet());
-                touched.addAll(delta.removed());
+                touched.addAll(delta.keys());
             }
         }
         Map<Key, Bytes> puts = new HashMap<>();

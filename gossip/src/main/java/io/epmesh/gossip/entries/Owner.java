@@ -9,14 +9,14 @@ import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.membership.MemberState;
-import io.epmesh.gossip.membership.Members;
 import io.epmesh.gossip.wire.Fingerprint;
 import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerLine;
+import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Verdict;
 import io.epmesh.gossip.wire.WireWriter;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -52,7 +52,7 @@ public final class Owner {
     /// The newest stamp that the owner announced, directly or through a witness.
     private Stamp announced = Stamp.NONE;
 
-    private MemberState state = Members.UNKNOWN;
+    private Beat beat = Beat.NONE;
 
     /// Whether its entries are shown as current; see [#follow].
     private boolean living;
@@ -60,13 +60,11 @@ public final class Owner {
     private Verdict verdict = Verdict.NONE;
 
     private long pulledAt;
-    private long mappingsPulledAt;
 
     /// An owner whose entries are not known yet.
     public Owner(PeerId id, long now) {
         this.id = id;
         this.pulledAt = now - QUARANTINE_PULL_NANOS;
-        this.mappingsPulledAt = pulledAt;
     }
 
     public PeerId id() {
@@ -90,12 +88,8 @@ public final class Owner {
         return entries.bytes();
     }
 
-    boolean isQuarantined() {
-        return quarantined;
-    }
-
     public Beat beat() {
-        return state.beat();
+        return beat;
     }
 
     public Verdict verdict() {
@@ -155,47 +149,31 @@ public final class Owner {
         return true;
     }
 
-    /// The same for mappings.
-    public boolean mayPullMappings(long now) {
-        if (now - mappingsPulledAt < PULL_NANOS) {
-            return false;
-        }
-        mappingsPulledAt = now;
-        return true;
-    }
-
-    /// Replaces the entries with those of a newer stamp. Returns the changed keys.
-    public Set<Key> replace(Stamp newer, Map<Key, Bytes> newEntries) {
-        return become(newer, OwnerEntries.of(newEntries));
-    }
-
-    /// Drops the entries for good. Returns their keys.
-    ///
-    /// @param described as another peer last knew it; may be empty
-    Set<Key> leave(Stamp left, Bytes described) {
-        Set<Key> changed = become(left, OwnerEntries.EMPTY);
-        lastDescription = described.length() > 0 ? described : lastDescription;
+    /// Takes a state with a newer stamp. Returns the changed keys.
+    public Set<Key> replace(OwnerState state) {
+        OwnerLine line = state.line();
+        boolean isEmpty = line.stamp().isLeft() || line.is(Mark.QUARANTINED);
+        Set<Key> changed =
+                become(line.stamp(), OwnerEntries.of(isEmpty ? Map.of() : state.entries()));
+        quarantined |= isEmpty && !stamp.isLeft();
+        lastDescription = state.description().length() > 0 ? state.description() : lastDescription;
         return changed;
     }
 
-    /// Another peer holds a newer stamp, whose entries exceed the limits.
-    Set<Key> quarantine(Stamp newer) {
-        Set<Key> changed = become(newer, OwnerEntries.EMPTY);
-        quarantined = true;
-        return changed;
+    boolean hasBaseOf(OwnerDelta delta) {
+        boolean isSameRun = stamp.incarnation() == delta.incarnation();
+        return isSameRun && stamp.version() >= delta.base() && !quarantined;
     }
 
     /// Applies a delta whose base is known here.
-    Set<Key> apply(Stamp newer, Map<Key, Bytes> puts, List<Key> removed) {
-        OwnerEntries next = entries.with(puts, removed);
+    Set<Key> apply(OwnerDelta delta) {
+        OwnerEntries next = entries.with(delta.puts(), delta.removed());
         if (!next.areWithinLimits()) {
-            return become(newer, next);
+            return become(delta.stamp(), next);
         }
-        stamp = newer;
+        stamp = delta.stamp();
         entries = next;
-        Set<Key> changed = new HashSet<>(puts.keySet());
-        changed.addAll(removed);
-        return changed;
+        return delta.keys();
     }
 
     private Set<Key> become(Stamp newer, OwnerEntries wanted) {
@@ -206,32 +184,23 @@ public final class Owner {
         lastDescription = description();
         quarantined = !wanted.areWithinLimits();
         OwnerEntries next = quarantined ? OwnerEntries.EMPTY : wanted;
-        Set<Key> changed = difference(entries.byKey(), next.byKey());
-        if (newer.incarnation() != stamp.incarnation()) {
+        Set<Key> changed = new HashSet<>(entries().keySet());
+        changed.addAll(next.byKey().keySet());
+        changed.removeIf(key -> Objects.equals(entries().get(key), next.byKey().get(key)));
+        if (newer.isLeft() || newer.incarnation() != stamp.incarnation()) {
             verdict = Verdict.NONE;
-            living = false; // until its newest entries are known
+            living = false; // a new run lives once its newest entries are known
         }
         stamp = newer;
         entries = next;
-        if (newer.isLeft()) {
-            living = false;
-            verdict = Verdict.NONE;
-        }
-        return changed;
-    }
-
-    private static Set<Key> difference(PMap<Key, Bytes> before, PMap<Key, Bytes> after) {
-        Set<Key> changed = new HashSet<>(before.keySet());
-        changed.addAll(after.keySet());
-        changed.removeIf(key -> Objects.equals(before.get(key), after.get(key)));
         return changed;
     }
 
     /// Takes the state of its member. An orphan lives again only when its newest entries are here,
     /// so that names which ended meanwhile never come back.
-    public void follow(MemberState next) {
-        state = next;
-        boolean isCurrent = !isBehind() && beat().incarnation() == stamp.incarnation();
+    public void follow(MemberState state) {
+        beat = state.beat();
+        boolean isCurrent = !isBehind() && beat.incarnation() == stamp.incarnation();
         living = state.isUp() && (living || (isOrphaned() && isCurrent));
         if (living) {
             verdict = Verdict.NONE;
@@ -250,28 +219,15 @@ public final class Owner {
 
     /// Its line, with the marks and the age of its member.
     public OwnerLine line(Set<Mark> marks, long ageNanos) {
-        OwnerLine line =
-                new OwnerLine(
-                        id,
-                        stamp,
-                        marks,
-                        beat(),
-                        announced.version(),
-                        Math.max(0, ageNanos / 1_000_000),
-                        verdict.withoutFindings());
+        long age = Math.max(0, ageNanos / 1_000_000);
+        Verdict brief = verdict.withoutFindings();
+        OwnerLine line = new OwnerLine(id, stamp, marks, beat, announced.version(), age, brief);
         return quarantined ? line.with(Mark.QUARANTINED) : line;
     }
 
     OwnerView view() {
         Phase phase = living ? Phase.LIVING : stamp.isLeft() ? Phase.LEFT : Phase.ORPHANED;
         return new OwnerView(
-                id,
-                stamp,
-                beat(),
-                phase,
-                quarantined,
-                entries.byKey(),
-                verdict.findings(),
-                description());
+                id, stamp, beat, phase, quarantined, entries(), verdict.findings(), description());
     }
 }

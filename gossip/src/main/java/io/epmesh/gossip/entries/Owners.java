@@ -3,18 +3,15 @@ package io.epmesh.gossip.entries;
 import static java.util.Objects.requireNonNull;
 
 import io.epmesh.gossip.Beat;
-import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Stamp;
-import io.epmesh.gossip.membership.Member;
-import io.epmesh.gossip.membership.MemberState;
 import io.epmesh.gossip.membership.MemberState.Left;
 import io.epmesh.gossip.membership.Members;
-import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
+import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Verdict;
 import java.lang.System.Logger;
@@ -67,7 +64,7 @@ public final class Owners {
         this.publisher = publisher;
         this.others = others;
         this.sum = sum;
-        members.listen(new Follower());
+        members.listen((id, _, now) -> follow(id, now));
     }
 
     public Members members() {
@@ -120,12 +117,11 @@ public final class Owners {
     public boolean take(Owner owner, OwnerState state, long now) {
         Stamp newer = state.line().stamp();
         boolean isNews = newer.isAfter(owner.stamp());
+        if (isNews) {
+            update(owner, () -> owner.replace(state));
+        }
         if (isNews && newer.isLeft()) {
-            leave(owner, newer, state.description(), now);
-        } else if (isNews && state.line().is(Mark.QUARANTINED)) {
-            update(owner, () -> owner.quarantine(newer));
-        } else if (isNews) {
-            update(owner, () -> owner.replace(newer, state.entries()));
+            members.merge(owner.id(), new Left(new Beat(newer.incarnation(), 0)), now);
         }
         if (newer.equals(owner.stamp())) {
             judge(owner, state.verdict());
@@ -143,18 +139,14 @@ public final class Owners {
 
     /// Applies an owner's delta.
     public Arrival take(Owner owner, OwnerDelta delta) {
-        Stamp held = owner.stamp();
-        Stamp newer = new Stamp(delta.incarnation(), delta.version());
-        announce(owner.id(), newer);
-        if (!newer.isAfter(held)) {
+        announce(owner.id(), delta.stamp());
+        if (!delta.stamp().isAfter(owner.stamp())) {
             return Arrival.KNOWN;
         }
-        boolean hasBase =
-                held.incarnation() == delta.incarnation() && held.version() >= delta.base();
-        if (!hasBase || owner.isQuarantined()) {
+        if (!owner.hasBaseOf(delta)) {
             return Arrival.GAP;
         }
-        update(owner, () -> owner.apply(newer, delta.puts(), delta.removed()));
+        update(owner, () -> owner.apply(delta));
         return Arrival.APPLIED;
     }
 
@@ -171,12 +163,8 @@ public final class Owners {
 
     /// Removes an owner's entries for good, unless it returns with a new incarnation.
     public void forget(Owner owner, long now) {
-        leave(owner, owner.stamp().left(), owner.description(), now);
-    }
-
-    private void leave(Owner owner, Stamp left, Bytes description, long now) {
-        update(owner, () -> owner.leave(left, description));
-        members.merge(owner.id(), new Left(new Beat(left.incarnation(), 0)), now);
+        OwnerLine left = new OwnerLine(owner.id(), owner.stamp().left(), owner.beat());
+        take(owner, new OwnerState(left, Map.of(), Verdict.NONE), now);
     }
 
     /// Makes a change that returns its keys, and keeps fingerprint and snapshot in step.
@@ -210,17 +198,13 @@ public final class Owners {
         }
     }
 
-    private final class Follower implements Members.Listener {
-        @Override
-        public void changed(Member member, MemberState before, long now) {
-            update(others.computeIfAbsent(member.id(), id -> new Owner(id, now)), Set::of);
-        }
-
-        @Override
-        public void reaped(PeerId id) {
-            Owner owner = requireNonNull(others.remove(id));
-            behind.remove(owner);
-            sum -= owner.print();
+    private void follow(PeerId id, long now) {
+        if (members.find(id).isPresent()) {
+            update(others.computeIfAbsent(id, _ -> new Owner(id, now)), Set::of);
+        } else {
+            Owner reaped = requireNonNull(others.remove(id));
+            behind.remove(reaped);
+            sum -= reaped.print();
             publisher.ownerDropped(id);
         }
     }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 
@@ -33,11 +34,8 @@ public final class Members {
 
     /// Follows the table.
     public interface Listener {
-        /// A member is new, or its state has changed.
-        default void changed(Member member, MemberState before, long now) {}
-
-        /// A member that was not up is no longer known.
-        void reaped(PeerId id);
+        /// A member was added, has changed its state, or was reaped. The table shows that already.
+        void changed(PeerId id, MemberState before, long now);
     }
 
     /// Knows no others yet.
@@ -86,15 +84,11 @@ public final class Members {
     /// @param reported decides only that; the member starts as [#UNKNOWN]
     /// @return whether the member is in the table
     public boolean admit(PeerId id, MemberState reported, long heardAt, long now) {
-        if (!table.containsKey(id)) {
-            long since = reported.isUp() ? now : heardAt;
-            Member candidate = new Member(id, reported, since, heardAt);
-            if (candidate.isExpired(now) || !makeRoom(candidate, now)) {
-                return false;
-            }
-            put(new Member(id, UNKNOWN, since, heardAt), UNKNOWN, now);
+        Member candidate = new Member(id, reported, reported.isUp() ? now : heardAt, heardAt);
+        if (!table.containsKey(id) && !candidate.isExpired(now) && makeRoom(candidate, now)) {
+            change(id, table.plus(id, new Member(id, UNKNOWN, candidate.since(), heardAt)), now);
         }
-        return true;
+        return table.containsKey(id);
     }
 
     /// Records that a member was running at `at`.
@@ -109,32 +103,28 @@ public final class Members {
     public void merge(PeerId id, MemberState report, long now) {
         Member known = requireNonNull(table.get(id));
         MemberState next = known.state().merge(report);
-        if (next.equals(known.state())) {
-            return;
+        if (!next.equals(known.state())) {
+            long since = next.isUp() == known.isUp() ? known.since() : now;
+            change(id, table.plus(id, new Member(id, next, since, known.heardAt())), now);
         }
-        long since = known.since();
-        if (next.isUp() != known.isUp()) {
-            since = now;
-            rings = next.isUp() ? rings.plus(id) : rings.minus(id);
-        }
-        put(new Member(id, next, since, known.heardAt()), known.state(), now);
     }
 
-    private void put(Member member, MemberState before, long now) {
-        LOG.log(Level.TRACE, "member {0}: {1} -> {2}", member.id(), before, member.state());
-        table = table.plus(member.id(), member);
-        listeners.forEach(listener -> listener.changed(member, before, now));
+    private void change(PeerId id, PMap<PeerId, Member> next, long now) {
+        MemberState before = state(id);
+        table = next;
+        if (state(id).isUp() != before.isUp()) {
+            rings = before.isUp() ? rings.minus(Set.of(id)) : rings.plus(id);
+        }
+        LOG.log(Level.TRACE, "member {0}: {1} -> {2}", id, before, state(id));
+        listeners.forEach(listener -> listener.changed(id, before, now));
     }
 
     /// Drops the members that have been down for too long. A dead one leaves no tombstone, which
     /// would expel it if it was only cut off.
     void reap(long now) {
-        table.values().stream().filter(member -> member.isExpired(now)).forEach(this::drop);
-    }
-
-    private void drop(Member member) {
-        table = table.minus(member.id());
-        listeners.forEach(listener -> listener.reaped(member.id()));
+        table.values().stream()
+                .filter(member -> member.isExpired(now))
+                .forEach(member -> change(member.id(), table.minus(member.id()), now));
     }
 
     /// In a full table the member that has been down longest gives way, so all peers keep the same.
@@ -144,7 +134,7 @@ public final class Members {
                     .filter(member -> !member.isUp())
                     .max(Comparator.comparingLong(member -> member.age(now)))
                     .filter(oldest -> candidate.isUp() || oldest.age(now) > candidate.age(now))
-                    .ifPresent(this::drop);
+                    .ifPresent(oldest -> change(oldest.id(), table.minus(oldest.id()), now));
         }
         boolean hasRoom = table.size() < Limits.OWNERS;
         if (!hasRoom && Long.bitCount(++ignored) == 1) { // the 1st, 2nd, 4th, 8th …: no flood

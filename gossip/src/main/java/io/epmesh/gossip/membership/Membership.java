@@ -1,5 +1,7 @@
 package io.epmesh.gossip.membership;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
@@ -15,7 +17,7 @@ import io.epmesh.gossip.wire.Message.Probe;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Outbox;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,9 +55,6 @@ public final class Membership {
     /// For each member that this peer has pinged as a witness, the peers that wait for the answer.
     private final Map<PeerId, Set<PeerId>> askers = new HashMap<>();
 
-    /// The members whose current run this peer has heard itself.
-    private final Set<PeerId> contacts = new HashSet<>();
-
     private Beat beat;
     private long awakeAt;
     private long stalledAt;
@@ -83,18 +82,18 @@ public final class Membership {
         this.payload = payload;
         this.random = random;
         this.health = new Health(now);
-        this.neighbours = new Neighbours(members);
+        this.neighbours = new Neighbours(members, random);
         this.broadcast = new Broadcast(neighbours, outbox);
-        this.probes = new Probes(members, neighbours, health, outbox, random);
-        this.rota = new Rota(neighbours, probes, health);
-        this.suspicions = new Suspicions(members, health, this::repeatSuspicion);
+        this.probes = new Probes(members, neighbours, health, outbox);
+        this.rota = new Rota(members, neighbours, probes, health);
+        this.suspicions = new Suspicions(members, health);
         this.beat = new Beat(incarnation, 1);
         this.awakeAt = now;
         this.stalledAt = now - TURN_NANOS;
         this.enteredAt = now;
         this.turnedAt = now;
         this.tickedAt = now - BATCH_NANOS;
-        members.listen(new Transitions());
+        members.listen(this::changed);
     }
 
     public Beat beat() {
@@ -122,9 +121,7 @@ public final class Membership {
     public void heard(PeerId id, Beat theirs, long now) {
         members.heard(id, now);
         members.merge(id, new Alive(theirs), now);
-        contacts.add(id);
-        probes.end(id);
-        neighbours.setUnreachable(id, false);
+        probes.heard(id);
         if (members.state(id) instanceof Dead) {
             probes.ping(id, id); // only a later beat brings it back
         }
@@ -238,17 +235,19 @@ public final class Membership {
     }
 
     /// Probes a member whose entries do not arrive. If it ended right after it was met, no other
-    /// peer knows it, so none would probe it.
+    /// peer knows it, so none would probe it. A member that is no neighbour gets more time, because
+    /// its probe takes a new connection.
     public void verify(PeerId id, long now) {
         Member member = members.find(id).orElseThrow();
-        if (Math.min(member.age(now), now - member.since()) > health.scale(DETECTION_NANOS)) {
+        long wait = neighbours.all().contains(id) ? Probes.TIMEOUT_NANOS : DETECTION_NANOS;
+        if (Math.min(member.age(now), now - member.since()) > health.scale(wait)) {
             probe(id, now);
         }
     }
 
     /// Whether this peer has heard the current run of a member itself.
     public boolean isContact(PeerId id) {
-        return contacts.contains(id);
+        return probes.isContact(id);
     }
 
     /// Asks a peer for its digest. Its silence has no consequence.
@@ -278,7 +277,7 @@ public final class Membership {
     public void refused(PeerId id, long incarnation, long now) {
         wake(now);
         boolean isCurrent = incarnation >= members.state(id).beat().incarnation();
-        if (isCurrent && neighbours.all().contains(id) && contacts.contains(id)) {
+        if (isCurrent && neighbours.all().contains(id) && probes.isContact(id)) {
             probes.refused(id, now);
         } else {
             missed(id, now);
@@ -302,14 +301,14 @@ public final class Membership {
         health.heldUp(due, now);
         rota.next(health.clock(now)).ifPresent(id -> probe(id, now));
         probes.tick(now);
-        suspicions.tick(now);
+        repeat(suspicions.tick(now));
         if (now - enteredAt >= TURN_NANOS) {
             neighbours.settled();
         }
         if (now - turnedAt >= TURN_NANOS) {
             turnedAt = now;
             members.reap(now);
-            any(neighbours.unreachable()).ifPresent(id -> retry(id, now));
+            neighbours.sample(1, neighbours.unreachable()).forEach(id -> retry(id, now));
         }
         broadcast.flushReports(id -> payload.line(id, now));
     }
@@ -321,12 +320,14 @@ public final class Membership {
         return Math.clamp(in, 1, broadcast.hasReports() ? BATCH_NANOS : PERIOD_NANOS);
     }
 
-    /// Tells the suspect again, and one neighbour, which answers if it knows a later beat.
-    private void repeatSuspicion(PeerId id) {
-        if (neighbours.all().contains(id)) {
-            broadcast.report(id, id);
+    /// Tells the suspects again, and one neighbour, which answers if it knows later beats.
+    private void repeat(List<PeerId> suspects) {
+        suspects.stream()
+                .filter(neighbours.all()::contains)
+                .forEach(id -> broadcast.report(id, id));
+        for (PeerId neighbour : neighbours.sample(1, neighbours.all())) {
+            suspects.forEach(id -> broadcast.report(id, neighbour));
         }
-        any(neighbours.all()).ifPresent(neighbour -> broadcast.report(id, neighbour));
     }
 
     /// Tries an unreachable member again. A probe would also find it dead if no other peer probes
@@ -339,57 +340,34 @@ public final class Membership {
         }
     }
 
-    private Optional<PeerId> any(Set<PeerId> some) {
-        return some.isEmpty()
-                ? Optional.empty()
-                : some.stream().skip(random.nextInt(some.size())).findFirst();
-    }
-
-    /// What follows from each change of state.
-    private final class Transitions implements Members.Listener {
-        @Override
-        public void changed(Member member, MemberState before, long now) {
-            PeerId id = member.id();
-            boolean isSameRun = member.state().beat().incarnation() == before.beat().incarnation();
-            if (before.isUp() && !(member.isUp() && isSameRun)) {
-                reaped(id);
-                rota.lost(health.clock(now));
-            }
-            if (member.isUp() && !(before.isUp() && isSameRun)) {
-                rota.exchanged(id, health.clock(member.heardAt())); // a newcomer waits its turn
-            }
-            switch (member.state()) {
-                case Alive _ -> alive(id, before);
-                case Suspect suspect -> {
-                    suspicions.start(id, suspect, now);
-                    broadcast.report(id);
-                }
-                case Dead _, Left _ -> {}
-            }
+    /// What follows from each change of a member's state.
+    private void changed(PeerId id, MemberState before, long now) {
+        MemberState state = members.state(id);
+        boolean isSameRun = state.beat().incarnation() == before.beat().incarnation();
+        if (!(isSameRun && before.isUp() && state.isUp())) {
+            reset(id, before, now);
         }
-
-        private void alive(PeerId id, MemberState before) {
-            if (!before.isUp()) {
-                neighbours.cameUp();
-            }
+        if (state instanceof Suspect suspect) {
+            suspicions.start(id, suspect, now);
+            broadcast.report(id);
+        } else if (state instanceof Alive) {
             // A new member needs no report: the broadcast of its entries carries its beat.
             if (!(before instanceof Alive) && !before.equals(Members.UNKNOWN)) {
                 broadcast.report(id);
             }
-            Set<PeerId> waiting = askers.remove(id);
-            if (waiting != null) {
-                waiting.forEach(asker -> broadcast.report(id, asker));
-                neighbours.setDependent(id, true); // they stop probing it, so this peer must
+            for (PeerId asker : requireNonNullElse(askers.remove(id), Set.<PeerId>of())) {
+                broadcast.report(id, asker);
+                neighbours.setDependent(id, true); // the asker stops probing it, so this peer must
             }
         }
+    }
 
-        @Override
-        public void reaped(PeerId id) {
-            probes.forget(id);
-            askers.remove(id);
-            contacts.remove(id);
-            rota.forget(id);
-            neighbours.wentDown(id);
-        }
+    /// What this peer has found out about a member holds only while one run of it stays up.
+    private void reset(PeerId id, MemberState before, long now) {
+        askers.remove(id);
+
+        probes.reset(id);
+        neighbours.reset(id);
+        rota.reset(id, before, now);
     }
 }

@@ -1,12 +1,15 @@
 package io.epmesh.gossip.membership;
 
 import io.epmesh.gossip.PeerId;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The members that this peer probes and broadcasts to: those next to it on the [Rings]. Owned by
@@ -20,13 +23,14 @@ public final class Neighbours {
     private static final int ENTRANCES = 4;
 
     private final Members members;
+    private final RandomGenerator random;
     private final Set<PeerId> unreachable = new LinkedHashSet<>();
 
     /// Members that rely on this peer.
     private final Set<PeerId> dependents = new HashSet<>();
 
     /// Members that forward nothing. They are always neighbours, and hold no place on the rings.
-    private final Set<PeerId> passive = new HashSet<>();
+    private final Set<PeerId> passive = new TreeSet<>();
 
     /// The last members that answered this peer's search for the mesh.
     private final LinkedHashSet<PeerId> entrances = new LinkedHashSet<>();
@@ -48,13 +52,21 @@ public final class Neighbours {
             Set<PeerId> all,
             Set<PeerId> fanOut) {}
 
-    Neighbours(Members members) {
+    Neighbours(Members members, RandomGenerator random) {
         this.members = members;
+        this.random = random;
     }
 
     /// All neighbours. They are up, and not known to be unreachable.
     public Set<PeerId> all() {
         return choice().all();
+    }
+
+    /// Up to `count` of some members, in random order.
+    public List<PeerId> sample(int count, Collection<PeerId> some) {
+        List<PeerId> shuffled = new ArrayList<>(some);
+        Collections.shuffle(shuffled, random);
+        return shuffled.subList(0, Math.min(count, shuffled.size()));
     }
 
     /// The members that get a broadcast from `sender` itself, as far as this peer can tell.
@@ -66,6 +78,10 @@ public final class Neighbours {
 
     public Set<PeerId> unreachable() {
         return Collections.unmodifiableSet(unreachable);
+    }
+
+    public Set<PeerId> passive() {
+        return Collections.unmodifiableSet(passive);
     }
 
     void setUnreachable(PeerId id, boolean is) {
@@ -101,11 +117,9 @@ public final class Neighbours {
         isEntering = false;
     }
 
-    void cameUp() {
-        choice = null;
-    }
-
-    void wentDown(PeerId id) {
+    /// A member has entered or left the rings, has restarted, or was reaped.
+    void reset(PeerId id) {
+        passive.retainAll(members.table().keySet());
         unreachable.remove(id);
         dependents.remove(id);
         choice = null;
@@ -120,12 +134,12 @@ public final class Neighbours {
 
     private Choice choose() {
         PeerId self = members.self();
-        Rings rings = members.rings().minusAll(passive);
+        Rings rings = members.rings().minus(passive);
         Set<PeerId> adjacent = rings.beside(self);
         Set<PeerId> reliedOn =
                 Collections.disjoint(adjacent, unreachable)
                         ? usable(List.of(isEntering ? entrances : Set.of()))
-                        : usable(List.of(entrances, rings.minusAll(unreachable).beside(self)));
+                        : usable(List.of(entrances, rings.minus(unreachable).beside(self)));
         Set<PeerId> fanOut = usable(List.of(rings.linked(self), reliedOn, dependents));
         return new Choice(
                 rings, adjacent, reliedOn, usable(List.of(adjacent, fanOut, passive)), fanOut);

@@ -4,13 +4,10 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.membership.MemberState.Suspect;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Outbox;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.random.RandomGenerator;
 
 /// The probes that wait for a sign of life. Owned by the gossip thread.
 ///
@@ -34,12 +31,12 @@ final class Probes {
     private final Neighbours neighbours;
     private final Health health;
     private final Outbox outbox;
-    private final RandomGenerator random;
 
     /// Invariant: all of these members are up.
     private final Map<PeerId, Pending> pending = new LinkedHashMap<>();
 
-    /// The last round trip to each member that has answered. Its first timeout is that much longer.
+    /// The members whose current run this peer has heard itself, each with its last round trip or
+    /// 0. The first timeout of its probe is that much longer.
     private final Map<PeerId, Long> roundTrips = new HashMap<>();
 
     /// @param wasReachable whether an answer was to be expected
@@ -50,17 +47,11 @@ final class Probes {
         }
     }
 
-    Probes(
-            Members members,
-            Neighbours neighbours,
-            Health health,
-            Outbox outbox,
-            RandomGenerator random) {
+    Probes(Members members, Neighbours neighbours, Health health, Outbox outbox) {
         this.members = members;
         this.neighbours = neighbours;
         this.health = health;
         this.outbox = outbox;
-        this.random = random;
     }
 
     /// Starts to wait for a member that has just been asked.
@@ -74,11 +65,11 @@ final class Probes {
 
     void answered(PeerId id, long roundTrip) {
         health.measured(roundTrip);
-        roundTrips.put(id, Math.clamp(roundTrip, 0, 2 * TIMEOUT_NANOS));
+        roundTrips.replace(id, Math.clamp(roundTrip, 0, 2 * TIMEOUT_NANOS));
     }
 
-    void forget(PeerId id) {
-        end(id);
+    void reset(PeerId id) {
+        pending.remove(id);
         roundTrips.remove(id);
     }
 
@@ -92,8 +83,15 @@ final class Probes {
         }
     }
 
-    void end(PeerId id) {
+    /// Any message of a member ends its probe.
+    void heard(PeerId id) {
         pending.remove(id);
+        roundTrips.putIfAbsent(id, 0L);
+        neighbours.setUnreachable(id, false);
+    }
+
+    boolean isContact(PeerId id) {
+        return roundTrips.containsKey(id);
     }
 
     /// Another peer heard the member at `at`. Returns whether that answers a probe.
@@ -105,7 +103,7 @@ final class Probes {
         if (probe.refused()) {
             neighbours.setUnreachable(id, true); // a packet filter refuses
         }
-        end(id);
+        pending.remove(id);
         return true;
     }
 
@@ -118,15 +116,10 @@ final class Probes {
         return probe != null && probe.round() > 0;
     }
 
-    /// When the last probe started that has failed unexpectedly; `Long.MIN_VALUE` without one.
-    long failingSince() {
-        long since = Long.MIN_VALUE;
-        for (Pending probe : pending.values()) {
-            if (probe.wasReachable() && probe.round() >= DIRECT_ROUNDS) {
-                since = Math.max(since, probe.since());
-            }
-        }
-        return since;
+    /// Whether a probe that started after `clock` is failing unexpectedly.
+    boolean isFailingAfter(long clock) {
+        return pending.values().stream()
+                .anyMatch(it -> it.wasReachable && it.round >= DIRECT_ROUNDS && it.since > clock);
     }
 
     void tick(long now) {
@@ -147,10 +140,8 @@ final class Probes {
     }
 
     private void askWitnesses(PeerId target) {
-        List<PeerId> others = new ArrayList<>(neighbours.all());
-        others.removeIf(this::isOverdue);
-        Collections.shuffle(others, random);
-        others.stream().limit(WITNESSES).forEach(witness -> ping(target, witness));
+        List<PeerId> prompt = neighbours.all().stream().filter(id -> !isOverdue(id)).toList();
+        neighbours.sample(WITNESSES, prompt).forEach(witness -> ping(target, witness));
     }
 
     /// Asks `to` for a later beat of `target` than this peer knows.
@@ -159,10 +150,6 @@ final class Probes {
     }
 
     long dueAt() {
-        long at = Long.MAX_VALUE;
-        for (Pending probe : pending.values()) {
-            at = Math.min(at, probe.due());
-        }
-        return at;
+        return pending.values().stream().mapToLong(Pending::due).min().orElse(Long.MAX_VALUE);
     }
 }

@@ -42,16 +42,8 @@ public final class Rings {
         return each(ring -> rings.get(ring).plus(place(peer, ring), peer));
     }
 
-    public Rings minus(PeerId peer) {
-        return each(ring -> rings.get(ring).minus(place(peer, ring)));
-    }
-
-    Rings minusAll(Set<PeerId> peers) {
-        Rings rest = this;
-        for (PeerId peer : peers) {
-            rest = rest.minus(peer);
-        }
-        return rest;
+    public Rings minus(Set<PeerId> peers) {
+        return each(i -> rings.get(i).minusAll(peers.stream().map(it -> place(it, i)).toList()));
     }
 
     private static Rings each(IntFunction<TreePMap<Long, PeerId>> next) {

@@ -25,6 +25,7 @@ final class Rota {
 
     private static final long URGENT_NANOS = 100_000_000L;
 
+    private final Members members;
     private final Neighbours neighbours;
     private final Probes probes;
     private final Health health;
@@ -36,7 +37,8 @@ final class Rota {
     private long probedAt = -PERIOD_NANOS;
     private long lossAt = Long.MIN_VALUE;
 
-    Rota(Neighbours neighbours, Probes probes, Health health) {
+    Rota(Members members, Neighbours neighbours, Probes probes, Health health) {
+        this.members = members;
         this.neighbours = neighbours;
         this.probes = probes;
         this.health = health;
@@ -52,14 +54,13 @@ final class Rota {
         return neighbours.choice().reliedOn().contains(id) && enlisted.add(id);
     }
 
-    /// A run of a member has ended.
-    void lost(long clock) {
-        lossAt = clock;
-    }
-
-    void forget(PeerId id) {
-        exchangedAt.remove(id);
+    /// A run of a member has begun or ended. A newcomer queues by when it was heard: if it went
+    /// first, a stream of newcomers would keep all others from their turn.
+    void reset(PeerId id, MemberState before, long now) {
+        lossAt = before.isUp() ? health.clock(now) : lossAt;
         enlisted.remove(id);
+        exchangedAt.remove(id);
+        members.find(id).ifPresent(member -> exchanged(id, health.clock(member.heardAt())));
     }
 
     /// The member to probe now, if it is time.
@@ -82,25 +83,19 @@ final class Rota {
     }
 
     private List<PeerId> urgent() {
-        Neighbours.Choice choice = neighbours.choice();
-        List<PeerId> urgent = new ArrayList<>(enlisted);
-        urgent.removeAll(choice.reliedOn());
-        long failingSince = probes.failingSince();
-        for (PeerId id : choice.all()) {
-            boolean isUnaware = choice.reliedOn().contains(id) && !enlisted.contains(id);
-            if (isUnaware || exchangedAt(id) < failingSince) {
-                urgent.add(id);
-            }
-        }
-        urgent.removeAll(neighbours.unreachable());
-        for (PeerId id : neighbours.unreachable()) {
-            boolean isOurs = choice.adjacent().contains(id) || choice.all().isEmpty();
-            if (isOurs && exchangedAt(id) < lossAt) {
-                urgent.add(id);
-            }
-        }
-        urgent.removeIf(probes::isPending);
+        List<PeerId> urgent = new ArrayList<>();
+        List.of(enlisted, neighbours.all(), neighbours.unreachable()).forEach(urgent::addAll);
+        urgent.removeIf(id -> probes.isPending(id) || !isUrgent(id, neighbours.choice()));
         return urgent;
+    }
+
+    private boolean isUrgent(PeerId id, Neighbours.Choice choice) {
+        if (neighbours.unreachable().contains(id)) {
+            boolean isOurs = choice.adjacent().contains(id) || choice.all().isEmpty();
+            return isOurs && exchangedAt(id) < lossAt;
+        }
+        boolean isUnaware = choice.reliedOn().contains(id) != enlisted.contains(id);
+        return isUnaware || probes.isFailingAfter(exchangedAt(id));
     }
 
     private long exchangedAt(PeerId id) {

@@ -3,10 +3,11 @@ package io.epmesh.gossip.membership;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.membership.MemberState.Dead;
 import io.epmesh.gossip.membership.MemberState.Suspect;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.function.Consumer;
 
 /// The timers that turn suspects into dead members. Each peer runs its own, so a death needs no
 /// message. Owned by the gossip thread.
@@ -16,18 +17,15 @@ final class Suspicions {
 
     private final Members members;
     private final Health health;
-    private final Consumer<PeerId> repeat;
 
     /// A timer is void when the state of its member has changed.
     private final Queue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::at));
 
     private record Timer(PeerId id, Suspect state, int round, long at) {}
 
-    /// @param repeat called after each round but the last, since the refutation may have been lost
-    Suspicions(Members members, Health health, Consumer<PeerId> repeat) {
+    Suspicions(Members members, Health health) {
         this.members = members;
         this.health = health;
-        this.repeat = repeat;
     }
 
     void start(PeerId id, Suspect state, long now) {
@@ -39,19 +37,20 @@ final class Suspicions {
         timers.add(new Timer(id, state, round, health.deadline(timeout, now)));
     }
 
-    void tick(long now) {
+    /// Returns the suspects that begin another round. Their refutation may have been lost.
+    List<PeerId> tick(long now) {
+        List<PeerId> unrefuted = new ArrayList<>();
         while (dueAt() <= health.clock(now)) {
             Timer timer = timers.remove();
-            if (!members.state(timer.id()).equals(timer.state())) {
-                continue;
-            }
-            if (timer.round() == ROUNDS) {
+            boolean stands = members.state(timer.id()).equals(timer.state());
+            if (stands && timer.round() == ROUNDS) {
                 members.merge(timer.id(), new Dead(timer.state().beat()), now);
-            } else {
-                repeat.accept(timer.id());
+            } else if (stands) {
+                unrefuted.add(timer.id());
                 schedule(timer.id(), timer.state(), timer.round() + 1, now);
             }
         }
+        return unrefuted;
     }
 
     long dueAt() {

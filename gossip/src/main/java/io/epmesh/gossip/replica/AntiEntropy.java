@@ -94,6 +94,11 @@ final class AntiEntropy {
     /// The peers of `unequal` that were asked again after the pause.
     private final Map<PeerId, Long> stillUnequal = new HashMap<>();
 
+    /// The peers that were asked for missing writes since `gapAt`. One answer closes all gaps.
+    private final Set<PeerId> askedForGap = new HashSet<>();
+
+    private long gapAt;
+
     /// What another peer holds of an owner.
     private record Held(Stamp stamp, Verdict verdict) {
         static final Held NOTHING = new Held(Stamp.NONE, Verdict.NONE);
@@ -122,6 +127,7 @@ final class AntiEntropy {
         this.startedAt = now;
         this.soughtAt = now - SEEK_NANOS;
         this.pulledAt = now - Owner.PULL_NANOS;
+        this.gapAt = pulledAt;
     }
 
     Digest digest() {
@@ -211,11 +217,7 @@ final class AntiEntropy {
 
     /// Compares state with some of these peers.
     private void greet(Set<PeerId> peers, long now) {
-        List<PeerId> some = new ArrayList<>(peers);
-        while (some.size() > GREETED) {
-            some.remove(random.nextInt(some.size()));
-        }
-        some.forEach(peer -> membership.greet(peer, now));
+        membership.neighbours().sample(GREETED, peers).forEach(peer -> membership.greet(peer, now));
     }
 
     /// Notes that neighbours may lack news that no flood brings them.
@@ -265,9 +267,13 @@ final class AntiEntropy {
     }
 
     void pullMappings(PeerId from, long now) {
-        owners.find(from)
-                .filter(sender -> sender.mayPullMappings(now))
-                .ifPresent(_ -> outbox.send(from, new MappingsPull(false, mappings.now().lines())));
+        if (now - gapAt >= Owner.PULL_NANOS) {
+            gapAt = now;
+            askedForGap.clear();
+        }
+        if (askedForGap.add(from)) {
+            outbox.send(from, new MappingsPull(false, mappings.now().lines()));
+        }
     }
 
     void answer(Header sender, MappingsPull pull, long now) {

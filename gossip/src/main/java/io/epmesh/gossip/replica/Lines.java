@@ -22,7 +22,6 @@ import io.epmesh.gossip.wire.Outbox;
 import io.epmesh.gossip.wire.Verdict;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /// Reads and writes headers and lines. On the wire each joins two facts that this peer keeps apart:
 /// the state of a member, and the stamp of its entries. Owned by the gossip thread.
@@ -115,15 +114,7 @@ final class Lines {
     }
 
     OwnerLine own() {
-        Stamp stamp = owners.own().stamp();
-        return new OwnerLine(
-                owners.self(),
-                stamp,
-                Set.of(),
-                membership.beat(),
-                stamp.version(),
-                0,
-                Verdict.NONE);
+        return new OwnerLine(owners.self(), owners.own().stamp(), membership.beat());
     }
 
     OwnerLine of(Owner owner, long now) {

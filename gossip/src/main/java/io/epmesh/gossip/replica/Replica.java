@@ -45,7 +45,6 @@ import io.epmesh.gossip.wire.MessageCodec.Envelope;
 import io.epmesh.gossip.wire.Outbox;
 import io.epmesh.gossip.wire.Parts;
 import io.epmesh.gossip.wire.Verdict;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -119,7 +118,7 @@ public final class Replica {
         this.survey = new Survey(owners, membership, mappings, antiEntropy, outbox, vitals);
         this.writes = new Writes(random);
         this.tickAt = now;
-        owners.members().listen(versionOne);
+
         publisher.mappingsChanged().addAll(restored.byKey().keySet());
         publisher.ownerChanged(own.view(self));
     }
@@ -141,9 +140,7 @@ public final class Replica {
     public void own(PMap<Key, Bytes> entries) {
         own.update(entries)
                 .ifPresent(delta -> {
-                    Set<Key> changed = new HashSet<>(delta.puts().keySet());
-                    changed.addAll(delta.removed());
-                    publisher.entriesChanged(own.view(self), changed);
+                    publisher.entriesChanged(own.view(self), delta.keys());
                     announce(delta);
                 });
     }

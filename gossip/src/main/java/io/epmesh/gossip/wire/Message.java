@@ -98,7 +98,19 @@ public sealed interface Message {
     /// Changes of the sender's own entries, from the version `base` to `version`.
     record OwnerDelta(
             long incarnation, long base, long version, Map<Key, Bytes> puts, List<Key> removed)
-            implements Message {}
+            implements Message {
+        /// The stamp of the entries after these changes.
+        public Stamp stamp() {
+            return new Stamp(incarnation, version);
+        }
+
+        /// The keys that are put or removed.
+        public Set<Key> keys() {
+            Set<Key> keys = new HashSet<>(puts.keySet());
+            keys.addAll(removed);
+            return keys;
+        }
+    }
 
     /// All that the sender knows of one owner.
     ///
@@ -160,6 +172,11 @@ public sealed interface Message {
             long version,
             long ageMillis,
             Verdict verdict) {
+        /// A line without marks, age or verdict, as an owner writes it about itself.
+        public OwnerLine(PeerId owner, Stamp stamp, Beat beat) {
+            this(owner, stamp, Set.of(), beat, stamp.version(), 0, Verdict.NONE);
+        }
+
         public boolean is(Mark mark) {
             return marks.contains(mark);
         }

@@ -186,7 +186,7 @@ class OwnersTest {
     @Test
     void replace_byALowerStamp_isABug() {
         Owner owner = orphan(owners, new Stamp(5, 2), Map.of(X, V));
-        assertThatThrownBy(() -> owner.replace(new Stamp(5, 2), Map.of()))
+        assertThatThrownBy(() -> owner.replace(state(new Stamp(5, 2), Map.of(), Verdict.NONE)))
                 .hasMessageContaining("stamp: ");
     }
 
@@ -213,7 +213,7 @@ class OwnersTest {
             entries.put(new Key(1, Bytes.utf8("n" + entries.size())), large);
         }
         Owner owner = orphan(owners, new Stamp(5, 2), entries);
-        assertThat(owner.isQuarantined()).isTrue();
+        assertThat(owner.view().quarantined()).isTrue();
         assertThat(owner.entries()).isEmpty();
     }
 
@@ -222,11 +222,11 @@ class OwnersTest {
         Owner owner = living(owners, new Stamp(5, 2), Map.of(X, V));
         assertThat(owners.take(owner, delta(5, 2, 3, tooMany(), List.of())))
                 .isEqualTo(Arrival.APPLIED);
-        assertThat(owner.isQuarantined()).isTrue();
+        assertThat(owner.view().quarantined()).isTrue();
         assertThat(owner.entries()).isEmpty();
         OwnerDelta fewer = delta(5, 3, 4, Map.of(), List.copyOf(tooMany().keySet()));
         assertThat(owners.take(owner, fewer)).as("a pull is wanted").isEqualTo(Arrival.GAP);
-        assertThat(owner.isQuarantined()).isTrue();
+        assertThat(owner.view().quarantined()).isTrue();
     }
 
     @Test
@@ -236,7 +236,7 @@ class OwnersTest {
         Owner seen = orphan(others, new Stamp(5, 3), tooMany());
         owners.take(
                 owner, new OwnerState(seen.line(Set.of(), 0), seen.entries(), Verdict.NONE), NOW);
-        assertThat(owner.isQuarantined()).isTrue();
+        assertThat(owner.view().quarantined()).isTrue();
         assertThat(owner.stamp()).isEqualTo(new Stamp(5, 3));
         assertThat(owner.entries()).isEmpty();
     }

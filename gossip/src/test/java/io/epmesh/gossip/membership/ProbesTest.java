@@ -12,6 +12,7 @@ import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Probe;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Witness;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,19 @@ class ProbesTest extends MembershipScene {
         assertThat(members.state(A)).isInstanceOf(Suspect.class);
         run(1);
         assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
+    void verify_afterATimeout_probesOnlyANeighbour() {
+        PeerId far = grow();
+        PeerId near = List.copyOf(membership.neighbours().all()).getLast();
+        run(600);
+
+        membership.verify(far, now);
+        membership.verify(near, now);
+        run(0);
+
+        assertThat(receivers(Summary.class)).containsExactly(near);
     }
 
     @Test

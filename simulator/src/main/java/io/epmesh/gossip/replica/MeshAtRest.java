@@ -52,7 +52,7 @@ public final class MeshAtRest {
         Map<PeerId, Owner> sorted = new TreeMap<>();
         peers.forEach(peer -> sorted.put(peer.peer(), meet(peer)));
         this.owners = TreePMap.from(sorted);
-        this.rings = all.members().rings().minus(NOBODY);
+        this.rings = all.members().rings().minus(Set.of(NOBODY));
         this.members = all.members().table();
         this.views =
                 all.publisher().publish(Mappings.EMPTY.byKey()).orElseThrow().snapshot().owners();
@@ -67,7 +67,7 @@ public final class MeshAtRest {
         all.announce(peer.peer(), stamp);
         all.members().merge(peer.peer(), new Alive(beat), now);
         Owner owner = all.find(peer.peer()).orElseThrow();
-        OwnerLine line = new OwnerLine(owner.id(), stamp, Set.of(), beat, 1, 0, Verdict.NONE);
+        OwnerLine line = new OwnerLine(owner.id(), stamp, beat);
         all.take(owner, new OwnerState(line, Map.of(), Verdict.NONE), now);
         return owner;
     }
@@ -140,7 +140,7 @@ public final class MeshAtRest {
         Owner copy = new Owner(owner.id(), now);
         copy.announce(owner.stamp());
 
-        copy.replace(owner.stamp(), owner.entries());
+        copy.replace(new OwnerState(owner.line(Set.of(), 0), owner.entries(), Verdict.NONE));
         copy.follow(new Alive(owner.beat()));
         return copy;
     }
