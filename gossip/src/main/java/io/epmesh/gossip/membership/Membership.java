@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /// Finds out which members are running. [Rota] picks one, [Probes] waits for its answer,
@@ -52,8 +52,8 @@ public final class Membership {
     private final Rota rota;
     private final Suspicions suspicions;
 
-    /// For each member that this peer has pinged as a witness, the peers that wait for the answer.
-    private final Map<PeerId, Set<PeerId>> askers = new HashMap<>();
+    /// For each member that this peer has pinged as a witness, who waits for the answer until when.
+    private final Map<PeerId, Map<PeerId, Long>> askers = new HashMap<>();
 
     private Beat beat;
     private long awakeAt;
@@ -192,7 +192,7 @@ public final class Membership {
     }
 
     /// Answers a ping, or repeats it to its target as a witness.
-    public void pinged(PeerId asker, Ping ping) {
+    public void pinged(PeerId asker, Ping ping, long now) {
         PeerId target = ping.target();
         if (target.equals(members.self())) {
             outbid(ping.known());
@@ -202,7 +202,8 @@ public final class Membership {
             if (ours.isAfter(ping.known())) {
                 broadcast.report(target, asker);
             }
-            askers.computeIfAbsent(target, _ -> new TreeSet<>()).add(asker);
+            long until = health.deadline(DETECTION_NANOS, now);
+            askers.computeIfAbsent(target, _ -> new TreeMap<>()).put(asker, until);
             outbox.send(target, ours.isAfter(ping.known()) ? new Ping(target, ours) : ping);
         }
     }
@@ -355,7 +356,9 @@ public final class Membership {
             if (!(before instanceof Alive) && !before.equals(Members.UNKNOWN)) {
                 broadcast.report(id);
             }
-            for (PeerId asker : requireNonNullElse(askers.remove(id), Set.<PeerId>of())) {
+            Map<PeerId, Long> waiting = requireNonNullElse(askers.remove(id), new HashMap<>());
+            waiting.values().removeIf(until -> until < health.clock(now));
+            for (PeerId asker : waiting.keySet()) {
                 broadcast.report(id, asker);
                 neighbours.setDependent(id, true); // the asker stops probing it, so this peer must
             }

@@ -73,6 +73,7 @@ public final class Replica {
     private final AntiEntropy antiEntropy;
     private final Survey survey;
     private final Writes writes;
+    private final RandomGenerator random;
     private final Counters counters = new Counters();
     private long tickAt;
 
@@ -117,6 +118,7 @@ public final class Replica {
                 new AntiEntropy(owners, mappings, membership, lines, outbox, random, now);
         this.survey = new Survey(owners, membership, mappings, antiEntropy, outbox, vitals);
         this.writes = new Writes(random);
+        this.random = random;
         this.tickAt = now;
 
         publisher.mappingsChanged().addAll(restored.byKey().keySet());
@@ -214,8 +216,9 @@ public final class Replica {
                     if (last.at().equals(seen) && last.findings().equals(findings)) {
                         return; // nothing new
                     }
-                    // No other run of this peer, nor of a clone, uses that number.
-                    long round = Math.max(last.round() + 1, own.stamp().incarnation());
+                    // Digests leave out the findings, so no round may be used twice: not after a
+                    // restart, nor by a clone, nor for an owner that was reaped and has come back.
+                    long round = last.round() + random.nextInt(1, Integer.MAX_VALUE);
                     Verdict verdict = new Verdict(seen, round, self, findings);
                     if (owners.judge(owner, verdict)) {
                         announce(new Judgement(peer, owner.stamp(), verdict));
@@ -343,7 +346,7 @@ public final class Replica {
         PeerId sender = header.sender();
         switch (message) {
             case Alive _ -> {}
-            case Ping ping -> membership.pinged(sender, ping);
+            case Ping ping -> membership.pinged(sender, ping, now);
             case Witness witness -> witness.lines().forEach(line -> learn(header, line, now));
             case Summary summary -> {
                 if (summary.question().isEmpty()) {

@@ -11,7 +11,7 @@ import org.pcollections.PMap;
 /// lower one as a whole. It is void as soon as the owner is living again.
 ///
 /// @param at the owner's last beat that the verifier knew
-/// @param round rises with each verdict, at least the verifier's incarnation; 0 is no verdict
+/// @param round rises by a random step with each verdict; 0 is no verdict
 /// @param verifier the peer that checked
 /// @param findings by key; entries without one were not checked
 public record Verdict(Beat at, long round, PeerId verifier, PMap<Key, Finding> findings)

@@ -230,8 +230,8 @@ class ProbesTest extends MembershipScene {
 
     @Test
     void pinged_twiceForOneBeat_raisesItOnce() {
-        membership.pinged(A, new Ping(SELF, beat(1)));
-        membership.pinged(B, new Ping(SELF, beat(1)));
+        membership.pinged(A, new Ping(SELF, beat(1)), now);
+        membership.pinged(B, new Ping(SELF, beat(1)), now);
         run(0);
 
         assertThat(receivers(Message.Alive.class)).containsExactly(A, B);
@@ -240,7 +240,7 @@ class ProbesTest extends MembershipScene {
 
     @Test
     void pinged_forAnother_asksItAndReportsItsBeatOnce() {
-        membership.pinged(A, new Ping(B, beat(1)));
+        membership.pinged(A, new Ping(B, beat(1)), now);
         run(50);
         assertThat(receivers(Ping.class)).containsExactly(B);
         membership.heard(B, beat(2), now);
@@ -248,6 +248,17 @@ class ProbesTest extends MembershipScene {
         assertThat(receivers(Witness.class)).containsExactly(A);
         membership.heard(B, beat(3), now);
         run(50);
+        assertThat(receivers(Witness.class)).isEmpty();
+    }
+
+    @Test
+    void pinged_forAnotherThatAnswersLongAfterTheProbe_reportsNothing() {
+        membership.pinged(A, new Ping(B, beat(1)), now);
+        run(4_000);
+
+        membership.heard(B, beat(2), now);
+        run(50);
+
         assertThat(receivers(Witness.class)).isEmpty();
     }
 
