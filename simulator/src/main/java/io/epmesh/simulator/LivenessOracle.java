@@ -33,7 +33,8 @@ final class LivenessOracle {
 
     private final SimulatedMesh mesh;
 
-    /// Since when each observer has heard the others, and in which run.
+    /// Since when each observer has heard the others. A restart ends that, and so does a freeze or
+    /// a skipped day: no timer runs while a peer stands still.
     private final Map<SimulatedPeer, Since> hearing = new HashMap<>();
 
     /// Since when an owner with a working link has been hidden.
@@ -41,7 +42,7 @@ final class LivenessOracle {
 
     private record Pair(SimulatedPeer observer, SimulatedPeer owner) {}
 
-    private record Since(long run, long time) {}
+    private record Since(long run, long skipped, long time) {}
 
     LivenessOracle(SimulatedMesh mesh) {
         this.mesh = mesh;
@@ -52,8 +53,10 @@ final class LivenessOracle {
             Since since = hearing.get(peer);
             if (peer.awake().isEmpty() || mesh.network.loss > BEARABLE_LOSS) {
                 hearing.remove(peer);
-            } else if (since == null || since.run() != peer.run()) {
-                hearing.put(peer, new Since(peer.run(), mesh.now()));
+            } else if (since == null
+                    || since.run() != peer.run()
+                    || since.skipped() != peer.skipped) {
+                hearing.put(peer, new Since(peer.run(), peer.skipped, mesh.now()));
             }
         }
         for (SimulatedPeer observer : mesh.peers) {
