@@ -320,7 +320,7 @@ public final class NameTable {
     /// {@return a peer's host names; of one that left, its last ones}
     public List<String> hostsOf(PeerId peer) {
         return Optional.ofNullable(snapshot().owners().get(peer))
-                .flatMap(owner -> PeerDescription.decode(owner.description()))
+                .flatMap(it -> description(peer).or(() -> PeerDescription.decode(it.description())))
                 .map(PeerDescription::hosts)
                 .orElse(List.of());
     }
