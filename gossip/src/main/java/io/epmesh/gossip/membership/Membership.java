@@ -52,7 +52,7 @@ public final class Membership {
     private final Rota rota;
     private final Suspicions suspicions;
 
-    /// For each member that this peer has pinged as a witness, who waits for the answer until when.
+    /// For each member that this peer has pinged as a witness, the askers and their deadlines.
     private final Map<PeerId, Map<PeerId, Long>> askers = new HashMap<>();
 
     private Beat beat;
@@ -368,7 +368,6 @@ public final class Membership {
     /// What this peer has found out about a member holds only while one run of it stays up.
     private void reset(PeerId id, MemberState before, long now) {
         askers.remove(id);
-
         probes.reset(id);
         neighbours.reset(id);
         rota.reset(id, before, now);

@@ -116,10 +116,12 @@ final class Probes {
         return probe != null && probe.round() > 0;
     }
 
-    /// Whether a probe that started after `clock` is failing unexpectedly.
-    boolean isFailingAfter(long clock) {
+    /// When the last probe started that has failed unexpectedly; `Long.MIN_VALUE` without one.
+    long failingSince() {
         return pending.values().stream()
-                .anyMatch(it -> it.wasReachable && it.round >= DIRECT_ROUNDS && it.since > clock);
+                .filter(probe -> probe.wasReachable() && probe.round() >= DIRECT_ROUNDS)
+                .mapToLong(Pending::since)
+                .reduce(Long.MIN_VALUE, Math::max);
     }
 
     void tick(long now) {

@@ -85,17 +85,18 @@ final class Rota {
     private List<PeerId> urgent() {
         List<PeerId> urgent = new ArrayList<>();
         List.of(enlisted, neighbours.all(), neighbours.unreachable()).forEach(urgent::addAll);
-        urgent.removeIf(id -> probes.isPending(id) || !isUrgent(id, neighbours.choice()));
+        long failingSince = probes.failingSince();
+        urgent.removeIf(id -> probes.isPending(id) || !isUrgent(id, failingSince));
         return urgent;
     }
 
-    private boolean isUrgent(PeerId id, Neighbours.Choice choice) {
+    private boolean isUrgent(PeerId id, long failingSince) {
         if (neighbours.unreachable().contains(id)) {
-            boolean isOurs = choice.adjacent().contains(id) || choice.all().isEmpty();
-            return isOurs && exchangedAt(id) < lossAt;
+            boolean isOurs = neighbours.choice().adjacent().contains(id);
+            return (isOurs || neighbours.all().isEmpty()) && exchangedAt(id) < lossAt;
         }
-        boolean isUnaware = choice.reliedOn().contains(id) != enlisted.contains(id);
-        return isUnaware || probes.isFailingAfter(exchangedAt(id));
+        boolean isUnaware = neighbours.choice().reliedOn().contains(id) != enlisted.contains(id);
+        return isUnaware || exchangedAt(id) < failingSince;
     }
 
     private long exchangedAt(PeerId id) {
