@@ -106,6 +106,7 @@ final class LogWatch {
         return possible.stream()
                 .map(offset -> said - TimeUnit.SECONDS.toMicros(offset))
                 .min(Comparator.comparingLong(at -> Math.abs(now - at)))
+                .map(at -> Math.max(0, at)) // peers start before the history
                 .orElseThrow();
     }
 

@@ -2,6 +2,7 @@ package io.epmesh.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.chaos.history.History;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,5 +30,17 @@ class LogWatchTest {
 
         assertThat(LogWatch.writtenAt(100 * SECOND, possible, NOW)).isEqualTo(100 * SECOND);
         assertThat(LogWatch.writtenAt(700 * SECOND, possible, NOW)).isEqualTo(100 * SECOND);
+    }
+
+    @Test
+    void line_ofAClockThatWasSetToBeforeTheRun_getsTheMachinesTime(@TempDir Path directory)
+            throws IOException {
+        try (History history = new History(directory.resolve("history"))) {
+            long wall = System.currentTimeMillis() + 15_000;
+            long now = history.at(wall);
+
+            assertThat(LogWatch.writtenAt(history.at(wall - 154_000), List.of(-154L), now))
+                    .isEqualTo(now);
+        }
     }
 }

@@ -35,9 +35,9 @@ public final class History implements AutoCloseable {
     /// Converts a wall clock's time to the time of the run.
     ///
     /// @param wallMillis since 1970
-    /// @return microseconds since the start, 0 for anything before it
+    /// @return microseconds since the start, negative before it
     public long at(long wallMillis) {
-        return Math.max(0, (wallMillis - originMillis) * 1_000);
+        return (wallMillis - originMillis) * 1_000;
     }
 
     /// Adds an operation that ends now.
