@@ -88,6 +88,10 @@ public final class Neighbours {
         set(unreachable, id, is);
     }
 
+    boolean isDependent(PeerId id) {
+        return dependents.contains(id);
+    }
+
     void setDependent(PeerId id, boolean is) {
         set(dependents, id, is);
     }

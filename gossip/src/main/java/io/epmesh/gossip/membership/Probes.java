@@ -124,6 +124,13 @@ final class Probes {
                 .reduce(Long.MIN_VALUE, Math::max);
     }
 
+    /// Whether a member seems lost: its witnesses do not hear it either. Those of an unreachable
+    /// member may be behind the same firewall, so it must also have failed to refute a suspicion.
+    boolean isAnyLost() {
+        return pending.values().stream()
+                .anyMatch(it -> it.round() > (it.wasReachable() ? DIRECT_ROUNDS : ROUNDS));
+    }
+
     void tick(long now) {
         pending.replaceAll((id, it) -> it.due() > health.clock(now) ? it : timeOut(id, it, now));
     }

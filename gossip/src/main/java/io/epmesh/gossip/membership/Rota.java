@@ -17,7 +17,9 @@ import java.util.TreeSet;
 /// Some members do not wait for their turn:
 ///
 /// - every neighbour, while a probe fails: a part of the mesh may be cut off
-/// - an unreachable member, after a loss: the lost member may have been the one that probed it
+/// - an unreachable member next to this peer, after a loss: the lost one may have been its prober
+/// - every unreachable member, while a member seems lost here: a whole site may be gone
+/// - a member that relies on this peer and is quiet for two periods: it may have no other prober
 /// - a member that this peer has begun or ceased to rely on, so that it learns of that
 final class Rota {
     /// Probes at this period are most of what a peer costs at rest.
@@ -91,12 +93,15 @@ final class Rota {
     }
 
     private boolean isUrgent(PeerId id, long failingSince) {
+        long last = exchangedAt(id);
         if (neighbours.unreachable().contains(id)) {
-            boolean isOurs = neighbours.choice().adjacent().contains(id);
-            return (isOurs || neighbours.all().isEmpty()) && exchangedAt(id) < lossAt;
+            return probes.isAnyLost()
+                    ? last < Math.max(lossAt, failingSince)
+                    : last < lossAt && neighbours.choice().adjacent().contains(id);
         }
         boolean isUnaware = neighbours.choice().reliedOn().contains(id) != enlisted.contains(id);
-        return isUnaware || exchangedAt(id) < failingSince;
+        boolean isQuiet = neighbours.isDependent(id) && probedAt - last > 2 * PERIOD_NANOS;
+        return isUnaware || isQuiet || last < failingSince;
     }
 
     private long exchangedAt(PeerId id) {

@@ -118,6 +118,18 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
+    void unreachableMember_whileItsWitnessSeemsLost_isProbedAtOnce() {
+        probeInVain(A);
+        run(1_100);
+        tell(B, A, 2, 0);
+
+        probeInVain(B);
+        run(5_200);
+
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
     void beat_fromBeforeTheProbe_refutesOnlyForAMoment() {
         probeInVain(A);
         run(2_100);
