@@ -6,9 +6,12 @@ import static io.epmesh.simulator.VirtualTime.SECOND;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /// Checks four times a second which owners each peer shows as living. A silent owner must soon be
 /// hidden, and one with a working link must not be hidden for long.
@@ -21,9 +24,19 @@ final class LivenessOracle {
     private static final long TIMEOUT = 500 * MILLI;
     private static final long LONGEST_DIAL_PAUSE = 6 * SECOND;
 
-    /// Both ends of a link probe it, so six links take three periods, after the period that has
-    /// begun. A probe then takes four timeouts, its broadcast one, and the suspicion three.
-    private static final long HIDDEN_WITHIN = 4 * PERIOD + 8 * TIMEOUT;
+    /// Until a silent member is probed. Both ends of a link probe it, so six links take three
+    /// periods, after the period that has begun. Behind a firewall the first member is probed
+    /// within three periods, and the sweep of those behind it starts in the fourth.
+    private static final long PROBED_WITHIN = 4 * PERIOD;
+
+    /// A probe takes four timeouts, its broadcast one, and the suspicion three.
+    private static final long DETECTION = 8 * TIMEOUT;
+
+    /// Up to this size all peers are neighbours.
+    private static final int SMALL_MESH = 12;
+
+    /// For each further host, if most are lost: a peer replaces six neighbours in two timeouts.
+    private static final long PER_FURTHER_HOST = 2 * TIMEOUT / 6;
 
     /// A vacant address is dialled in the first period after its pause. One attempt may be lost.
     private static final long SHOWN_WITHIN = 2 * (LONGEST_DIAL_PAUSE + PERIOD);
@@ -39,6 +52,9 @@ final class LivenessOracle {
 
     /// Since when an owner with a working link has been hidden.
     private final Map<Pair, Long> away = new HashMap<>();
+
+    /// The highest multiplier of the hearing peers, at each check.
+    private final NavigableMap<Long, Double> multipliers = new TreeMap<>();
 
     private record Pair(SimulatedPeer observer, SimulatedPeer owner) {}
 
@@ -59,10 +75,11 @@ final class LivenessOracle {
                 hearing.put(peer, new Since(peer.run(), peer.skipped, mesh.now()));
             }
         }
+        for (SimulatedPeer peer : hearing.keySet()) {
+            multipliers.merge(mesh.now(), peer.roundTrips.multiplier(), Math::max);
+        }
         for (SimulatedPeer observer : mesh.peers) {
-            if (hearing.containsKey(observer)) {
-                checkHidden(observer);
-            }
+            checkHidden(observer);
             for (SimulatedPeer owner : mesh.peers) {
                 checkShown(new Pair(observer, owner));
             }
@@ -71,25 +88,31 @@ final class LivenessOracle {
     }
 
     private void checkHidden(SimulatedPeer observer) {
-        long bound = HIDDEN_WITHIN + 3 * mesh.network.worstDelay();
         Since since = hearing.get(observer);
-        if (since == null || mesh.now() - since.time() < bound) {
+        if (since == null) {
             return;
         }
         for (OwnerView view : observer.shown().owners().values()) {
             long heardAt = mesh.owners.heardAt(view.id());
-            long silent = mesh.now() - heardAt;
+            long start = Math.max(heardAt, since.time());
             if (view.phase() == Phase.LIVING
                     && !view.id().equals(observer.id())
-                    && silent > bound) {
+                    && mesh.now() - start > hiddenWithin(start)) {
                 throw new Violation(
                         Invariant.HIDDEN_IN_TIME,
                         "%s shows %s as living after %d ms of silence",
                         observer,
                         view.id(),
-                        silent / MILLI);
+                        (mesh.now() - heardAt) / MILLI);
             }
         }
+    }
+
+    /// Any peer may be the prober, so the highest multiplier since `start` counts.
+    private long hiddenWithin(long start) {
+        double multiplier = Collections.max(multipliers.tailMap(start).values());
+        long timeouts = DETECTION + Math.max(0, mesh.peers.size() - SMALL_MESH) * PER_FURTHER_HOST;
+        return PROBED_WITHIN + (long) (timeouts * multiplier) + 3 * mesh.network.worstDelay();
     }
 
     private void checkShown(Pair pair) {

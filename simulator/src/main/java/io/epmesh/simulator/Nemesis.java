@@ -222,7 +222,10 @@ final class Nemesis {
     private Runnable daysApart(Fault fault) {
         Runnable heal = cut(split(fault, 2), Shape.ISLANDS);
         return () -> {
-            mesh.peers.forEach(peer -> peer.skipped += TimeUnit.HOURS.toNanos(25));
+            for (SimulatedPeer peer : mesh.peers) {
+                peer.skipped += TimeUnit.HOURS.toNanos(25);
+                peer.roundTrips.stoodStill();
+            }
             heal.run();
         };
     }

@@ -410,6 +410,7 @@ final class SimulatedMesh {
         for (byte[] bytes : from.dialect.speak(packet.bytes().toArray())) {
             if (isWatched) {
                 owners.sent(WireHeader.of(bytes));
+                from.roundTrips.sent(bytes, now());
             }
             for (SimulatedPeer to : receivers) {
                 transport.connect(from, to).ifPresent(nanos -> deliver(from, to, bytes, nanos));
@@ -436,6 +437,7 @@ final class SimulatedMesh {
         if (isWatched) {
             owners.heard(WireHeader.of(bytes), now());
             transport.received(to, WireHeader.of(bytes));
+            to.roundTrips.received(bytes, now());
         }
         step(to, replica -> replica.received(bytes, to.gossipClock(now())));
     }

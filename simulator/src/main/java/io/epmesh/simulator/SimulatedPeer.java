@@ -39,6 +39,9 @@ final class SimulatedPeer {
     /// The time that a message to or from this host is under way.
     long distance;
 
+    /// Of this run.
+    RoundTrips roundTrips = new RoundTrips();
+
     /// Whether the host accepts no connections, as behind a NAT.
     boolean onlyDials;
 
@@ -148,6 +151,7 @@ final class SimulatedPeer {
         replica = core;
         observer = watching;
         own = entries;
+        roundTrips = new RoundTrips();
         timerAt = Long.MAX_VALUE;
         frozen = false;
         run++;
@@ -167,6 +171,7 @@ final class SimulatedPeer {
     /// Returns the actions that have waited.
     List<Runnable> thaw() {
         frozen = false;
+        roundTrips.stoodStill();
         List<Runnable> waiting = List.copyOf(inbox);
         inbox.clear();
         return waiting;
