@@ -208,9 +208,8 @@ public final class Owner {
     }
 
     boolean judge(Verdict newer) {
-        if (!isOrphaned()
-                || newer.at().incarnation() != stamp.incarnation()
-                || !newer.isAfter(verdict)) {
+        boolean isSameRun = newer.at().incarnation() == stamp.incarnation();
+        if (!isOrphaned() || !isSameRun || !newer.isAfter(verdict)) {
             return false;
         }
         verdict = newer;

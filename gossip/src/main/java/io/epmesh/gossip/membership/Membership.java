@@ -179,9 +179,8 @@ public final class Membership {
 
     /// A peer that stood still may have missed a member's death.
     private boolean isUnsure(PeerId id, long now) {
-        return probes.isOverdue(id)
-                || (now - stalledAt < DETECTION_NANOS
-                        && members.find(id).filter(it -> it.heardAt() - stalledAt < 0).isPresent());
+        boolean isUnheard = members.find(id).filter(it -> it.heardAt() - stalledAt < 0).isPresent();
+        return probes.isOverdue(id) || (isUnheard && now - stalledAt < DETECTION_NANOS);
     }
 
     private void refute(PeerId teller, Beat suspected) {
@@ -214,8 +213,7 @@ public final class Membership {
         neighbours.setDependent(sender, probe.filter(Probe::relies).isPresent());
         if (summary.answerWanted()) {
             rota.exchanged(sender, health.clock(now));
-            Optional<Probe> echo =
-                    probe.map(it -> new Probe(it.number(), rota.enlist(sender), it.seeks()));
+            var echo = probe.map(it -> new Probe(it.number(), rota.enlist(sender), it.seeks()));
             outbox.send(sender, new Summary(false, payload.digest(), echo));
         } else if (probe.isPresent()) {
             probes.answered(sender, health.clock(now) - probe.get().number());

@@ -41,11 +41,8 @@ final class Probes {
 
     /// @param wasReachable whether an answer was to be expected
     /// @param round how many timeouts have passed
-    private record Pending(long since, boolean wasReachable, boolean refused, int round, long due) {
-        Pending next(long nextDue) {
-            return new Pending(since, wasReachable, refused, round + 1, nextDue);
-        }
-    }
+    private record Pending(
+            long since, boolean wasReachable, boolean refused, int round, long due) {}
 
     Probes(Members members, Neighbours neighbours, Health health, Outbox outbox) {
         this.members = members;
@@ -136,16 +133,17 @@ final class Probes {
     }
 
     /// A probe outlasts its suspicion, which a beat from before the probe may refute.
-    private Pending timeOut(PeerId id, Pending before, long now) {
-        Pending probe = before.next(health.deadline(TIMEOUT_NANOS, now));
+    private Pending timeOut(PeerId id, Pending probe, long now) {
+        int round = probe.round() + 1;
         ping(id, id);
-        if (probe.round() >= ROUNDS) {
+        if (round >= ROUNDS) {
             members.merge(id, new Suspect(members.state(id).beat(), probe.refused()), now);
-        } else if (probe.round() >= DIRECT_ROUNDS) {
+        } else if (round >= DIRECT_ROUNDS) {
             neighbours.setUnreachable(id, true);
             askWitnesses(id);
         }
-        return probe;
+        long due = health.deadline(TIMEOUT_NANOS, now);
+        return new Pending(probe.since(), probe.wasReachable(), probe.refused(), round, due);
     }
 
     private void askWitnesses(PeerId target) {

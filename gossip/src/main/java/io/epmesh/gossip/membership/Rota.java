@@ -1,8 +1,11 @@
 package io.epmesh.gossip.membership;
 
+import static java.util.Comparator.comparingLong;
+import static java.util.function.Predicate.not;
+
 import io.epmesh.gossip.PeerId;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,10 +75,8 @@ final class Rota {
         }
         probedAt = clock;
         List<PeerId> urgent = urgent();
-        return (urgent.isEmpty() ? neighbours.all() : urgent)
-                .stream()
-                        .filter(id -> !probes.isPending(id))
-                        .min(Comparator.comparingLong(this::exchangedAt));
+        Collection<PeerId> due = urgent.isEmpty() ? neighbours.all() : urgent;
+        return due.stream().filter(not(probes::isPending)).min(comparingLong(this::exchangedAt));
     }
 
     /// A busy peer hardly hurries, because further probes would make more answers late.

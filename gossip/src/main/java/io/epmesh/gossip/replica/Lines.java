@@ -104,9 +104,7 @@ final class Lines {
 
     /// A state under this peer's id that it did not write means that another peer uses the id.
     private void checkSelf(Stamp seen, Beat beat) {
-        if (seen.isAfter(owners.own().stamp()) || beat.isAfter(membership.beat())) {
-            foreignSelf = true;
-        }
+        foreignSelf |= seen.isAfter(owners.own().stamp()) || beat.isAfter(membership.beat());
     }
 
     Header header() {
