@@ -88,8 +88,8 @@ public final class Neighbours {
         set(unreachable, id, is);
     }
 
-    boolean isDependent(PeerId id) {
-        return dependents.contains(id);
+    boolean hasDependents() {
+        return !dependents.isEmpty();
     }
 
     void setDependent(PeerId id, boolean is) {

@@ -22,7 +22,8 @@ import java.util.TreeSet;
 /// - every neighbour, while a probe fails: a part of the mesh may be cut off
 /// - an unreachable member next to this peer, after a loss: the lost one may have been its prober
 /// - every unreachable member, while a member seems lost here: a whole site may be gone
-/// - a member that relies on this peer and is quiet for two periods: it may have no other prober
+/// - a neighbour that is quiet for two periods, while members rely on this peer: those may have no
+///   other prober, and must not crowd out the rest
 /// - a member that this peer has begun or ceased to rely on, so that it learns of that
 final class Rota {
     /// Probes at this period are most of what a peer costs at rest.
@@ -101,7 +102,7 @@ final class Rota {
                     : last < lossAt && neighbours.choice().adjacent().contains(id);
         }
         boolean isUnaware = neighbours.choice().reliedOn().contains(id) != enlisted.contains(id);
-        boolean isQuiet = neighbours.isDependent(id) && probedAt - last > 2 * PERIOD_NANOS;
+        boolean isQuiet = neighbours.hasDependents() && probedAt - last > 2 * PERIOD_NANOS;
         return isUnaware || isQuiet || last < failingSince;
     }
 

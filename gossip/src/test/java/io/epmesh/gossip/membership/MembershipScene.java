@@ -37,6 +37,7 @@ abstract class MembershipScene {
 
     long now = -1_000_000 * MILLI;
     final Set<PeerId> silent = new HashSet<>();
+    final Set<PeerId> relying = new HashSet<>();
     final List<Letter> sent = new ArrayList<>();
     final Members members = new Members(SELF);
     private final Outbox outbox =
@@ -81,13 +82,8 @@ abstract class MembershipScene {
 
     void answer(PeerId id, Probe probe) {
         membership.heard(id, members.state(id).beat(), now);
-        membership.probed(
-                id,
-                new Summary(
-                        false,
-                        DIGEST,
-                        Optional.of(new Probe(probe.number(), false, probe.seeks()))),
-                now);
+        Probe echo = new Probe(probe.number(), relying.contains(id), probe.seeks());
+        membership.probed(id, new Summary(false, DIGEST, Optional.of(echo)), now);
     }
 
     /// Lets time pass, with only the ticks that membership asks for. Starts `sent` again.

@@ -50,6 +50,22 @@ class ProbesTest extends MembershipScene {
     }
 
     @Test
+    void quietDependents_oneDueInEachPeriod_doNotDelayTheDeathOfANeighbour() {
+        for (int i = 0; i < 3; i++) {
+            PeerId dependent = new PeerId(1, i);
+            meet(dependent);
+            relying.add(dependent);
+        }
+        relying.addAll(List.of(B, C));
+        run(30_000);
+
+        silent.add(A);
+        run(8_500);
+
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
     void silentMember_isPingedThenWitnessedThenSuspectedThenDead() {
         probeInVain(A);
         run(499);
