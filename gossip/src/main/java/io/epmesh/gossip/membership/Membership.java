@@ -149,7 +149,7 @@ public final class Membership {
             broadcast.agreed(id, teller);
         } else if (report instanceof Suspect && known.beat().isAfter(report.beat())) {
             broadcast.report(id, teller);
-            if (isUnsure(id, now)) {
+            if (isUnsure(members.find(id).orElseThrow(), now)) {
                 probe(id, now);
             }
         }
@@ -169,7 +169,7 @@ public final class Membership {
     /// A member's state as the marks of its line.
     public Set<Mark> marks(Member member, long now) {
         return switch (member.state()) {
-            case Alive _ -> isUnsure(member.id(), now) ? Set.of(Mark.DOUBTED) : Set.of();
+            case Alive _ -> isUnsure(member, now) ? Set.of(Mark.DOUBTED) : Set.of();
             case Suspect suspect when suspect.refused() ->
                     Set.of(Mark.GONE, Mark.DOUBTED, Mark.REFUSED);
             case Suspect _, Dead _ -> Set.of(Mark.GONE, Mark.DOUBTED);
@@ -178,9 +178,9 @@ public final class Membership {
     }
 
     /// A peer that stood still may have missed a member's death.
-    private boolean isUnsure(PeerId id, long now) {
-        boolean isUnheard = members.find(id).filter(it -> it.heardAt() - stalledAt < 0).isPresent();
-        return probes.isOverdue(id) || (isUnheard && now - stalledAt < DETECTION_NANOS);
+    private boolean isUnsure(Member member, long now) {
+        boolean isUnheard = member.heardAt() - stalledAt < 0;
+        return probes.isOverdue(member.id()) || (isUnheard && now - stalledAt < DETECTION_NANOS);
     }
 
     private void refute(PeerId teller, Beat suspected) {

@@ -90,16 +90,16 @@ final class Rota {
         List<PeerId> urgent = new ArrayList<>();
         List.of(enlisted, neighbours.all(), neighbours.unreachable()).forEach(urgent::addAll);
         long failingSince = probes.failingSince();
-        urgent.removeIf(id -> probes.isPending(id) || !isUrgent(id, failingSince));
+        boolean isAnyLost = probes.isAnyLost();
+        urgent.removeIf(id -> probes.isPending(id) || !isUrgent(id, failingSince, isAnyLost));
         return urgent;
     }
 
-    private boolean isUrgent(PeerId id, long failingSince) {
+    private boolean isUrgent(PeerId id, long failingSince, boolean isAnyLost) {
         long last = exchangedAt(id);
         if (neighbours.unreachable().contains(id)) {
-            return probes.isAnyLost()
-                    ? last < Math.max(lossAt, failingSince)
-                    : last < lossAt && neighbours.choice().adjacent().contains(id);
+            boolean isOurs = isAnyLost || neighbours.choice().adjacent().contains(id);
+            return (isOurs && last < lossAt) || (isAnyLost && last < failingSince);
         }
         boolean isUnaware = neighbours.choice().reliedOn().contains(id) != enlisted.contains(id);
         boolean isQuiet = neighbours.hasDependents() && probedAt - last > 2 * PERIOD_NANOS;
