@@ -152,13 +152,13 @@ final class EpmdStarter {
             return Optional.empty();
         }
         int port = configuration.epmd().port();
+        kept.keepAddresses();
         List<Integer> sockets = ready.sockets(addresses());
         Optional<EpmdServer> beside =
                 sockets.isEmpty() ? Optional.empty() : started(listen(port, adoptions, sockets));
         if (!sockets.isEmpty() && beside.isEmpty()) {
             return Optional.empty();
         }
-        kept.keepAddresses();
         Optional<String> refusal = ready.end();
         if (refusal.isPresent()) {
             LOG.log(Level.ERROR, refusal.get());

@@ -2,6 +2,8 @@ package io.epmesh.node.adoption;
 
 import io.epmesh.node.kernel.SocketHolders;
 import io.epmesh.node.kernel.SocketHolders.Holder;
+import io.epmesh.node.kernel.TcpInfo;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +14,19 @@ import java.util.concurrent.TimeUnit;
 
 /// Another process' listening sockets, shared with this one, so that a port can change hands
 /// without any client being refused. For the thread that starts the peer.
+///
+/// The two processes must not accept at the same time. An epmd can exit when another process takes
+/// a connection that woke it, and its other clients are then cut off.
 final class CopiedSockets {
-    private static final int QUIET_TRIES = 100;
+    /// A client that is silent for this long is not waited for.
+    private static final Duration SILENT = Duration.ofSeconds(2);
+
+    /// A steady stream of slow clients must not prevent a takeover.
+    private static final Duration PATIENCE = SILENT.plusSeconds(1);
+
+    /// NAMES_REQ or DUMP_REQ, and a FIN. Only their replies take more than one write.
+    private static final int LISTING_BYTES = 4;
+
     private static final long PAUSE_MILLIS = 2;
     private static final int END_TRIES = 1_000;
 
@@ -57,28 +70,38 @@ final class CopiedSockets {
         return descriptors;
     }
 
-    /// Closes the copies.
+    /// Closes the copies, and lets the other process resume.
     void discard() {
         descriptors.forEach(ForeignProcess::close);
         process.close();
     }
 
-    /// Kills the other process once it has read all that its clients have sent, or after 100
-    /// checks. For each check it is suspended for 2 ms. If this process ends first, the other
-    /// resumes, except after a SIGKILL.
+    /// Suspends the other process at a moment when no client waits for it, or after [#PATIENCE].
+    /// New clients then wait in the sockets' queue. If this process ends before [#endHolder], the
+    /// other resumes, except after a SIGKILL.
+    void suspendHolder() throws InterruptedException {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        try {
+            while (process.signal(ForeignProcess.SIGSTOP)) {
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                if (!hasWaitingClient() || System.nanoTime() - end > 0) {
+                    return;
+                }
+                boolean _ = process.signal(ForeignProcess.SIGCONT);
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            discard();
+            throw e;
+        }
+    }
+
+    /// Kills the other process.
     ///
     /// @return whether it has ended, or will: after a SIGKILL it serves nobody, even if a busy
     ///   system takes long to clear it away
     boolean endHolder() throws InterruptedException {
         try (process) {
-            for (int i = 0; i < QUIET_TRIES && process.signal(ForeignProcess.SIGSTOP); i++) {
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-                if (!hasUnread()) {
-                    break;
-                }
-                boolean _ = process.signal(ForeignProcess.SIGCONT);
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-            }
             boolean signalled = process.signal(ForeignProcess.SIGKILL);
             boolean ended = SocketHolders.descriptors(holder).isEmpty();
             for (int i = 0; signalled && !ended && i < END_TRIES; i++) {
@@ -89,9 +112,18 @@ final class CopiedSockets {
         }
     }
 
-    /// The system's table of sockets tells the same, but a busy host has tens of thousands that are
-    /// closed, and the process is suspended while this looks.
-    private boolean hasUnread() {
-        return SocketHolders.descriptors(holder).values().stream().anyMatch(process::hasUnread);
+    /// Asks the sockets themselves. On a busy host the system's table has tens of thousands that
+    /// are closed, and the process is suspended while this looks.
+    boolean hasWaitingClient() {
+        return SocketHolders.descriptors(holder).values().stream()
+                .flatMap(descriptor -> process.connection(descriptor).stream())
+                .anyMatch(CopiedSockets::isWaiting);
+    }
+
+    /// Unread bytes would not tell: a request may be on its way, or read and not yet answered. A
+    /// registered node has had its answer, and keeps the connection.
+    private static boolean isWaiting(TcpInfo client) {
+        boolean isAnswered = client.hasSent() && client.received() > LISTING_BYTES;
+        return !isAnswered && client.silence().compareTo(SILENT) < 0;
     }
 }

@@ -1,10 +1,9 @@
 package io.epmesh.node.adoption;
 
 import io.epmesh.node.kernel.Libc;
-import java.lang.foreign.Arena;
+import io.epmesh.node.kernel.TcpInfo;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.Optional;
@@ -23,10 +22,6 @@ final class ForeignProcess implements AutoCloseable {
     private static final long PIDFD_OPEN = 434;
     private static final long PIDFD_GETFD = 438;
 
-    /// Asks how many bytes a socket holds that were not read. The same on all architectures that
-    /// have packages.
-    private static final long FIONREAD = 0x541B;
-
     private static final MethodHandle SYSCALL =
             Libc.function(
                     "syscall",
@@ -38,15 +33,6 @@ final class ForeignProcess implements AutoCloseable {
                             ValueLayout.JAVA_LONG,
                             ValueLayout.JAVA_LONG),
                     Linker.Option.firstVariadicArg(1));
-    private static final MethodHandle IOCTL =
-            Libc.function(
-                    "ioctl",
-                    FunctionDescriptor.of(
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_INT,
-                            ValueLayout.JAVA_LONG,
-                            ValueLayout.ADDRESS),
-                    Linker.Option.firstVariadicArg(2));
     private static final MethodHandle CLOSE =
             Libc.function(
                     "close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
@@ -77,18 +63,14 @@ final class ForeignProcess implements AutoCloseable {
         return copy < 0 ? OptionalInt.empty() : OptionalInt.of((int) copy);
     }
 
-    /// Whether one of its sockets has received bytes that it has not read.
-    boolean hasUnread(int itsDescriptor) {
+    /// The counters of one of its sockets; empty unless that is a TCP connection.
+    Optional<TcpInfo> connection(int itsDescriptor) {
         OptionalInt copy = copy(itsDescriptor);
         if (copy.isEmpty()) {
-            return false;
+            return Optional.empty();
         }
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment bytes = arena.allocate(ValueLayout.JAVA_INT);
-            int failed = (int) IOCTL.invokeExact(copy.getAsInt(), FIONREAD, bytes);
-            return failed == 0 && bytes.get(ValueLayout.JAVA_INT, 0) > 0; // fails if it listens
-        } catch (Throwable bug) {
-            throw new AssertionError("ioctl does not throw", bug);
+        try {
+            return TcpInfo.of(copy.getAsInt());
         } finally {
             close(copy.getAsInt());
         }

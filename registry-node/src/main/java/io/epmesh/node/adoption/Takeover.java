@@ -172,12 +172,14 @@ public final class Takeover {
                 : node;
     }
 
-    /// Shares the sockets of the other epmd, which keeps serving until [#end]. They must be exactly
-    /// those that this peer would open, and only that epmd may hold them.
+    /// Shares the sockets of the other epmd, and suspends it until [#end] or the exit of this
+    /// process. They must be exactly those that this peer would open, and only that epmd may hold
+    /// them.
     ///
     /// @param addresses where this peer is to listen; none means all
     /// @return descriptors of this process; none if the sockets cannot be shared
-    public List<Integer> shareSockets(List<InetAddress> addresses) {
+    /// @throws InterruptedException if the calling thread is interrupted; the epmd then resumes
+    public List<Integer> shareSockets(List<InetAddress> addresses) throws InterruptedException {
         Set<Long> inodes = listening();
         List<Holder> holders = SocketHolders.of(inodes);
         if (holders.size() != 1 || !holders.getFirst().isEpmd()) {
@@ -188,7 +190,11 @@ public final class Takeover {
         if (bound.equals(wanted(addresses))) {
             copied = CopiedSockets.of(holders.getFirst(), inodes);
         }
-        return copied.map(CopiedSockets::descriptors).orElse(List.of());
+        if (copied.isEmpty()) {
+            return List.of();
+        }
+        copied.get().suspendHolder();
+        return copied.get().descriptors();
     }
 
     /// As Erlang's epmd binds them.

@@ -20,9 +20,9 @@ public sealed interface TakeoverCheck {
     /// @param found whether there is one to end
     record Ready(Takeover takeover, List<RecordedNode> imported, boolean found)
             implements TakeoverCheck {
-        /// The other epmd's sockets, to be served before it is ended. None if they cannot be
-        /// shared: then its end frees the port.
-        public List<Integer> sockets(List<InetAddress> addresses) {
+        /// The other epmd's sockets, to be served while it is suspended. None if they cannot be
+        /// shared: then it keeps running, and its end frees the port.
+        public List<Integer> sockets(List<InetAddress> addresses) throws InterruptedException {
             return found ? takeover.shareSockets(addresses) : List.of();
         }
 

@@ -22,6 +22,7 @@ import io.epmesh.node.kernel.SocketHolders.Holder;
 import io.epmesh.node.local.SelfDescription;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -31,17 +32,27 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledOnOs(OS.LINUX)
 class TakeoverTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /// PORT_PLEASE2_REQ for an unknown name.
+    private static final byte[] LOOKUP = {0, 3, 122, 'n', 'o'};
 
     private final DistributionHandshake handshake =
             new DistributionHandshake(Duration.ofMillis(300));
@@ -147,19 +158,122 @@ class TakeoverTest {
         }
     }
 
+    /// The epmd ran while the peer accepted too. When it lost a connection to the peer, it exited
+    /// and cut off its other clients.
     @Test
-    void end_interrupted_leavesTheEpmdRunning() throws Exception {
+    void shareSockets_leavesTheEpmdSuspended() throws Exception {
         int port = freePort();
         Process epmd = startEpmd(port);
         try {
-            Takeover takeover = takeover(port);
-            assumeTrue(
-                    !takeover.shareSockets(List.of()).isEmpty(),
-                    "cannot share sockets with another process here");
-            Thread.currentThread().interrupt();
-            assertThatThrownBy(takeover::end).isInstanceOf(InterruptedException.class);
-            String status = Files.readString(Path.of("/proc", "" + epmd.pid(), "status"));
-            assertThat(status).containsPattern("State:\\s+[SR]");
+            assumeShareable(epmd);
+            assertThat(takeover(port).shareSockets(List.of())).isNotEmpty();
+            Await.until("suspended", () -> status(epmd, "State").startsWith("T"));
+        } finally {
+            epmd.destroyForcibly();
+        }
+    }
+
+    /// An epmd with no unread bytes was killed, even if a client was about to send its request.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void end_clientHasNotSentItsWholeRequest_waitsUntilItIsAnswered(int early) throws Exception {
+        int port = freePort();
+        Process epmd = startEpmd(port);
+        try {
+            assumeShareable(epmd);
+            try (Socket client = accepted(epmd, port)) {
+                client.getOutputStream().write(LOOKUP, 0, early);
+                long before = switches(epmd);
+                FutureTask<Optional<String>> end = new FutureTask<>(() -> shareAndEnd(port));
+                Thread.ofPlatform().start(end);
+                Await.until("several checks", () -> end.isDone() || switches(epmd) > before + 8);
+                client.getOutputStream().write(LOOKUP, early, LOOKUP.length - early);
+
+                assertThat(client.getInputStream().readAllBytes()).containsExactly(119, 1);
+                assertThat(end.get()).isEmpty();
+                assertThat(epmd.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            }
+        } finally {
+            epmd.destroyForcibly();
+        }
+    }
+
+    @Test
+    void end_clientStaysSilent_endsTheEpmd() throws Exception {
+        int port = freePort();
+        Process epmd = startEpmd(port, "-packet_timeout", "600");
+        try {
+            assumeShareable(epmd);
+            try (Socket _ = accepted(epmd, port)) {
+                assertThat(shareAndEnd(port)).isEmpty();
+                assertThat(epmd.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            }
+        } finally {
+            epmd.destroyForcibly();
+        }
+    }
+
+    private Optional<String> shareAndEnd(int port) throws InterruptedException {
+        Takeover takeover = takeover(port);
+        List<Integer> sockets = takeover.shareSockets(List.of());
+        assertThat(sockets).isNotEmpty();
+        sockets.forEach(ForeignProcess::close);
+        return takeover.end();
+    }
+
+    private static void assumeShareable(Process epmd) {
+        OptionalInt copy = OptionalInt.empty();
+        Optional<ForeignProcess> opened = ForeignProcess.open(epmd.pid());
+        if (opened.isPresent()) {
+            try (ForeignProcess process = opened.get()) {
+                copy = process.copy(0);
+            }
+        }
+        copy.ifPresent(ForeignProcess::close);
+        assumeTrue(copy.isPresent(), "cannot share sockets with another process here");
+    }
+
+    /// A new connection that the epmd has accepted.
+    private static Socket accepted(Process epmd, int port) throws IOException {
+        Holder holder = new Holder(epmd.pid(), "epmd");
+        Set<Long> before = SocketHolders.descriptors(holder).keySet();
+        Socket client = new Socket(ListeningNode.LOOPBACK, port);
+        Await.until(
+                "accepted", () -> !before.containsAll(SocketHolders.descriptors(holder).keySet()));
+        return client;
+    }
+
+    /// How often a process has waited or was suspended; 0 once it has ended.
+    private static long switches(Process process) {
+        return Long.parseLong("0" + status(process, "voluntary_ctxt_switches"));
+    }
+
+    /// A field of a process' status; empty once it has ended.
+    private static String status(Process process, String field) {
+        try (Stream<String> lines = Files.lines(Path.of("/proc", "" + process.pid(), "status"))) {
+            return lines.filter(line -> line.startsWith(field + ":"))
+                    .map(line -> line.substring(field.length() + 1).strip())
+                    .collect(Collectors.joining());
+        } catch (IOException | UncheckedIOException _) {
+            return "";
+        }
+    }
+
+    @Test
+    void shareSockets_interrupted_leavesTheEpmdRunning() throws Exception {
+        int port = freePort();
+        Process epmd = startEpmd(port);
+        try {
+            assumeShareable(epmd);
+            try (Socket _ = accepted(epmd, port)) {
+                long before = switches(epmd);
+                FutureTask<Optional<String>> end = new FutureTask<>(() -> shareAndEnd(port));
+                Thread thread = Thread.ofPlatform().start(end);
+                Await.until("a check", () -> switches(epmd) > before + 2);
+                thread.interrupt();
+                assertThatThrownBy(end::get).hasCauseInstanceOf(InterruptedException.class);
+            }
+            assertThat(client(port).names()).isInstanceOf(EpmdResult.Listed.class);
         } finally {
             epmd.destroyForcibly();
         }
@@ -217,33 +331,23 @@ class TakeoverTest {
         }
     }
 
-    /// Found without the system's table of sockets, which is long on a busy host. A takeover read
-    /// it again and again while epmd was suspended, so epmd never caught up with its clients.
     @Test
-    void epmd_suspended_isSeenToHaveUnreadBytes() throws Exception {
+    void hasWaitingClient_countsANewConnectionButNoRegisteredNode() throws Exception {
         int port = freePort();
         Process epmd = startEpmd(port);
-        Holder holder = new Holder(epmd.pid(), "epmd");
-        int sockets = SocketHolders.descriptors(holder).size();
-        assumeTrue(sockets > 0, "cannot see the sockets of another process here");
-        try (Socket client = new Socket(ListeningNode.LOOPBACK, port);
-                ForeignProcess process = ForeignProcess.open(epmd.pid()).orElseThrow()) {
-            client.getOutputStream().write(0); // a request begins with its length, in two bytes
-            Await.until(
-                    "the first byte read",
-                    () ->
-                            SocketHolders.descriptors(holder).size() > sockets
-                                    && !hasUnread(process, holder));
-            assertThat(process.signal(ForeignProcess.SIGSTOP)).isTrue();
-            client.getOutputStream().write(1);
-            Await.until("a byte not read", () -> hasUnread(process, holder));
+        try {
+            assumeShareable(epmd);
+            CopiedSockets sockets =
+                    CopiedSockets.of(new Holder(epmd.pid(), "epmd"), Set.of()).orElseThrow();
+            var _ = client(port).alive(new NodeName("a"), PortInfo.ofErlangNode(0));
+            assertThat(sockets.hasWaitingClient()).isFalse();
+            try (Socket _ = accepted(epmd, port)) {
+                assertThat(sockets.hasWaitingClient()).isTrue();
+            }
+            sockets.discard();
         } finally {
             epmd.destroyForcibly();
         }
-    }
-
-    private static boolean hasUnread(ForeignProcess process, Holder holder) {
-        return SocketHolders.descriptors(holder).values().stream().anyMatch(process::hasUnread);
     }
 
     private static final class NobodyKnown implements Directory {
