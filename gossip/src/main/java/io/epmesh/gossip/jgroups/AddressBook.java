@@ -194,18 +194,33 @@ public final class AddressBook {
                     source.stream()
                             .filter(it -> !occupied.contains(it))
                             .limit(MAX_PER_SOURCE)
-                            .map(it -> vacancy(it, before, now, 0))
+                            .map(it -> vacancy(it, before, now, leastPause(it) - LEAST_PAUSE))
                             .toList();
-            chosen.addAll(choose(vacant, MAX_ATTEMPTS, it -> pause(it, LONGEST_PAUSE, now), now));
+            chosen.addAll(choose(vacant, MAX_ATTEMPTS, it -> seedPause(it, now), now));
         }
         occupied.addAll(vacancies.keySet());
         chosen.addAll(formerMembers(occupied, before, now));
         return chosen;
     }
 
+    private long seedPause(Vacancy vacancy, long now) {
+        return Math.max(leastPause(vacancy.address), pause(vacancy, LONGEST_PAUSE, now));
+    }
+
+    /// All peers lose a seed at the same moment. If each hurried, all would be connected to it when
+    /// it restarts. The longest pause holds in any mesh: perhaps only this peer can reach the seed.
+    private long leastPause(InetSocketAddress seed) {
+        return met.contains(seed) ? Math.min(share() * LEAST_PAUSE, LONGEST_PAUSE) : LEAST_PAUSE;
+    }
+
+    /// How many peers share the work of one searcher.
+    private int share() {
+        return Math.max(1, living.size() / SEARCHERS);
+    }
+
     private List<InetSocketAddress> formerMembers(
             Set<InetSocketAddress> except, Map<InetSocketAddress, Vacancy> before, long now) {
-        int share = Math.max(1, living.size() / SEARCHERS);
+        int share = share();
         List<Vacancy> vacant =
                 met.stream()
                         .filter(it -> !except.contains(it))

@@ -132,11 +132,41 @@ class AddressBookTest {
 
     @Test
     void strangers_inALargeMesh_eachPeerTriesALostMemberRarely() {
-        book.view(
-                IntStream.range(2, 802)
-                        .mapToObj(i -> new PeerId(0, i))
-                        .collect(Collectors.toSet()));
+        book.view(members(800));
         book.learn(ONE, 1, A);
         assertThat(tried(3_600)).hasSizeBetween(6, 15);
+    }
+
+    /// All peers used to dial it at once, so a seed that restarted became a neighbour of them all.
+    @Test
+    void strangers_seedOfALargeMeshJustLost_isLeftToFewPeersAtFirst() {
+        int callers = 0;
+        for (int peer = 0; peer < 150; peer++) {
+            AddressBook other = new AddressBook(ONE, () -> now, new SplittableRandom(peer));
+            other.offer("join", List.of(A));
+            other.remember(List.of(A));
+            other.view(members(150));
+            callers += other.strangers().size();
+            now += Duration.ofSeconds(1).toNanos();
+            callers += other.strangers().size();
+        }
+        assertThat(callers).isBetween(1, 40);
+    }
+
+    /// This peer may be the only one that a firewall lets through to the seed.
+    @Test
+    void strangers_seedOfALargeMesh_isStillTriedEveryTenSeconds() {
+        book.view(members(800));
+        book.offer("join", List.of(A));
+        book.learn(ONE, 1, A);
+        for (int i = 0; i < 100; i++) {
+            assertThat(tried(10)).contains(A);
+        }
+    }
+
+    private static Set<PeerId> members(int count) {
+        return IntStream.range(2, 2 + count)
+                .mapToObj(i -> new PeerId(0, i))
+                .collect(Collectors.toSet());
     }
 }
