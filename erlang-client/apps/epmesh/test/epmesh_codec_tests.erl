@@ -248,7 +248,7 @@ shortBody_isMalformed_test_() ->
         %% This client skips answers to requests that it never sends.
         not lists:any(
             fun(Prefix) -> is_prefix(Prefix, File) end,
-            ["answer-status", "answer-config", "answer-events"]
+            ["answer-status", "answer-readiness", "answer-config", "answer-events"]
         )
     ].
 

@@ -14,4 +14,9 @@ public record JoinProblem(String target, String text, String advice) {
                 text.substring(0, Math.min(text.length(), MAX_LENGTH))
                         .replaceAll("\\p{Cntrl}+ *", " ");
     }
+
+    /// {@return the target, what fails and what to do, in one line}
+    public String sentence() {
+        return "join " + target + ": " + text + ": " + advice;
+    }
 }

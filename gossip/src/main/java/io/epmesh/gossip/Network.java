@@ -41,6 +41,12 @@ public interface Network extends AutoCloseable {
     /// @param living without this peer
     default void view(Set<PeerId> living) {}
 
+    /// {@return whether this peer need not wait for others} It has nobody to ask but itself, or it
+    /// was in a mesh before and has tried those peers in vain. Once true, it stays true.
+    default boolean awaitsNobody() {
+        return false;
+    }
+
     /// Shuts down gracefully within 2 s, and frees everything. Idempotent.
     @Override
     void close();

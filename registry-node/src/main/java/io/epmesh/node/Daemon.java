@@ -2,6 +2,7 @@ package io.epmesh.node;
 
 import io.epmesh.epmd.Directory;
 import io.epmesh.epmd.EpmdServer;
+import io.epmesh.gossip.JoinProblem;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.gossip.jgroups.JGroupsSettings;
@@ -33,6 +34,7 @@ import io.epmesh.node.local.NameLearner;
 import io.epmesh.node.mesh.Convergence;
 import io.epmesh.node.mesh.DataDirectory;
 import io.epmesh.node.mesh.OrphanVerification;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.ReplicatedMesh;
 import io.epmesh.node.mesh.Replication;
 import io.epmesh.node.naming.PeerDescription;
@@ -50,7 +52,6 @@ import java.security.SecureRandom;
 import java.security.Security;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -196,11 +197,13 @@ public final class Daemon {
                                 replication::table,
                                 replication::running,
                                 task -> later(task, Convergence.AGAIN_MILLIS),
-                                () -> network.map(JGroupsNetwork::problems).orElse(List.of())),
+                                this::joinProblems),
                         cuts,
-                        configuration.staticPorts(),
-                        resolver,
-                        () -> later(lifetime::stop, FAREWELL_MILLIS));
+                        new ReplicatedMesh.ThisPeer(
+                                configuration.staticPorts(),
+                                resolver,
+                                this::readiness,
+                                () -> later(lifetime::stop, FAREWELL_MILLIS)));
         NameLearner learner = new NameLearner(handshake, scheduler, nodes);
         BoundAddresses bound = new BoundAddresses(scheduler, nodes, learner);
         nodes.announceTo(new NodeFollowers(replication, learner, bound, adoption));
@@ -237,12 +240,12 @@ public final class Daemon {
         nodes.describe(it -> it.withEpmdPort(epmd.get().port()));
         HttpPorts http;
         try {
-
             dns =
                     Optional.of(
                             new PeerDns(
                                     configuration,
                                     mesh::history,
+                                    replication::hasJoined,
                                     aliases,
                                     epmd.get().port(),
                                     lifetime::stopForBug));
@@ -288,17 +291,15 @@ public final class Daemon {
                                 () -> network,
                                 sessions::open,
                                 dns.orElseThrow()::statistics));
-        return new Health() {
-            @Override
-            public boolean isReady() {
-                return epmd.port() > 0;
-            }
+        return new PeerHealth(epmd.port(), configuration.epmd().replyDelay(), metrics);
+    }
 
-            @Override
-            public CompletionStage<String> metrics() {
-                return metrics.text();
-            }
-        };
+    private List<JoinProblem> joinProblems() {
+        return network.map(JGroupsNetwork::problems).orElse(List.of());
+    }
+
+    private Readiness readiness(Optional<String> host) {
+        return new Readiness(replication.hasJoined(), joinProblems(), false, 0);
     }
 
     private void startRelay() throws IOException {

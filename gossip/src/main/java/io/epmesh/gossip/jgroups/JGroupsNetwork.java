@@ -54,6 +54,7 @@ public final class JGroupsNetwork implements Network {
     private final AddressBook book;
     private final JoinProblems problems = new JoinProblems();
     private final Seeds seeds;
+    private final FirstSearch search;
     private final LongAdder dropped = new LongAdder();
     private final LongAdder failedJoins = new LongAdder();
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -84,6 +85,7 @@ public final class JGroupsNetwork implements Network {
         this.keyed = keyed;
         this.book = new AddressBook(settings.self(), System::nanoTime, new SplittableRandom());
         this.seeds = new Seeds(settings.join().targets(), book, problems);
+        this.search = new FirstSearch(settings.join().targets(), seeds::answers, System::nanoTime);
     }
 
     @Override
@@ -164,6 +166,11 @@ public final class JGroupsNetwork implements Network {
     }
 
     @Override
+    public boolean awaitsNobody() {
+        return search.isOver();
+    }
+
+    @Override
     public void view(Set<PeerId> living) {
         book.view(living);
     }
@@ -211,7 +218,9 @@ public final class JGroupsNetwork implements Network {
     /// Joins, again after each failure or change of address, until [#close].
     private void member(Listener listener) {
         Optional<RememberedPeers> memory = settings.join().remembered().map(RememberedPeers::new);
-        memory.ifPresent(it -> book.remember(it.load()));
+        List<InetSocketAddress> known = memory.map(RememberedPeers::load).orElse(List.of());
+        book.remember(known);
+        search.remember(known);
         try (seeds) {
             seeds.resolve();
             while (closing.getCount() > 0) {
@@ -237,6 +246,7 @@ public final class JGroupsNetwork implements Network {
             transport = bottom;
             listening = bottom.port().address();
             book.listens(bottom.listens());
+            search.listens(bottom.port().address(), bottom.listens());
             bound.accept(bottom.listens());
             MembershipProtocol top = new MembershipProtocol(book, listener);
             try (GossipChannel channel = new GossipChannel(settings, bottom, top, seeds)) {

@@ -4,9 +4,11 @@ import io.epmesh.gossip.JoinTarget;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -19,6 +21,7 @@ final class Seeds implements AutoCloseable {
     private final AddressBook book;
     private final JoinProblems problems;
     private final Map<JoinTarget, List<InetSocketAddress>> found = new LinkedHashMap<>();
+    private final Set<JoinTarget> answered = new HashSet<>();
     private final List<Poller> resolvers = new ArrayList<>(); // owned by the thread gossip-join
 
     Seeds(List<JoinTarget> targets, AddressBook book, JoinProblems problems) {
@@ -58,6 +61,7 @@ final class Seeds implements AutoCloseable {
     /// Replaces the addresses of a target. Single hosts count as one source, so they take turns.
     synchronized void offer(JoinTarget target, List<InetSocketAddress> addresses) {
         found.put(target, addresses);
+        answered.add(target);
         if (target instanceof JoinTarget.Peer) {
             book.offer("hosts", of(JoinTarget.Peer.class::isInstance));
         } else {
@@ -75,6 +79,13 @@ final class Seeds implements AutoCloseable {
 
     synchronized Map<JoinTarget, List<InetSocketAddress>> all() {
         return new LinkedHashMap<>(found);
+    }
+
+    /// The addresses of the targets that have answered at least once.
+    synchronized Map<JoinTarget, List<InetSocketAddress>> answers() {
+        Map<JoinTarget, List<InetSocketAddress>> answers = all();
+        answers.keySet().retainAll(answered);
+        return answers;
     }
 
     @Override

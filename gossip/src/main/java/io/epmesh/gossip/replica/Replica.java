@@ -44,7 +44,6 @@ import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.MessageCodec.Envelope;
 import io.epmesh.gossip.wire.Outbox;
 import io.epmesh.gossip.wire.Parts;
-import io.epmesh.gossip.wire.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,12 +67,13 @@ public final class Replica {
     private final Membership membership;
     private final Broadcast broadcast;
     private final VersionOne versionOne;
+    private final CatchUp catchUp;
     private final Lines lines;
     private final MappingReplica mappings;
     private final AntiEntropy antiEntropy;
     private final Survey survey;
     private final Writes writes;
-    private final RandomGenerator random;
+    private final Orphans orphans;
     private final Counters counters = new Counters();
     private long tickAt;
 
@@ -111,6 +111,7 @@ public final class Replica {
                         random,
                         now);
         this.broadcast = membership.broadcast();
+        this.catchUp = new CatchUp(owners);
         this.versionOne = new VersionOne(owners.members(), membership, outbox, now);
         this.lines = new Lines(owners, membership, versionOne, outbox);
         this.mappings = new MappingReplica(restored, publisher.mappingsChanged());
@@ -118,7 +119,7 @@ public final class Replica {
                 new AntiEntropy(owners, mappings, membership, lines, outbox, random, now);
         this.survey = new Survey(owners, membership, mappings, antiEntropy, outbox, vitals);
         this.writes = new Writes(random);
-        this.random = random;
+        this.orphans = new Orphans(owners, lines, this::announce, random);
         this.tickAt = now;
 
         publisher.mappingsChanged().addAll(restored.byKey().keySet());
@@ -187,21 +188,12 @@ public final class Replica {
 
     /// Removes a remote owner's entries from the mesh, unless it is living.
     public WriteOutcome forget(PeerId peer, long now) {
-        Optional<Owner> known = owners.find(peer);
-        if (known.isEmpty()) {
-            return new WriteOutcome.Refused("peer %s is not known here".formatted(peer));
-        }
-        Owner owner = known.get();
-        if (owners.members().state(peer).isUp()) {
-            return new WriteOutcome.Refused(
-                    "peer %s is running. To remove it, run 'epmesh leave' on its host"
-                            .formatted(peer));
-        }
-        if (owner.isOrphaned()) {
-            owners.forget(owner, now);
-            announce(lines.state(owner, now));
-        }
-        return new WriteOutcome.Done();
+        return orphans.forget(peer, now);
+    }
+
+    /// The same for a peer that only an earlier run of this one may have known.
+    public WriteOutcome forget(PeerId peer, long incarnation, Bytes description, long now) {
+        return orphans.forget(peer, incarnation, description, now);
     }
 
     /// Publishes findings about an orphaned owner's entries at `seen`.
@@ -209,21 +201,7 @@ public final class Replica {
     /// @param seen its last beat in the snapshot that was used
     /// @param findings for each entry that was checked
     public void judge(PeerId peer, Beat seen, PMap<Key, Finding> findings) {
-        owners.find(peer)
-                .filter(owner -> owner.isOrphaned() && owner.beat().equals(seen))
-                .ifPresent(owner -> {
-                    Verdict last = owner.verdict();
-                    if (last.at().equals(seen) && last.findings().equals(findings)) {
-                        return; // nothing new
-                    }
-                    // Digests leave out the findings, so no round may be used twice: not after a
-                    // restart, nor by a clone, nor for an owner that was reaped and has come back.
-                    long round = last.round() + random.nextInt(1, Integer.MAX_VALUE);
-                    Verdict verdict = new Verdict(seen, round, self, findings);
-                    if (owners.judge(owner, verdict)) {
-                        announce(new Judgement(peer, owner.stamp(), verdict));
-                    }
-                });
+        orphans.judge(peer, seen, findings);
     }
 
     /// A peer looks for the mesh by other means than gossip, as peers of version 1 do.
@@ -264,6 +242,11 @@ public final class Replica {
     /// {@return the digest of all replicated state}
     public Digest digest() {
         return antiEntropy.digest();
+    }
+
+    /// Whether this peer has received the state of another one since its start.
+    public boolean hasCaughtUp() {
+        return catchUp.isDone();
     }
 
     /// Whether every batch of [#ready] has been reported.
@@ -354,6 +337,7 @@ public final class Replica {
                 }
                 survey.heard(sender, summary, now);
                 antiEntropy.compare(sender, summary, now);
+                catchUp.compared(summary.digest().equals(digest()), now);
             }
             case OwnersPull pull -> {
                 survey.heard(sender, pull, now);

@@ -95,6 +95,7 @@ public final class Gossip implements AutoCloseable {
     private volatile Function<PeerId, Optional<Long>> heardAt = _ -> Optional.empty();
 
     private volatile Snapshot snapshot;
+    private volatile boolean hasCaughtUp;
     private volatile boolean stopped;
 
     /// Prepares replication. Publishes the journal's state before it returns.
@@ -185,6 +186,12 @@ public final class Gossip implements AutoCloseable {
         return snapshot;
     }
 
+    /// {@return whether the snapshot can be taken for the whole mesh} That is so if this peer has
+    /// received another one's state, or has [nobody to wait for][Network#awaitsNobody].
+    public boolean hasJoined() {
+        return hasCaughtUp || network.awaitsNobody();
+    }
+
     /// How long ago another peer was last heard, by this peer or by one that reported it.
     ///
     /// @param peer any other peer
@@ -248,6 +255,20 @@ public final class Gossip implements AutoCloseable {
     public CompletionStage<WriteOutcome> forget(PeerId peer) {
         CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
         offer(answer, (core, now) -> answer.complete(core.forget(peer, now)));
+        return answer;
+    }
+
+    /// The same for a peer that only an earlier run of this one may have known.
+    ///
+    /// @param peer the owner
+    /// @param incarnation its last known one
+    /// @param description its last value under [Key#DESCRIPTION]
+    /// @return the outcome
+    public CompletionStage<WriteOutcome> forget(PeerId peer, long incarnation, Bytes description) {
+        CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
+        offer(
+                answer,
+                (core, now) -> answer.complete(core.forget(peer, incarnation, description, now)));
         return answer;
     }
 
@@ -339,6 +360,7 @@ public final class Gossip implements AutoCloseable {
                 tickAt = replica.nextTick(now);
                 heardAt = replica.heardAt();
                 carryOut(replica.ready(), now);
+                hasCaughtUp = replica.hasCaughtUp(); // only now is that state published
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -88,6 +88,27 @@ class NewcomerTest {
     }
 
     @Test
+    void newcomer_hasCaughtUpWhenItsDigestIsAnothers_notWithTheFirstEntries() {
+        hear(1, new OwnerState(line(1), Map.of(), Verdict.NONE));
+        hear(1, new Summary(new Digest(1, 1)));
+        assertThat(newcomer.hasCaughtUp()).isFalse();
+        hear(1, new Summary(newcomer.digest()));
+        assertThat(newcomer.hasCaughtUp()).isTrue();
+    }
+
+    @Test
+    void newcomer_inAMeshThatNeverRests_hasCaughtUpAfterSomeSeconds() {
+        hear(1, new Summary(new Digest(1, 1)));
+        now += CatchUp.LIMIT_NANOS;
+        hear(1, new OwnerState(line(1), Map.of(), Verdict.NONE));
+        hear(1, new Summary(new Digest(2, 1)));
+        assertThat(newcomer.hasCaughtUp()).as("the time counts from the first entries").isFalse();
+        now += CatchUp.LIMIT_NANOS;
+        hear(1, new Summary(new Digest(3, 1)));
+        assertThat(newcomer.hasCaughtUp()).isTrue();
+    }
+
+    @Test
     void newcomer_thatIsAskedByMany_asksBackForEachOwnerOnce() throws Exception {
         for (int member = 1; member <= MEMBERS; member++) {
             hear(member, new OwnersPull(true, true, LINES));

@@ -135,6 +135,19 @@ class GossipTest {
     }
 
     @Test
+    void forget_peerOfAnEarlierRun_tellsTheOthers_unlessItIsRunning() throws Exception {
+        MeshPeer one = peer(1, 1).start();
+        MeshPeer two = peer(2, 1).start();
+        met(one, two);
+        PeerId former = new PeerId(0, 9);
+        assertThat(await(one.gossip.forget(two.id, 1, V))).isInstanceOf(Refused.class);
+        assertThat(await(one.gossip.forget(former, 7, V))).isEqualTo(new Done());
+        assertThat(two.await(shown -> shown.owners().containsKey(former)).owners().get(former))
+                .extracting("phase", "description")
+                .containsExactly(Phase.LEFT, V);
+    }
+
+    @Test
     void forget_orphan_takesItsEntriesOutEverywhere() throws Exception {
         MeshPeer one = peer(1, 1).start();
         MeshPeer two = peer(2, 1).start();

@@ -154,6 +154,7 @@ public final class Epmesh {
         commands.put("takeover", terminal -> StartCommand.takeover(terminal, starter));
         commands.put("import", terminal -> StartCommand.importing(terminal, EpmdImport::run));
         commands.put("env", EnvCommand::new);
+        commands.put("wait", WaitCommand::new);
         commands.put("names", NamesCommand::new);
         commands.put("lookup", LookupCommand::new);
         commands.put("peers", PeersCommand::new);

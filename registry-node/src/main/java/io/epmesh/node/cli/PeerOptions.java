@@ -17,6 +17,7 @@ import io.epmesh.node.session.MeshClientException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -222,13 +223,18 @@ final class PeerOptions {
 
     /// Opens a session that only reads. It does not need the token, so none is read.
     MeshClient connect() throws ConfigurationException, MeshClientException {
-        return connect(sources(), "");
+        return connect(MeshClient.TIMEOUT);
+    }
+
+    /// The same, with another limit for the whole session.
+    MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
+        return connect(sources(), timeout, "");
     }
 
     /// Opens a session with the token, if there is one.
     MeshClient connectToWrite() throws ConfigurationException, MeshClientException {
         Sources sources = sources();
-        return connect(sources, token(sources));
+        return connect(sources, MeshClient.TIMEOUT, token(sources));
     }
 
     Sources sources() throws ConfigurationException {
@@ -272,13 +278,13 @@ final class PeerOptions {
         }
     }
 
-    private MeshClient connect(Sources sources, String token)
+    private MeshClient connect(Sources sources, Duration timeout, String token)
             throws ConfigurationException, MeshClientException {
         PeerLocation address = PeerLocation.ofPeer(sources, terminal.environment());
         return MeshClient.connect(
                 address.host().orElseGet(PeerOptions::loopback),
                 address.port().orElseThrow(),
-                MeshClient.TIMEOUT,
+                timeout,
                 token);
     }
 
@@ -286,7 +292,8 @@ final class PeerOptions {
         return OwnAddresses.loopback().getHostAddress();
     }
 
-    private void done(String text) throws IOException {
+    /// Reports success.
+    void done(String text) throws IOException {
         switch (format) {
             case TABLE -> terminal.out().println(text);
             case JSON -> json(out -> MeshJson.texts(out, Map.of("result", "done")));

@@ -2,6 +2,7 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.http.StatusJson;
 import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.mesh.Status.Lag;
 import io.epmesh.node.mesh.Status.PeerRef;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 final class StatusCommand implements Command {
@@ -27,19 +29,24 @@ final class StatusCommand implements Command {
     public int run() throws IOException {
         return peer.ask(client -> {
             Status status = client.status();
+            boolean joined = client.readiness(Optional.empty()).map(Readiness::joined).orElse(true);
+            List<PeerRef> orphaned = Status.orphaned(client.peers().iterator());
             switch (peer.format) {
-                case TABLE -> print(status);
-                case JSON -> peer.json(out -> StatusJson.write(out, status));
+                case TABLE -> print(status, joined, orphaned);
+                case JSON -> peer.json(out -> StatusJson.write(out, status, joined, orphaned));
             }
             return status.converged() ? ExitCode.OK : ExitCode.NO;
         });
     }
 
-    private void print(Status status) {
+    private void print(Status status, boolean joined, List<PeerRef> orphaned) {
         Table groups = new Table("DIGEST", "PEERS");
         status.groups().forEach(group -> groups.row(group.digest(), names(group.peers())));
         if (!status.silent().isEmpty()) {
             groups.row("(silent)", names(status.silent()));
+        }
+        if (!orphaned.isEmpty()) {
+            groups.row("(orphaned)", names(orphaned));
         }
         groups.print(peer.terminal().out());
         List<PeerRef> peers =
@@ -52,7 +59,14 @@ final class StatusCommand implements Command {
         for (PeerRef each : peers) {
             each.lags().forEach(lag -> say(each.name() + " " + text(lag)));
         }
-        say((status.converged() ? "converged" : "not converged") + text(status.divergence()));
+        status.joinProblems().forEach(problem -> say(problem.sentence()));
+        say(joined ? verdict(status, orphaned) : "not joined: no other peer has answered yet");
+    }
+
+    private static String verdict(Status status, List<PeerRef> orphaned) {
+        return (status.converged() ? "converged" : "not converged")
+                + text(status.divergence())
+                + (orphaned.isEmpty() ? "" : "; orphaned: " + names(orphaned));
     }
 
     private static Table vitals(String self, List<PeerRef> peers) {

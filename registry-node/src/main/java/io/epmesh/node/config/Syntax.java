@@ -85,7 +85,8 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                     "1..64 characters of A-Z a-z 0-9 . _ -",
                     text -> Optional.of(text).filter(t -> t.matches("[A-Za-z0-9._-]{1,64}")));
 
-    static final Syntax<Duration> TIME =
+    /// A time with its unit.
+    public static final Syntax<Duration> TIME =
             new Syntax<>("a time from 1s to 1h, with the unit ms, s, m or h", Syntax::time);
 
     static final Syntax<Duration> DELAY =

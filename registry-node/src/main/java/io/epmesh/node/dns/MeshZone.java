@@ -19,7 +19,10 @@ import java.util.Set;
 /// NAME.oldest.epmesh.internal   A, AAAA, SRV   the first of them to appear
 /// 10-0-0-2.ip.epmesh.internal   A or AAAA      the target of SRV where no host name fits
 /// ```
-record MeshZone(NameIndex index) {
+///
+/// @param isJoined whether the index has the whole mesh. Until then all lists are empty, since a
+///   node that finds only itself founds a cluster. An error would send it to other name servers
+record MeshZone(NameIndex index, boolean isJoined) {
     static final String DOMAIN = "epmesh.internal";
 
     private static final String NODES = "." + DOMAIN;
@@ -40,6 +43,9 @@ record MeshZone(NameIndex index) {
             return DomainNames.fromLabel(before(ADDRESSES, name))
                     .map(address -> Answer.ofAddresses(type, List.of(address)))
                     .orElse(Answer.NO_SUCH_NAME);
+        }
+        if (!isJoined) {
+            return Answer.NO_SUCH_TYPE;
         }
         Collection<NodeEntry> nodes = nodes(name);
         if (nodes.isEmpty()) {

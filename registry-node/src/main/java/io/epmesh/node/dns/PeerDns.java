@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -38,6 +39,7 @@ public final class PeerDns implements AutoCloseable {
     public PeerDns(
             Configuration configuration,
             Supplier<NameHistory> names,
+            BooleanSupplier hasJoined,
             HostAliases aliases,
             int epmdPort,
             Consumer<Throwable> onBug)
@@ -48,6 +50,7 @@ public final class PeerDns implements AutoCloseable {
                         () ->
                                 new Resolver(
                                         names,
+                                        hasJoined,
                                         () -> systemServers(configuration),
                                         new MappedHosts(aliases, epmdPort)));
         file = new InetrcFile(configuration.dataDir().resolve(Inetrc.FILE_NAME));

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Decides who answers a query: the mesh, or the system's name servers. Called on the thread `dns`;
@@ -31,6 +32,7 @@ final class Resolver {
             task -> Thread.ofVirtual().name("dns-query").start(task);
 
     private final Supplier<NameHistory> names;
+    private final BooleanSupplier hasJoined;
     private final Supplier<List<InetSocketAddress>> systemServers;
     private final MappedHosts mapped;
     private final NameIndex index;
@@ -40,9 +42,11 @@ final class Resolver {
     /// @param systemServers may block
     Resolver(
             Supplier<NameHistory> names,
+            BooleanSupplier hasJoined,
             Supplier<List<InetSocketAddress>> systemServers,
             MappedHosts mapped) {
         this.names = names;
+        this.hasJoined = hasJoined;
         this.systemServers = systemServers;
         this.mapped = mapped;
         this.index = new NameIndex(names.get());
@@ -65,9 +69,11 @@ final class Resolver {
         if (query.edns().filter(edns -> edns.version() != 0).isPresent()) {
             return now(query, Answer.UNKNOWN_EDNS, transport);
         }
+        boolean isJoined = hasJoined.getAsBoolean(); // first, so that the index is no older
         index.follow(names.get());
         if (MeshZone.contains(query.name())) {
-            return now(query, new MeshZone(index).answer(query.name(), query.type()), transport);
+            MeshZone zone = new MeshZone(index, isJoined);
+            return now(query, zone.answer(query.name(), query.type()), transport);
         }
         Optional<HostNames.Known> known = new HostNames(index).find(query.name(), query.type());
         if (known.orElse(null) instanceof HostNames.Answered(Answer answer)

@@ -3,6 +3,7 @@ package io.epmesh.node.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.node.mesh.Mesh;
+import io.epmesh.node.mesh.Status;
 import io.epmesh.node.metrics.Exposition;
 import io.epmesh.node.naming.Glob;
 import io.epmesh.node.naming.NodeEntry;
@@ -106,19 +107,16 @@ final class Api {
     private CompletionStage<Reply> get(String path, Map<String, List<String>> query) {
         if (path.equals("/api/v1/names")) {
             check(query, "scope", "match");
+        } else if (path.equals("/readyz")) {
+            check(query, "mesh");
         } else {
             check(query);
         }
         return switch (path) {
             case "/livez" -> done(Reply.ok(out -> MeshJson.flag(out, "live", true)));
             case "/readyz" -> {
-                boolean now = health.isReady();
-                yield done(
-                        Reply.of(
-                                now
-                                        ? HttpResponseStatus.OK
-                                        : HttpResponseStatus.SERVICE_UNAVAILABLE,
-                                out -> MeshJson.flag(out, "ready", now)));
+                boolean needsMesh = one(query, "mesh").map(Api::isSet).orElse(false);
+                yield health.isReady().thenApply(answers -> ready(answers, needsMesh));
             }
             case "/metrics" ->
                     health.metrics()
@@ -136,17 +134,37 @@ final class Api {
                     mesh.cables()
                             .thenApplyAsync(
                                     list -> Reply.ok(out -> CableJson.cables(out, list)), WRITER);
-            case "/api/v1/status" ->
-                    mesh.status()
-                            .thenApplyAsync(
-                                    status -> Reply.ok(out -> StatusJson.write(out, status)),
-                                    WRITER);
+            case "/api/v1/status" -> mesh.status().thenApplyAsync(this::status, WRITER);
             default ->
                     done(
                             path.startsWith(NODES)
                                     ? node(path.substring(NODES.length()))
                                     : Page.reply(path));
         };
+    }
+
+    /// The port for monitoring serves this too, so the answer names no host.
+    private Reply ready(boolean answers, boolean needsMesh) {
+        boolean isReady = answers && (!needsMesh || mesh.readiness(Optional.empty()).joined());
+        return Reply.of(
+                isReady ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+                out -> MeshJson.flag(out, "ready", isReady));
+    }
+
+    private static boolean isSet(String value) {
+        return switch (value) {
+            case "", "true" -> true;
+            case "false" -> false;
+            default ->
+                    throw new IllegalArgumentException(
+                            "mesh: %s (expected: no value, true or false)".formatted(value));
+        };
+    }
+
+    private Reply status(Status status) {
+        boolean joined = mesh.readiness(Optional.empty()).joined();
+        List<Status.PeerRef> orphaned = Status.orphaned(mesh.peers());
+        return Reply.ok(out -> StatusJson.write(out, status, joined, orphaned));
     }
 
     private Reply names(Map<String, List<String>> query) {

@@ -4,8 +4,8 @@ import java.util.concurrent.CompletionStage;
 
 /// The health of the peer itself. Called on the threads `http` and `metrics`; must not block.
 public interface Health {
-    /// {@return whether the EPMD port answers}
-    boolean isReady();
+    /// {@return whether the EPMD port answers a new connection, within about a second}
+    CompletionStage<Boolean> isReady();
 
     /// {@return the metrics in Prometheus' text format, within about a second}
     CompletionStage<String> metrics();

@@ -1,19 +1,27 @@
 package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.epmesh.gossip.JoinProblem;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Status;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 
 /// Writes as JSON whether the peers agree.
 public final class StatusJson {
     private StatusJson() {}
 
-    public static void write(OutputStream out, Status status) throws IOException {
+    /// Writes a status, with what the asking peer adds to it.
+    ///
+    /// @param joined whether the asking peer has
+    /// @param orphaned see [Status#orphaned]
+    public static void write(
+            OutputStream out, Status status, boolean joined, List<Status.PeerRef> orphaned)
+            throws IOException {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
             json.writeStringField("self", status.self());
@@ -21,8 +29,19 @@ public final class StatusJson {
             MeshJson.array(json, "groups", status.groups(), StatusJson::group);
             MeshJson.array(json, "silent", status.silent(), StatusJson::silent);
             divergence(json, status.divergence());
+            MeshJson.array(json, "orphaned", orphaned, StatusJson::silent);
+            json.writeBooleanField("joined", joined);
+            MeshJson.array(json, "joinProblems", status.joinProblems(), StatusJson::problem);
             json.writeEndObject();
         }
+    }
+
+    private static void problem(JsonGenerator json, JoinProblem problem) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("target", problem.target());
+        json.writeStringField("text", problem.text());
+        json.writeStringField("advice", problem.advice());
+        json.writeEndObject();
     }
 
     private static void group(JsonGenerator json, Status.Group group) throws IOException {

@@ -51,11 +51,16 @@ public interface Mesh {
     /// @return the entry, if there is one
     Optional<NodeEntry> lookup(String node);
 
-    /// {@return all known peers, including this one}
+    /// {@return all known peers, including this one; last come those that only an earlier run knew}
     Iterator<PeerEntry> peers();
 
     /// {@return the mappings of the mesh, sorted by full name}
     Iterator<MappingEntry> mappings();
+
+    /// {@return whether this peer has joined, and how far its hosts file is}
+    ///
+    /// @param host whose line in the file matters; empty: those of all peers
+    Readiness readiness(Optional<String> host);
 
     /// Asks all peers for their digests.
     ///

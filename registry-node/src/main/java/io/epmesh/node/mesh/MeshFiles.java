@@ -29,6 +29,9 @@ final class MeshFiles {
     /// The registrations are not among these files, since they belong to the host.
     private static final List<String> FILES = List.of(JOURNAL, "identity", "peers");
 
+    /// These are deleted instead: a peer writes them again from what the mesh says.
+    private static final List<String> CACHES = List.of(MembersFile.NAME, "hosts");
+
     private MeshFiles() {}
 
     /// Makes a locked directory hold the files of `mesh`. A directory without a label, as earlier
@@ -40,6 +43,9 @@ final class MeshFiles {
         } else if (!before.get().equals(mesh)) {
             Path aside = Files.createDirectories(aside(directory, before.get()));
             move(directory, aside);
+            for (String name : CACHES) {
+                Files.deleteIfExists(directory.resolve(name));
+            }
             writeLabel(directory, mesh);
             LOG.log(
                     Level.WARNING,

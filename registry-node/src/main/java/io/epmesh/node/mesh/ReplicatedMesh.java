@@ -31,16 +31,22 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /// This peer's [Mesh]: reads from the published table, writes to gossip. Thread-safe.
 public final class ReplicatedMesh implements Mesh {
@@ -51,33 +57,40 @@ public final class ReplicatedMesh implements Mesh {
     private final SharedQuery<Status> statusesNearby;
     private final SharedQuery<CableList> cables;
     private final MeshCuts cuts;
-    private final List<StaticPort> staticPorts;
-    private final Executor resolver;
-    private final Runnable stop;
+    private final ThisPeer self;
 
     /// Access to what is published.
     ///
     /// @param names the newest, see [Mesh#history]
+    /// @param absent the peers that only an earlier run knew
     /// @param events the newest, see [Mesh#events]
     /// @param onChange adds a listener, see [Mesh#onChange]
     record Published(
             Supplier<NameHistory> names,
+            Supplier<List<RememberedMember>> absent,
             Supplier<EventHistory> events,
             UnaryOperator<Runnable> onChange) {}
 
+    /// The parts of this peer that are not replicated.
+    ///
+    /// @param resolver looks up host names, which may take seconds
+    /// @param readiness see [Mesh#readiness]
+    /// @param stop stops the peer, soon
+    public record ThisPeer(
+            List<StaticPort> staticPorts,
+            Executor resolver,
+            Function<Optional<String>, Readiness> readiness,
+            Runnable stop) {}
+
     /// @param gossip the running one: it is replaced when this peer takes a new identity
     /// @param convergence of the peers of that gossip
-    /// @param resolver looks up host names, which may take seconds
-    /// @param stop stops the peer, soon
     public ReplicatedMesh(
             Published published,
             NameLookup lookup,
             Supplier<Gossip> gossip,
             Convergence convergence,
             MeshCuts cuts,
-            List<StaticPort> staticPorts,
-            Executor resolver,
-            Runnable stop) {
+            ThisPeer self) {
         this.published = published;
         this.lookup = lookup;
         this.gossip = gossip;
@@ -87,9 +100,7 @@ public final class ReplicatedMesh implements Mesh {
         this.statusesNearby = new SharedQuery<>(convergence::askNearby, afterRest);
         this.cables = new SharedQuery<>(cuts::cables, afterRest);
         this.cuts = cuts;
-        this.staticPorts = staticPorts;
-        this.resolver = resolver;
-        this.stop = stop;
+        this.self = self;
     }
 
     @Override
@@ -130,6 +141,19 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public Iterator<PeerEntry> peers() {
+        // Read last, so that a peer that is met meanwhile is not listed twice.
+        Stream<PeerEntry> absent =
+                Stream.of(published.absent())
+                        .flatMap(members -> members.get().stream())
+                        .map(RememberedMember::entry);
+        return Stream.concat(
+                        StreamSupport.stream(
+                                Spliterators.spliteratorUnknownSize(peersOfTable(), 0), false),
+                        absent)
+                .iterator();
+    }
+
+    private Iterator<PeerEntry> peersOfTable() {
         return new Walk<>(
                 () -> table().peers(),
                 place -> {
@@ -147,6 +171,11 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
+    public Readiness readiness(Optional<String> host) {
+        return self.readiness().apply(host);
+    }
+
+    @Override
     public CompletionStage<Status> status() {
         return statuses.ask();
     }
@@ -160,7 +189,7 @@ public final class ReplicatedMesh implements Mesh {
     public CompletionStage<WriteResult> addMapping(MappingRequest request) {
         return CompletableFuture.supplyAsync(
                         () -> request.address().or(() -> address(request.node(), request.host())),
-                        resolver)
+                        self.resolver())
                 .thenCompose(address -> put(request, address));
     }
 
@@ -186,11 +215,18 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public CompletionStage<WriteResult> forget(String peer) {
+        Map<PeerId, RememberedMember> absent = new HashMap<>();
+        published.absent().get().stream()
+                .filter(it -> isMeant(it.id(), Optional.of(it.description()), peer))
+                .forEach(it -> absent.put(it.id(), it));
         List<PeerId> meant =
-                table().snapshot().owners().values().stream()
-                        .filter(owner -> owner.phase() != Phase.LEFT)
-                        .map(OwnerView::id)
-                        .filter(id -> isMeant(id, peer))
+                Stream.concat(
+                                table().snapshot().owners().values().stream()
+                                        .filter(owner -> owner.phase() != Phase.LEFT)
+                                        .map(OwnerView::id)
+                                        .filter(id -> isMeant(id, table().description(id), peer)),
+                                absent.keySet().stream())
+                        .distinct()
                         .toList();
         if (meant.size() != 1) {
             return CompletableFuture.completedFuture(
@@ -206,7 +242,11 @@ public final class ReplicatedMesh implements Mesh {
                             "peer '%s' is this one. To remove it from the mesh, run `epmesh leave`"
                                     .formatted(peer)));
         }
-        return gossip.get().forget(meant.getFirst()).thenApply(ReplicatedMesh::result);
+        return Optional.ofNullable(absent.get(meant.getFirst()))
+                .map(it ->
+                        gossip.get().forget(it.id(), it.incarnation(), it.description().encode()))
+                .orElseGet(() -> gossip.get().forget(meant.getFirst()))
+                .thenApply(ReplicatedMesh::result);
     }
 
     @Override
@@ -215,7 +255,7 @@ public final class ReplicatedMesh implements Mesh {
                 .leave()
                 .thenApply(outcome -> {
                     if (outcome instanceof WriteOutcome.Done) {
-                        stop.run();
+                        self.stop().run();
                     }
                     return result(outcome);
                 });
@@ -227,7 +267,7 @@ public final class ReplicatedMesh implements Mesh {
 
     private Optional<NodeEntry> staticEntry(FullName name) {
         NameTable now = table();
-        return staticPorts.stream()
+        return self.staticPorts().stream()
                 .filter(rule -> rule.nodes().matches(name))
                 .findFirst()
                 .map(rule ->
@@ -260,7 +300,7 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     private PeerEntry peer(OwnerView owner, NameTable now) {
-        boolean self = owner.id().equals(now.snapshot().self());
+        boolean isSelf = owner.id().equals(now.snapshot().self());
         Optional<PeerDescription> description = now.description(owner.id());
         return new PeerEntry(
                 owner.id().toString(),
@@ -273,15 +313,13 @@ public final class ReplicatedMesh implements Mesh {
                 owner.stamp().incarnation(),
                 // All but the description; computed, since counting very many takes long.
                 owner.entries().size() - (owner.entries().containsKey(PeerDescription.KEY) ? 1 : 0),
-                self ? Optional.of(Duration.ZERO) : gossip.get().silence(owner.id()),
-                self);
+                isSelf ? Optional.of(Duration.ZERO) : gossip.get().silence(owner.id()),
+                isSelf);
     }
 
-    private boolean isMeant(PeerId id, String peer) {
+    private static boolean isMeant(PeerId id, Optional<PeerDescription> description, String peer) {
         return (peer.length() >= 4 && id.toString().startsWith(peer))
-                || table().description(id)
-                        .map(description -> description.hosts().contains(peer))
-                        .orElse(false);
+                || description.filter(it -> it.hosts().contains(peer)).isPresent();
     }
 
     /// The node's address: that of the given host, or else of the peer on its own host, or else

@@ -16,11 +16,13 @@ import io.epmesh.node.naming.NameEvents;
 import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.NameLookup;
 import io.epmesh.node.naming.NameTable;
+import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.node.tasks.TaskThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +67,9 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
     private final EventLog events = new EventLog(random.nextInt());
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
     private final List<BiConsumer<Snapshot, Changes>> followers = new CopyOnWriteArrayList<>();
+    private final MembersFile membersFile;
     private volatile NameHistory history;
+    private volatile RememberedMembers members = RememberedMembers.NONE;
 
     /// Null until something is published.
     private volatile @Nullable Gossip gossip;
@@ -110,6 +114,10 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
         this.onBug = onBug;
         this.data = opener.open(directory);
         this.history = begin(data.identity(), random);
+        this.membersFile = new MembersFile(directory, () -> members.all(), onBug);
+        if (data.identity().persistent()) {
+            members = RememberedMembers.of(membersFile.read(), Instant.now());
+        }
     }
 
     /// Publishes the journal and this peer's entries to this host, so that lookups find them. Call
@@ -139,9 +147,24 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
         return history.table();
     }
 
+    /// {@return whether the table can be taken for the whole mesh}
+    public boolean hasJoined() {
+        Gossip now = gossip;
+        return now != null && now.hasJoined();
+    }
+
     /// Finds names in the table, and this host's nodes even before they are in it.
     public NameLookup lookup() {
         return new NameLookup(this::table, nodes::entry);
+    }
+
+    /// {@return the peers that an earlier run knew, and that this one has not heard of}
+    public List<PeerDescription> absentPeers() {
+        return absentMembers().stream().map(RememberedMember::description).toList();
+    }
+
+    private List<RememberedMember> absentMembers() {
+        return members.absentAt(Instant.now());
     }
 
     NameHistory history() {
@@ -155,7 +178,8 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
 
     /// Access to what is published.
     public ReplicatedMesh.Published published() {
-        return new ReplicatedMesh.Published(() -> history, events::history, this::onChange);
+        return new ReplicatedMesh.Published(
+                () -> history, this::absentMembers, events::history, this::onChange);
     }
 
     private Runnable onChange(Runnable changed) {
@@ -185,11 +209,13 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
         if (leaving) {
             return;
         }
-        NameHistory before =
-                snapshot.self().equals(history.table().snapshot().self())
-                        ? history
-                        : begin(data.identity(), random); // until now the old identity's table
+        NameHistory before = history;
+        if (!snapshot.self().equals(before.table().snapshot().self())) { // a new identity
+            before = begin(data.identity(), random);
+            members = RememberedMembers.of(members.all(), Instant.now());
+        }
         history = before.next(before.table().next(snapshot, changes));
+        remember(changes);
         events.add(NameEvents.between(before.table(), history.table(), changes));
         followers.forEach(follower -> follower.accept(snapshot, changes));
         for (PeerId predecessor : Succession.predecessors(history.table(), changes)) {
@@ -197,6 +223,17 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
         }
         if (history.version().number() != before.version().number()) {
             watchers.forEach(Runnable::run);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equals would walk all members at each change of a name
+    private void remember(Changes changes) {
+        RememberedMembers next = members.next(history.table(), changes, Instant.now());
+        if (next != members) {
+            members = next;
+            if (data.identity().persistent()) {
+                membersFile.changed();
+            }
         }
     }
 
@@ -220,6 +257,7 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
         if (last != null) {
             last.close();
         }
+        membersFile.close();
         data.close();
     }
 

@@ -1,7 +1,10 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.JoinProblem;
+import io.epmesh.node.naming.PeerEntry;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,6 +38,17 @@ public record Status(
             List<PeerRef> silent,
             DivergenceTimes.Summary divergence) {
         this(self, converged, groups, silent, divergence, List.of());
+    }
+
+    /// {@return the peers that are known to be silent} They are not asked, so no status has them.
+    public static List<PeerRef> orphaned(Iterator<PeerEntry> peers) {
+        List<PeerRef> orphaned = new ArrayList<>();
+        peers.forEachRemaining(peer -> {
+            if (peer.state() == PeerEntry.State.ORPHANED) {
+                orphaned.add(new PeerRef(peer.id(), peer.hosts().stream().findFirst().orElse("")));
+            }
+        });
+        return orphaned;
     }
 
     Status with(List<JoinProblem> problems) {

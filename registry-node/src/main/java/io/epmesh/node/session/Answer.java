@@ -3,6 +3,7 @@ package io.epmesh.node.session;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.cuts.CutResult;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.naming.Event;
 import io.epmesh.node.naming.MappingEntry;
@@ -23,6 +24,8 @@ sealed interface Answer {
     record Mappings(boolean more, List<MappingEntry> mappings) implements Answer {}
 
     record StatusIs(Status status) implements Answer {}
+
+    record ReadinessIs(Readiness readiness) implements Answer {}
 
     record Settings(boolean more, List<Setting> settings) implements Answer {}
 

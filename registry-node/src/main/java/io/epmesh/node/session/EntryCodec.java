@@ -3,6 +3,7 @@ package io.epmesh.node.session;
 import io.epmesh.gossip.JoinProblem;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.naming.Event;
 import io.epmesh.node.naming.EventId;
@@ -201,6 +202,21 @@ final class EntryCodec {
                 .optional(millis(status.divergence().last()), FieldWriter::i64)
                 .optional(millis(status.divergence().p99()), FieldWriter::i64)
                 .list(status.joinProblems(), EntryCodec::problem);
+    }
+
+    static void readiness(FieldWriter out, Readiness readiness) {
+        out.bool(readiness.joined())
+                .list(readiness.problems(), EntryCodec::problem)
+                .bool(readiness.hostsPending())
+                .u32(readiness.hostsOmitted());
+    }
+
+    static Readiness readiness(FieldReader in) {
+        return new Readiness(
+                in.bool("joined"),
+                in.list("problems", EntryCodec::problem),
+                in.bool("hostsPending"),
+                (int) in.u32("hostsOmitted"));
     }
 
     private static void problem(FieldWriter out, JoinProblem problem) {

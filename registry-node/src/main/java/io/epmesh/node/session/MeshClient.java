@@ -6,6 +6,7 @@ import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.cuts.CutSides;
 import io.epmesh.node.cuts.Effect;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.naming.Event;
 import io.epmesh.node.naming.MappingEntry;
@@ -150,10 +151,7 @@ public final class MeshClient implements AutoCloseable {
                 Answer.Mappings::mappings);
     }
 
-    /// Asks for the peer's configuration.
-    ///
-    /// @return all values with their origins
-    /// @throws MeshClientException if there is no answer
+    /// {@return all values of the peer's configuration, with their origins}
     public List<Setting> settings() throws MeshClientException {
         return all(
                 new Request.ShowConfig(),
@@ -163,11 +161,20 @@ public final class MeshClient implements AutoCloseable {
     }
 
     /// Asks whether all peers agree.
-    ///
-    /// @return the peers by digest
-    /// @throws MeshClientException if there is no answer
     public Status status() throws MeshClientException {
         return one(new Request.AskStatus(), Answer.StatusIs.class).status();
+    }
+
+    /// Asks whether the peer has joined. An older peer cannot say, and the result is empty.
+    ///
+    /// @param host whose line in the hosts file matters; empty: those of all peers
+    public Optional<Readiness> readiness(Optional<String> host) throws MeshClientException {
+        try {
+            return Optional.of(
+                    one(new Request.AskReadiness(host), Answer.ReadinessIs.class).readiness());
+        } catch (MeshClientException.Refused unknownType) {
+            return Optional.empty();
+        }
     }
 
     /// Watches names without the deadline. The session takes no requests afterwards.
@@ -183,10 +190,7 @@ public final class MeshClient implements AutoCloseable {
                 answer -> more.test(expect(Answer.Watched.class, answer).update()));
     }
 
-    /// Asks for the events that the peer has kept.
-    ///
-    /// @return the events, oldest first
-    /// @throws MeshClientException if there is no answer
+    /// {@return the events that the peer has kept, oldest first}
     public List<Event> events() throws MeshClientException {
         return all(
                 new Request.Events(Optional.empty(), false),
@@ -241,10 +245,7 @@ public final class MeshClient implements AutoCloseable {
                 new Request.AddMapping(node, it.host(), it.port(), it.override(), it.address()));
     }
 
-    /// Removes a mapping.
-    ///
-    /// @param node full name
-    /// @return the outcome
+    /// Removes the mapping of a full name.
     public WriteResult removeMapping(String node) {
         return write(new Request.RemoveMapping(node));
     }
@@ -258,9 +259,6 @@ public final class MeshClient implements AutoCloseable {
     }
 
     /// Asks for the cables and their orders.
-    ///
-    /// @return the cables
-    /// @throws MeshClientException if there is no answer
     public CableList cables() throws MeshClientException {
         return CableRow.list(
                 all(
@@ -332,8 +330,6 @@ public final class MeshClient implements AutoCloseable {
     }
 
     /// Makes the peer leave.
-    ///
-    /// @return the outcome
     public WriteResult leave() {
         return write(new Request.Leave());
     }

@@ -100,6 +100,7 @@ final class MeshCodec {
                 address.ifPresent(body::string);
             }
             case Request.RemoveMapping(String node) -> body.string(node);
+            case Request.AskReadiness(var host) -> body.optional(host, FieldWriter::string);
             case Request.Forget(String peer) -> body.string(peer);
             case Request.Watch(var glob, var since) ->
                     body.optional(glob, FieldWriter::string).optional(since, EntryCodec::version);
@@ -154,6 +155,9 @@ final class MeshCodec {
                     case MessageType.REMOVE_MAPPING ->
                             new Request.RemoveMapping(fields.string("node"));
                     case MessageType.STATUS -> new Request.AskStatus();
+                    case MessageType.READINESS ->
+                            new Request.AskReadiness(
+                                    fields.optional("host", f -> f.string("host")));
                     case MessageType.FORGET -> new Request.Forget(fields.string("peer"));
                     case MessageType.LEAVE -> new Request.Leave();
                     case MessageType.CONFIG -> new Request.ShowConfig();
@@ -201,6 +205,7 @@ final class MeshCodec {
             case Answer.Mappings(var more, var mappings) ->
                     body.bool(more).list(mappings, EntryCodec::mapping);
             case Answer.StatusIs(var status) -> EntryCodec.status(body, status);
+            case Answer.ReadinessIs(var readiness) -> EntryCodec.readiness(body, readiness);
             case Answer.Settings(var more, var settings) ->
                     body.bool(more).list(settings, EntryCodec::setting);
             case Answer.Watched(NameUpdate update) -> {
@@ -244,6 +249,8 @@ final class MeshCodec {
                             fields.bool("more"), fields.list("mappings", EntryCodec::mapping));
             case MessageType.ANSWER + MessageType.STATUS ->
                     new Answer.StatusIs(EntryCodec.status(fields));
+            case MessageType.ANSWER + MessageType.READINESS ->
+                    new Answer.ReadinessIs(EntryCodec.readiness(fields));
             case MessageType.ANSWER + MessageType.CONFIG ->
                     new Answer.Settings(
                             fields.bool("more"), fields.list("settings", EntryCodec::setting));
@@ -298,6 +305,7 @@ final class MeshCodec {
                     add.override() ? MessageType.OVERRIDE_MAPPING : MessageType.ADD_MAPPING;
             case Request.RemoveMapping _ -> MessageType.REMOVE_MAPPING;
             case Request.AskStatus _ -> MessageType.STATUS;
+            case Request.AskReadiness _ -> MessageType.READINESS;
             case Request.Forget _ -> MessageType.FORGET;
             case Request.Leave _ -> MessageType.LEAVE;
             case Request.ShowConfig _ -> MessageType.CONFIG;

@@ -178,6 +178,8 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             case Request.AskStatus _ ->
                     awaitHeld(
                             ctx, frame, mesh.status(), status -> one(new Answer.StatusIs(status)));
+            case Request.AskReadiness(var host) ->
+                    output.write(frame, new Answer.ReadinessIs(mesh.readiness(host)));
             case Request.Cut cut ->
                     order(
                             ctx,

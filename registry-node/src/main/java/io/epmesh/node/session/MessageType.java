@@ -14,6 +14,7 @@ final class MessageType {
     static final int CONFIG = 10;
     static final int PING = 11;
     static final int OVERRIDE_MAPPING = 12;
+    static final int READINESS = 13;
     static final int WATCH = 32;
     static final int UNWATCH = 33;
     static final int EVENTS = 34;

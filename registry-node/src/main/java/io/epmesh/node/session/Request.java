@@ -36,6 +36,11 @@ sealed interface Request {
 
     record AskStatus() implements Request {}
 
+    /// Asks whether the peer has joined, and how far its hosts file is.
+    ///
+    /// @param host whose line in the hosts file matters; empty: those of all peers
+    record AskReadiness(Optional<String> host) implements Request {}
+
     record Forget(String peer) implements Request {}
 
     record Leave() implements Request {}
@@ -141,6 +146,7 @@ sealed interface Request {
                     Peers _,
                     Mappings _,
                     AskStatus _,
+                    AskReadiness _,
                     Ping _,
                     Watch _,
                     Events _,
@@ -161,6 +167,7 @@ sealed interface Request {
                     Peers _,
                     Mappings _,
                     AskStatus _,
+                    AskReadiness _,
                     ShowConfig _,
                     Ping _,
                     Watch _,

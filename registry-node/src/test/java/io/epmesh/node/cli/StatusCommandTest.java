@@ -32,10 +32,11 @@ class StatusCommandTest {
         assertThat(out.toString(UTF_8))
                 .isEqualTo(
                         """
-                        DIGEST    PEERS
-                        cafe      h1
-                        f00d      h2
-                        (silent)  0123456789abcdef0123456789abcdef
+                        DIGEST      PEERS
+                        cafe        h1
+                        f00d        h2
+                        (silent)    0123456789abcdef0123456789abcdef
+                        (orphaned)  ffeeddccbbaa99887766554433221100
 
                         PEER  UP      ROUND-TRIP  MEMORY  CLOCK
                         h1    ?                   ?
@@ -45,7 +46,7 @@ class StatusCommandTest {
                         h2 lacks 1 change and is 2 changes ahead in the mappings and cuts
                         h2 disagrees on the state of the names of ffeeddccbbaa99887766554433221100
                         not converged for 0.8 s; peers differed 2 times before, the last time for \
-                        1.2 s, 99 % for at most 2.5 s
+                        1.2 s, 99 % for at most 2.5 s; orphaned: ffeeddccbbaa99887766554433221100
                         """);
         mesh.status =
                 CompletableFuture.completedFuture(
@@ -60,6 +61,27 @@ class StatusCommandTest {
         assertThat(out.toString(UTF_8))
                 .contains("\"converged\":true")
                 .doesNotContain("not converged");
+    }
+
+    @Test
+    void status_namesOrphansAndASeedThatWasNeverReached() {
+        mesh.status =
+                CompletableFuture.completedFuture(
+                        new Status(
+                                Samples.ID_1,
+                                true,
+                                List.of(),
+                                List.of(),
+                                DivergenceTimes.Summary.NONE,
+                                Samples.NOT_JOINED.problems()));
+        mesh.readiness = _ -> Samples.NOT_JOINED;
+        assertThat(run("status")).isZero();
+        assertThat(out.toString(UTF_8))
+                .contains("(orphaned)", "join h1: is down: start it", "not joined")
+                .doesNotContain("converged");
+        assertThat(run("status", "--format=json")).isZero();
+        assertThat(out.toString(UTF_8))
+                .contains("\"joined\":false", "\"orphaned\":[{\"id\"", "\"target\":\"h1\"");
     }
 
     private int run(String... arguments) {

@@ -37,6 +37,7 @@ class DnsServerTest {
     private final List<InetSocketAddress> system = new CopyOnWriteArrayList<>();
     private final ServerSocket epmd = new ServerSocket(0, 1, LOOPBACK);
     private final DnsServer server;
+    private volatile boolean isJoined = true;
     private volatile NameHistory names = NameHistory.begin(1, NameTable.empty(MeshState.id(1)));
 
     DnsServerTest() throws IOException {
@@ -95,6 +96,16 @@ class DnsServerTest {
         assertThat(dig("a.epmesh.internal")).containsPattern("\\s1\\s+IN\\s+A\\s+10.0.0.1");
         mesh.unregister(1, "a");
         assertThat(dig("a.epmesh.internal")).contains("NXDOMAIN", "SOA");
+    }
+
+    @Test
+    void peerThatHasNotJoined_listsNoNodes() throws Exception {
+        isJoined = false;
+        mesh.register(1, MeshState.verified("a@h1", 9001));
+        assertThat(dig("a.epmesh.internal")).contains("NOERROR", "ANSWER: 0");
+        assertThat(records("a.oldest.epmesh.internal a.epmesh.internal SRV")).isEmpty();
+        isJoined = true;
+        assertThat(records("a.epmesh.internal")).containsExactly("10.0.0.1");
     }
 
     @Test
@@ -202,7 +213,8 @@ class DnsServerTest {
     }
 
     private Resolver resolver(Supplier<NameHistory> view, List<InetSocketAddress> servers) {
-        return new Resolver(view, () -> servers, new MappedHosts(aliases, epmd.getLocalPort()));
+        return new Resolver(
+                view, () -> isJoined, () -> servers, new MappedHosts(aliases, epmd.getLocalPort()));
     }
 
     private NameHistory publish() {

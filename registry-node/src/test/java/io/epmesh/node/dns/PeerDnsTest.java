@@ -41,6 +41,7 @@ class PeerDnsTest {
         return new PeerDns(
                 Configuration.of(Sources.read(flags, Optional.empty(), Map.of()), facts),
                 () -> names,
+                () -> true,
                 new HostAliases(),
                 1,
                 _ -> {});

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// The health of a peer, as a test sets it.
 record FakeHealth(AtomicBoolean ready) implements Health {
     @Override
-    public boolean isReady() {
-        return ready.get();
+    public CompletionStage<Boolean> isReady() {
+        return CompletableFuture.completedFuture(ready.get());
     }
 
     @Override

@@ -139,7 +139,9 @@ class HttpInterfaceTest {
                         {"owner":"ffeeddccbbaa99887766554433221100","host":"","missing":0,\
                         "ahead":0}]}]}],\
                         "silent":[{"id":"0123456789abcdef0123456789abcdef","host":""}],\
-                        "spells":{"count":2,"differingMs":800,"lastMs":1200,"p99Ms":2500}}\
+                        "spells":{"count":2,"differingMs":800,"lastMs":1200,"p99Ms":2500},\
+                        "orphaned":[{"id":"ffeeddccbbaa99887766554433221100","host":""}],\
+                        "joined":true,"joinProblems":[]}\
                         """);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.naming.Samples;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,14 +19,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MetricsPortTest {
+    private final FakeMesh mesh = new FakeMesh();
     private final HttpInterface server = start(0);
 
     MetricsPortTest() throws IOException {}
 
-    private static HttpInterface start(int port) throws IOException {
+    private HttpInterface start(int port) throws IOException {
         return HttpInterface.start(
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port),
-                new FakeMesh(),
+                mesh,
                 new Audience.Monitors(),
                 new FakeHealth(new AtomicBoolean(true)));
     }
@@ -50,6 +52,17 @@ class MetricsPortTest {
     })
     void request_isServedOnlyForMonitoring(String request, int status) throws IOException {
         assertThat(ask(request, "127.0.0.1")).startsWith("HTTP/1.1 " + status);
+    }
+
+    @Test
+    void readyzWithMesh_is503UntilThePeerHasJoined_andNamesNoHost() throws IOException {
+        assertThat(ask("GET /readyz?mesh", "127.0.0.1")).startsWith("HTTP/1.1 200");
+        mesh.readiness = _ -> Samples.NOT_JOINED;
+        assertThat(ask("GET /readyz?mesh", "127.0.0.1"))
+                .startsWith("HTTP/1.1 503")
+                .endsWith("{\"ready\":false}");
+        assertThat(ask("GET /readyz", "127.0.0.1")).startsWith("HTTP/1.1 200");
+        assertThat(ask("GET /readyz?mesh=1", "127.0.0.1")).startsWith("HTTP/1.1 400");
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// A mesh that answers what a test sets, and records what is written.
@@ -61,6 +62,10 @@ public final class FakeMesh implements Mesh {
 
     /// Called by [#leave()].
     public volatile Runnable left = () -> {};
+
+    /// Answers [#readiness].
+    public volatile Function<Optional<String>, Readiness> readiness =
+            _ -> new Readiness(true, List.of(), false, 0);
 
     /// Creates a mesh with the samples.
     public FakeMesh() {}
@@ -119,6 +124,11 @@ public final class FakeMesh implements Mesh {
     @Override
     public Iterator<MappingEntry> mappings() {
         return List.of(Samples.MAPPING).iterator();
+    }
+
+    @Override
+    public Readiness readiness(Optional<String> host) {
+        return readiness.apply(host);
     }
 
     @Override

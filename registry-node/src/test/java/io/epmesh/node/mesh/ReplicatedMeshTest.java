@@ -276,9 +276,7 @@ class ReplicatedMeshTest {
                         replication::running,
                         convergence(replication::table),
                         cuts,
-                        List.of(),
-                        Runnable::run,
-                        () -> {});
+                        thisPeer(List.of()));
         assertThat(list(written.mappings()))
                 .extracting(entry -> entry.node() + " " + entry.address() + " " + entry.host())
                 .containsExactly(
@@ -312,14 +310,21 @@ class ReplicatedMeshTest {
         return new ReplicatedMesh(
                 new ReplicatedMesh.Published(
                         () -> NameHistory.begin(1, mesh.table(1)),
+                        List::of,
                         () -> EventHistory.begin(1),
                         replication.published().onChange()),
                 lookup,
                 replication::running,
                 convergence(() -> mesh.table(1)),
                 cuts,
+                thisPeer(rules));
+    }
+
+    private ReplicatedMesh.ThisPeer thisPeer(List<StaticPort> rules) {
+        return new ReplicatedMesh.ThisPeer(
                 rules,
                 Runnable::run,
+                _ -> new Readiness(true, List.of(), false, 0),
                 stops::incrementAndGet);
     }
 

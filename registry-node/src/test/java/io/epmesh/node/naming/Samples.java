@@ -1,5 +1,6 @@
 package io.epmesh.node.naming;
 
+import io.epmesh.gossip.JoinProblem;
 import io.epmesh.node.cuts.CableEntry;
 import io.epmesh.node.cuts.CableList;
 import io.epmesh.node.cuts.CutEntry;
@@ -7,6 +8,7 @@ import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.cuts.Effect;
 import io.epmesh.node.cuts.NodePair;
 import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
 import java.time.Duration;
 import java.time.Instant;
@@ -180,6 +182,11 @@ public final class Samples {
                             2,
                             Optional.of(Duration.ofMillis(1_200)),
                             Optional.of(Duration.ofMillis(2_500))));
+
+    /// A peer that cannot reach its seed.
+    public static final Readiness NOT_JOINED =
+            new Readiness(
+                    false, List.of(new JoinProblem("h1", "is down", "start it")), true, 0x0102);
 
     private Samples() {}
 }

@@ -59,6 +59,7 @@ class MeshCodecTest {
                                     new Request.AddMapping("b@h2", Optional.empty(), 65535)),
                             Map.entry("remove-mapping", new Request.RemoveMapping("b@h2")),
                             Map.entry("status", new Request.AskStatus()),
+                            Map.entry("readiness", new Request.AskReadiness(Optional.of("h3"))),
                             Map.entry("forget", new Request.Forget("h3")),
                             Map.entry("leave", new Request.Leave()),
                             Map.entry("config", new Request.ShowConfig()),
@@ -153,6 +154,11 @@ class MeshCodecTest {
                                     new Answered(
                                             MessageType.STATUS,
                                             new Answer.StatusIs(Samples.DIVERGED))),
+                            Map.entry(
+                                    "readiness",
+                                    new Answered(
+                                            MessageType.READINESS,
+                                            new Answer.ReadinessIs(Samples.NOT_JOINED))),
                             Map.entry(
                                     "events",
                                     new Answered(

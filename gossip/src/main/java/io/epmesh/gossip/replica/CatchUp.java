@@ -1,0 +1,36 @@
+package io.epmesh.gossip.replica;
+
+import io.epmesh.gossip.entries.Owner;
+import io.epmesh.gossip.entries.Owners;
+import java.util.OptionalLong;
+
+/// Finds out when a peer that has started holds the state of another one. The first entries do not
+/// show that, because a state arrives in many messages. Owned by the gossip thread.
+final class CatchUp {
+    /// In a mesh that changes all the time, two digests may never be equal.
+    static final long LIMIT_NANOS = 5_000_000_000L;
+
+    private final Owners owners;
+    private OptionalLong metAt = OptionalLong.empty();
+    private boolean isDone;
+
+    CatchUp(Owners owners) {
+        this.owners = owners;
+    }
+
+    /// Once true, it stays true.
+    boolean isDone() {
+        return isDone;
+    }
+
+    /// Another peer has sent its digest.
+    void compared(boolean isEqual, long now) {
+        if (isDone) {
+            return;
+        }
+        if (metAt.isEmpty() && owners.all().stream().anyMatch(Owner::isLiving)) {
+            metAt = OptionalLong.of(now);
+        }
+        isDone = isEqual || (metAt.isPresent() && now - metAt.getAsLong() >= LIMIT_NANOS);
+    }
+}

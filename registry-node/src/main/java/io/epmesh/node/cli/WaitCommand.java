@@ -1,0 +1,94 @@
+package io.epmesh.node.cli;
+
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.Syntax;
+import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.naming.PeerEntry;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.MeshClientException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+final class WaitCommand implements Command {
+    private final PeerOptions peer;
+    private String timeout = "60s";
+
+    /// Why the last attempt failed; empty if the peer has joined.
+    private Optional<String> obstacle = Optional.empty();
+
+    WaitCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Waits until the peer has joined its mesh.")
+                .option(
+                        "--timeout",
+                        "TIME",
+                        "how long, 1s to 1h; default: 60s",
+                        it -> timeout = it);
+    }
+
+    @Override
+    public int run() throws IOException {
+        Polling polling = new Polling(time());
+        try {
+            while (!isReady(polling.remaining()) && polling.pause()) {
+                // the peer may be starting, or looking for others
+            }
+        } catch (ConfigurationException e) {
+            peer.terminal().error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        }
+        if (obstacle.isPresent()) {
+            peer.terminal()
+                    .error(
+                            Table.printable(
+                                    "not joined after %s: %s".formatted(timeout, obstacle.get())));
+            return ExitCode.NO;
+        }
+        peer.done("joined");
+        return ExitCode.OK;
+    }
+
+    private Duration time() {
+        return Syntax.TIME
+                .reader()
+                .apply(timeout)
+                .orElseThrow(() ->
+                        new UsageException(
+                                "--timeout: '%s' (expected: %s)"
+                                        .formatted(timeout, Syntax.TIME.expected())));
+    }
+
+    /// Also waits for the hosts file, since the next command usually starts a node. A slow resolver
+    /// only delays the end: it does not make the command fail.
+    private boolean isReady(Duration remaining) throws ConfigurationException {
+        try (MeshClient client = peer.connect(remaining)) {
+            Readiness readiness = readiness(client);
+            obstacle = readiness.joined() ? Optional.empty() : Optional.of(readiness.reason());
+            return readiness.joined() && !readiness.hostsPending();
+        } catch (MeshClientException e) {
+            obstacle = Optional.of(String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+
+    /// An older peer does not know whether it has joined, so its list of peers has to do.
+    private static Readiness readiness(MeshClient client) throws MeshClientException {
+        Optional<Readiness> told = client.readiness(Optional.empty());
+        if (told.isPresent()) {
+            return told.get();
+        }
+        boolean joined =
+                client.peers().stream()
+                                .anyMatch(it -> !it.self() && it.state() == PeerEntry.State.UP)
+                        || client.settings().stream()
+                                .anyMatch(it ->
+                                        it.key().equals("join") && it.value().equals(Syntax.NONE));
+        return new Readiness(joined, List.of(), false, 0);
+    }
+}

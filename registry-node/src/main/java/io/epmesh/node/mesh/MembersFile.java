@@ -1,0 +1,115 @@
+package io.epmesh.node.mesh;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.epmesh.gossip.Limits;
+import io.epmesh.node.tasks.TaskThread;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// The file `members`, with a line for each [RememberedMember]. The thread `members` writes it, and
+/// owns the mutable fields. A peer runs on if the file is damaged or cannot be written.
+final class MembersFile implements AutoCloseable {
+    static final String NAME = "members";
+
+    private static final System.Logger LOG = System.getLogger(MembersFile.class.getName());
+
+    /// Peers that join together share one write.
+    private static final long DELAY_MILLIS = 300;
+
+    private static final long RETRY_MILLIS = 5_000;
+
+    private final Path file;
+    private final Supplier<List<RememberedMember>> members;
+    private final TaskThread thread;
+    private final AtomicBoolean isDue = new AtomicBoolean();
+    private List<String> written = List.of();
+    private boolean hasWarned;
+
+    /// @param members the newest
+    MembersFile(
+            Path directory, Supplier<List<RememberedMember>> members, Consumer<Throwable> onBug) {
+        this.file = directory.resolve(NAME);
+        this.members = members;
+        this.thread = new TaskThread(NAME, onBug);
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after close
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    /// Call it before [#changed]. Lines that are not valid are left out.
+    List<RememberedMember> read() {
+        try (Stream<String> lines = Files.lines(file, ISO_8859_1)) {
+            written = lines.limit(Limits.OWNERS).toList();
+        } catch (NoSuchFileException _) {
+            // it has met nobody yet
+        } catch (IOException | UncheckedIOException e) {
+            LOG.log(Level.WARNING, "data-dir: cannot read {0}: {1}", file, e.toString());
+        }
+        return written.stream().flatMap(line -> RememberedMember.parse(line).stream()).toList();
+    }
+
+    /// Writes the file soon. Any thread may call.
+    void changed() {
+        writeIn(DELAY_MILLIS);
+    }
+
+    private void writeIn(long millis) {
+        if (isDue.compareAndSet(false, true)) {
+            var _ = thread.schedule(this::write, millis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void write() {
+        isDue.set(false);
+        List<String> lines = members.get().stream().map(RememberedMember::line).sorted().toList();
+        if (lines.equals(written)) {
+            return;
+        }
+        try {
+            Path draft = file.resolveSibling(NAME + ".new");
+            Files.write(
+                    draft,
+                    lines,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.DSYNC);
+            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            written = lines;
+            hasWarned = false;
+        } catch (IOException e) {
+            LOG.log(
+                    hasWarned ? Level.DEBUG : Level.WARNING,
+                    "data-dir: cannot write {0}, and will keep trying: {1}",
+                    file,
+                    e.toString());
+            hasWarned = true;
+            writeIn(RETRY_MILLIS);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (isDue.get()) {
+            thread.execute(this::write);
+        }
+        thread.shutdown();
+        try {
+            var _ = thread.awaitTermination(1, TimeUnit.SECONDS); // the disk may hang
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.epmesh.node.mesh;
+
+import io.epmesh.gossip.Bytes;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.node.naming.PeerDescription;
+import io.epmesh.node.naming.PeerEntry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// What outlasts a restart of another peer. In the file `members` each is one line:
+///
+/// ```
+/// id  incarnation  silent since, in seconds from 1970, or -  description in Base64
+/// ```
+///
+/// @param silentSince empty while it is living
+record RememberedMember(
+        PeerId id, long incarnation, Optional<Instant> silentSince, PeerDescription description) {
+    /// As long as gossip keeps a dead member.
+    private static final Duration KEPT = Duration.ofDays(1);
+
+    private static final Pattern LINE =
+            Pattern.compile("([0-9a-f]{32}) ([0-9]{1,18}) ([0-9]{1,12}|-) ([\\w+/=]+)");
+
+    /// Empty if the line is not valid.
+    static Optional<RememberedMember> parse(String line) {
+        Matcher fields = LINE.matcher(line);
+        if (!fields.matches()) {
+            return Optional.empty();
+        }
+        Optional<Instant> since =
+                Optional.of(fields.group(3))
+                        .filter(it -> !it.equals("-"))
+                        .map(it -> Instant.ofEpochSecond(Long.parseLong(it)));
+        try {
+            PeerId id = PeerId.parse(fields.group(1));
+            return PeerDescription.decode(Bytes.wrap(Base64.getDecoder().decode(fields.group(4))))
+                    .map(it ->
+                            new RememberedMember(id, Long.parseLong(fields.group(2)), since, it));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    String line() {
+        return String.join(
+                " ",
+                id.toString(),
+                Long.toString(incarnation),
+                silentSince.map(it -> Long.toString(it.getEpochSecond())).orElse("-"),
+                Base64.getEncoder().encodeToString(description.encode().toArray()));
+    }
+
+    /// The same member, silent since `now` at the latest.
+    RememberedMember silent(Instant now) {
+        Instant since = silentSince.filter(now::isAfter).orElse(now);
+        return new RememberedMember(id, incarnation, Optional.of(since), description);
+    }
+
+    boolean isExpired(Instant now) {
+        return silentSince.filter(it -> !it.plus(KEPT).isAfter(now)).isPresent();
+    }
+
+    /// Whether another peer has taken its place, as after the loss of a data directory.
+    boolean isReplacedBy(PeerDescription other) {
+        return description.gossipAddress().equals(other.gossipAddress())
+                || (description.hosts().getFirst().equals(other.hosts().getFirst())
+                        && description.epmdPort() == other.epmdPort());
+    }
+
+    PeerEntry entry() {
+        return new PeerEntry(
+                id.toString(),
+                description.hosts(),
+                PeerEntry.State.ORPHANED,
+                description.advertise(),
+                description.epmdPort(),
+                description.gossipAddress(),
+                description.version(),
+                incarnation,
+                0,
+                Optional.empty(),
+                false);
+    }
+}

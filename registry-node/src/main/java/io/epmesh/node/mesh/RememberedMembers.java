@@ -1,0 +1,91 @@
+package io.epmesh.node.mesh;
+
+import io.epmesh.gossip.Changes;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.node.naming.NameTable;
+import io.epmesh.node.naming.PeerDescription;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.pcollections.PMap;
+import org.pcollections.TreePMap;
+
+/// The other peers that this one knows or knew in an earlier run. Immutable.
+///
+/// They are not handed back to gossip at a start. It would report all of them as dead, and each
+/// living one would have to refute that.
+///
+/// @param present the peers of the table
+/// @param absent peers that no table has had since the start, or since a change of identity
+record RememberedMembers(
+        PMap<PeerId, RememberedMember> present, PMap<PeerId, RememberedMember> absent) {
+    static final RememberedMembers NONE = new RememberedMembers(TreePMap.empty(), TreePMap.empty());
+
+    /// For an empty table: all of these are absent.
+    static RememberedMembers of(Collection<RememberedMember> members, Instant now) {
+        PMap<PeerId, RememberedMember> absent = NONE.absent;
+        for (RememberedMember member : members) {
+            absent = member.isExpired(now) ? absent : absent.plus(member.id(), member.silent(now));
+        }
+        return new RememberedMembers(NONE.present, absent);
+    }
+
+    List<RememberedMember> all() {
+        return Stream.concat(present.values().stream(), absent.values().stream()).toList();
+    }
+
+    List<RememberedMember> absentAt(Instant now) {
+        return absent.values().stream().filter(it -> !it.isExpired(now)).toList();
+    }
+
+    /// Follows a new table. Returns this if no peer has changed.
+    RememberedMembers next(NameTable table, Changes changes, Instant now) {
+        Set<PeerId> changed = new HashSet<>(changes.owners());
+        changes.entries()
+                .forEach((owner, keys) -> {
+                    if (keys.contains(PeerDescription.KEY)) {
+                        changed.add(owner);
+                    }
+                });
+        if (changed.isEmpty()) {
+            return this;
+        }
+        PMap<PeerId, RememberedMember> known = present;
+        for (PeerId id : changed) {
+            Optional<RememberedMember> member = member(id, table, now);
+            known = member.isPresent() ? known.plus(id, member.get()) : known.minus(id);
+        }
+        List<PeerDescription> described =
+                changed.stream().flatMap(id -> table.description(id).stream()).toList();
+        List<PeerId> superseded =
+                absent.values().stream()
+                        .filter(it ->
+                                changed.contains(it.id())
+                                        || described.stream().anyMatch(it::isReplacedBy))
+                        .map(RememberedMember::id)
+                        .toList();
+        return new RememberedMembers(known, absent.minusAll(superseded));
+    }
+
+    /// Empty for this peer, and for one that has left or was reaped.
+    private Optional<RememberedMember> member(PeerId id, NameTable table, Instant now) {
+        OwnerView owner = table.snapshot().owners().get(id);
+        if (owner == null || id.equals(table.snapshot().self())) {
+            return Optional.empty();
+        }
+        Optional<Instant> silentSince =
+                owner.phase() == Phase.LIVING
+                        ? Optional.empty()
+                        : Optional.ofNullable(present.getOrDefault(id, absent.get(id)))
+                                .flatMap(RememberedMember::silentSince)
+                                .or(() -> Optional.of(now));
+        return table.description(id)
+                .map(it -> new RememberedMember(id, owner.stamp().incarnation(), silentSince, it));
+    }
+}
