@@ -31,7 +31,7 @@ peer(Dir, Port, Flags, By) ->
     Command = filename:join(epmesh_tree:root(), "bin/epmesh"),
     Data = filename:join(Dir, "peer-" ++ integer_to_list(Port)),
     Args =
-        ["start", "--epmd-port", integer_to_list(Port), "--http", "off"] ++
+        ["start", "--epmd-port", integer_to_list(Port), "--http", "off", "--dns", "off"] ++
             ["--data-dir", Data | Flags],
     [First | Others] = By ++ [Command],
     Peer = spawned(First, Others ++ Args, Port),

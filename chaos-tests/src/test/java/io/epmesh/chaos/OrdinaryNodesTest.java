@@ -19,6 +19,8 @@ final class OrdinaryNodesTest {
             start(run);
             boundNode_isReachedAtItsAddress(run);
             hostWithEpmd_isReachedWithoutTheRelay(run);
+            hostOfTheSystem_isNotInTheFile_butOneThatItLearnsLater_leavesIt(run, hosts);
+            inetrcOfAnEarlierVersion_stillResolvesHosts(run);
             systemNames_comeFrom(run, 2);
             useServer(hosts, 3);
             systemNames_comeFrom(run, 3);
@@ -75,6 +77,32 @@ h3$ erl -sname c -hidden -kernel inet_dist_listen_min 9100
 h1$ epmesh add-node c@h3 10.0.0.3:9100
 a> {inet:getaddr(h3, inet), net_adm:ping(c@h3)}.
 {{ok,{10,213,77,3}},pong}
+""");
+    }
+
+    private static void hostOfTheSystem_isNotInTheFile_butOneThatItLearnsLater_leavesIt(
+            RecipeRun run, Hosts hosts) throws Exception {
+        follow(
+                run,
+"""
+h1$ epmesh add-node d@later 10.0.0.3:9200 && grep -q ' later$' data/hosts
+a> {ok, {10,9,9,2}} = inet:getaddr("db.corp.test", inet).
+""");
+        hosts.write(
+                hosts.host(1), "hosts", "127.0.0.1 localhost\n10.213.77.1 h1\n10.7.7.7 later\n");
+        follow(run, "a> inet:getaddr(later, inet).\n{ok,{10,7,7,7}}\n");
+    }
+
+    private static void inetrcOfAnEarlierVersion_stillResolvesHosts(RecipeRun run)
+            throws Exception {
+        follow(
+                run,
+"""
+h1$ echo '{resolv_conf,""}. {nameserver,{127,0,0,1},4373}. {search,["corp.test","."]}.' >old
+h1$ echo '{lookup,[native,dns]}.' >>old
+h1$ ERL_INETRC=$PWD/old erl -sname old -hidden
+old> net_adm:ping(b@second).
+pong
 """);
     }
 

@@ -186,6 +186,7 @@ public final class Daemon {
                         replication.events()::add,
                         lifetime::stopForBug);
         replication.onPublished(cuts::published);
+        replication.onPublished((_, _) -> dns.ifPresent(PeerDns::changed));
         replication.onPublished((snapshot, changes) ->
                 network.ifPresent(it -> PeerPlaces.learn(snapshot, changes, it::learn)));
         this.mesh =
@@ -244,8 +245,7 @@ public final class Daemon {
                     Optional.of(
                             new PeerDns(
                                     configuration,
-                                    mesh::history,
-                                    replication::hasJoined,
+                                    replication,
                                     aliases,
                                     epmd.get().port(),
                                     lifetime::stopForBug));
@@ -299,7 +299,11 @@ public final class Daemon {
     }
 
     private Readiness readiness(Optional<String> host) {
-        return new Readiness(replication.hasJoined(), joinProblems(), false, 0);
+        return new Readiness(
+                replication.hasJoined(),
+                joinProblems(),
+                dns.map(it -> it.isPending(host)).orElse(true),
+                dns.map(PeerDns::omittedHosts).orElse(0));
     }
 
     private void startRelay() throws IOException {

@@ -58,6 +58,7 @@ class LayeringTest {
                 "cables",
                 "config",
                 "cuts",
+                "dns",
                 "handshake",
                 "kernel",
                 "local",

@@ -69,7 +69,7 @@ public final class RunningPeer implements AutoCloseable {
         flags.put(ConfigurationKey.EPMD_ADDRESS, "127.0.0.1");
         flags.put(ConfigurationKey.GOSSIP_PORT, "0");
         flags.put(ConfigurationKey.HTTP, "127.0.0.1:0");
-        flags.put(ConfigurationKey.DNS, "127.0.0.1:0");
+        flags.put(ConfigurationKey.DNS, "off"); // or it would probe each mapped address
         flags.put(ConfigurationKey.HOST_NAME, "here");
         flags.put(ConfigurationKey.DATA_DIR, directory.toString());
         flags.putAll(settings);

@@ -115,7 +115,8 @@ public record MappedDirectory(
     }
 
     private List<NamedPort> names(String host) {
-        return table.get().winnersOf(host).stream()
+        return table.get()
+                .winnersOf(host)
                 .map(entry -> new NamedPort(new NodeName(entry.node().name()), entry.port()))
                 .toList();
     }

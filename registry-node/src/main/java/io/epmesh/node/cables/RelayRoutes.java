@@ -190,6 +190,6 @@ public final class RelayRoutes {
     /// {@return the nodes of the mesh host without the losers of conflicts, sorted by name}
     public List<NodeEntry> meshNodes(List<String> hosts) {
         NameTable now = lookup.table().get();
-        return hosts.stream().sorted().flatMap(host -> now.winnersOf(host).stream()).toList();
+        return hosts.stream().sorted().flatMap(now::winnersOf).toList();
     }
 }

@@ -1,5 +1,7 @@
 package io.epmesh.node.cli;
 
+import java.time.Duration;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.session.MeshClient;
@@ -9,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 final class AddNodeCommand implements Command {
+    /// Longer than a resolver takes if its first name server is dead.
+    private static final Duration HOSTS_FILE_TIMEOUT = Duration.ofSeconds(30);
 
     private final PeerOptions peer;
     private String node = "";
@@ -31,6 +35,23 @@ final class AddNodeCommand implements Command {
                         "[HOST:]PORT",
                         "where the node listens; IPv6 addresses in brackets",
                         text -> endpoint = text);
+    }
+
+    /// Waits until the hosts file has the node's host, so that the next node to start finds it.
+    private static String awaitHostsFile(MeshClient client, String host) {
+        Polling polling = new Polling(HOSTS_FILE_TIMEOUT);
+        try {
+            do {
+                client.extendDeadline();
+                if (client.readiness(Optional.of(host)).filter(Readiness::hostsPending).isEmpty()) {
+                    return "";
+                }
+            } while (polling.pause());
+        } catch (MeshClientException e) {
+            // the mapping is added anyway
+        }
+        return "\nnote: the hosts file will get %s when the system's resolver has answered"
+                .formatted(host);
     }
 
     /// Says what limits the use of the mapping, if anything does.
@@ -63,7 +84,10 @@ final class AddNodeCommand implements Command {
         PeerLocation address = Arguments.endpoint(endpoint);
         int port = address.port().orElseThrow();
         return peer.write(
-                client -> "added %s at %s%s".formatted(name, endpoint, remark(client, name)),
+                client ->
+                        "added %s at %s".formatted(name, endpoint)
+                                + remark(client, name)
+                                + awaitHostsFile(client, name.host()),
                 client ->
                         override
                                 ? client.overrideMapping(name.toString(), address.host(), port)

@@ -3,9 +3,9 @@ package io.epmesh.node.cli;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.Sources;
 import io.epmesh.node.dns.Inetrc;
-import io.epmesh.node.dns.InetrcFile;
-import io.epmesh.node.dns.ResolvConf;
+import io.epmesh.node.dns.ResolverFile;
 import io.epmesh.node.http.MeshJson;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,17 +39,13 @@ final class EnvCommand implements Command {
     @Override
     public int run() throws IOException {
         try {
-            return print(configuration());
+            // A node may start before its peer. Then the configuration says where the peer will be.
+            Sources sources = peer.sourcesOfPeer().orElse(peer.sources());
+            return print(Configuration.of(sources, HostFacts.read(environment())));
         } catch (ConfigurationException e) {
             peer.terminal().error(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
         }
-    }
-
-    /// A node may start before its peer. Then the configuration says where the peer will be.
-    private Configuration configuration() throws ConfigurationException {
-        return Configuration.of(
-                peer.sourcesOfPeer().orElse(peer.sources()), HostFacts.read(environment()));
     }
 
     private int print(Configuration configuration) throws ConfigurationException, IOException {
@@ -61,9 +57,10 @@ final class EnvCommand implements Command {
                                     + " Set dns to a free ADDRESS:PORT and restart the peer");
             return ExitCode.NO;
         }
-        Inetrc inetrc = new Inetrc(dns.get(), ResolvConf.read(), configuration.host().names());
+        Inetrc inetrc = new Inetrc(dns.get(), configuration.dataDir());
         Map<String, String> variables = new LinkedHashMap<>();
         variables.put(INETRC, file(inetrc.after(ownSettings()), configuration).toString());
+        checkAccess(configuration.dataDir());
         int port = peer.port();
         if (port != Configuration.EPMD_PORT) {
             variables.put("ERL_EPMD_PORT", Integer.toString(port));
@@ -73,6 +70,18 @@ final class EnvCommand implements Command {
             case TABLE -> variables.forEach(this::export);
         }
         return ExitCode.OK;
+    }
+
+    /// Erlang treats a hosts file that it cannot read as empty, and says nothing.
+    private void checkAccess(Path dataDir) {
+        Path hosts = dataDir.resolve(Inetrc.HOSTS_FILE_NAME);
+        if (!Files.notExists(hosts) && !Files.isReadable(hosts)) {
+            peer.terminal()
+                    .error(
+                            ("this user cannot read %s, so its nodes get no host names from the"
+                                            + " mesh. Open the way there: chmod o+x %s")
+                                    .formatted(hosts, dataDir));
+        }
     }
 
     private void export(String name, String value) {
@@ -87,13 +96,21 @@ final class EnvCommand implements Command {
             return "";
         }
         try {
-            String own = Inetrc.ownPart(new InetrcFile(Path.of(named)).read());
+            String own = Inetrc.ownPart(new ResolverFile(Path.of(named)).read());
             if (Inetrc.hasOwnServers(own)) {
                 peer.terminal()
                         .error(
                                 named
                                         + " sets resolv_conf. Its name servers stay first, so the"
-                                        + " mesh only resolves names with a dot");
+                                        + " mesh only gets the queries that they answer with"
+                                        + " nothing");
+            }
+            if (Inetrc.hasOwnHostsFile(own)) {
+                peer.terminal()
+                        .error(
+                                named
+                                        + " needs its own hosts file. Erlang follows only one, so a"
+                                        + " node knows the hosts that the mesh had at its start");
             }
             return own;
         } catch (IOException e) {
@@ -109,7 +126,9 @@ final class EnvCommand implements Command {
         try {
             if (extended != null) {
                 path = extended;
-            } else if (!new InetrcFile(path).has(text)) {
+            } else if (isOfOlderPeer(path, text)) {
+                return path;
+            } else if (!new ResolverFile(path).has(text)) {
                 path =
                         cache().resolve(
                                         Inetrc.FILE_NAME
@@ -117,13 +136,21 @@ final class EnvCommand implements Command {
                                                 + Integer.toHexString(text.hashCode()));
                 Files.createDirectories(cache());
             }
-            new InetrcFile(path).write(text);
+            new ResolverFile(path).write(text);
             return path.toAbsolutePath();
         } catch (IOException e) {
             throw new ConfigurationException(
                     "cannot write %s: %s (expected: write access to its directory)"
                             .formatted(path, e));
         }
+    }
+
+    /// An older peer keeps no hosts file, so only its own settings give nodes its host names. It
+    /// has the same file after an upgrade.
+    private static boolean isOfOlderPeer(Path inetrc, String wanted) {
+        return Inetrc.ownPart(wanted).isEmpty()
+                && Files.isReadable(inetrc)
+                && Files.notExists(inetrc.resolveSibling(Inetrc.HOSTS_FILE_NAME));
     }
 
     private Path cache() {

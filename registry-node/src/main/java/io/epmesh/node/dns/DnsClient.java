@@ -17,6 +17,11 @@ import java.util.List;
 public record DnsClient(InetSocketAddress server) {
     private static final int TIMEOUT_MILLIS = 2_000;
 
+    /// {@return whether a name is in the domain where applications discover their nodes}
+    public static boolean isInMeshZone(String name) {
+        return MeshZone.contains(DomainNames.lower(name));
+    }
+
     /// {@return the IPv4 addresses of a host, or else its IPv6 addresses; none if it is unknown}
     ///
     /// @throws IOException if the server does not answer

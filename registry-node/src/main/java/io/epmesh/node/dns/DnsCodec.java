@@ -209,6 +209,18 @@ final class DnsCodec {
                 && (message.getShort(FLAGS_AT) & RESPONSE) != 0;
     }
 
+    /// Copies a response to an equal query, with the id of this one.
+    static ByteBuf asResponseTo(Query query, ByteBuf response) {
+        return Unpooled.copiedBuffer(response).setShort(0, query.message().getShort(0));
+    }
+
+    /// Whether a response has an answer, or one that did not fit into it.
+    static boolean hasRecords(ByteBuf response) {
+        return code(response).equals(DnsResponseCode.NOERROR)
+                && (response.getShort(ANSWERS_AT) != 0
+                        || (response.getShort(FLAGS_AT) & TRUNCATED) != 0);
+    }
+
     static DnsResponseCode code(ByteBuf response) {
         return DnsResponseCode.valueOf(response.getShort(FLAGS_AT) & CODE);
     }

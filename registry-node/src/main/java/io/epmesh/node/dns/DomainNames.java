@@ -1,5 +1,6 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.node.naming.FullName;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.Locale;
@@ -11,6 +12,7 @@ import java.util.regex.Pattern;
 final class DomainNames {
     private static final int MAX_LENGTH = 253;
     private static final Pattern VALID = Pattern.compile("[\\w-]{1,63}(\\.[\\w-]{1,63})*");
+    private static final Pattern NUMERIC = Pattern.compile("(?i)((\\d++|0x[0-9a-f]*+)(\\.|$))++");
     private static final Pattern REVERSE_V4 =
             Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.in-addr\\.arpa");
     private static final Pattern REVERSE_V6 = Pattern.compile("((?:[0-9a-f]\\.){32})ip6\\.arpa");
@@ -26,6 +28,18 @@ final class DomainNames {
         return name.length() <= MAX_LENGTH
                 && VALID.matcher(name).matches()
                 && literal(name).isEmpty();
+    }
+
+    /// Whether other hosts can look a host part up. Resolvers read `10` and `0x7f.1` as addresses.
+    static boolean isHostName(String name) {
+        return isValid(name)
+                && !NUMERIC.matcher(name).matches()
+                && !new FullName("any", lower(name)).isOfSpeaker();
+    }
+
+    static String firstLabel(String name) {
+        int dot = name.indexOf('.');
+        return dot < 0 ? name : name.substring(0, dot);
     }
 
     static Optional<InetAddress> literal(String text) {

@@ -2,31 +2,58 @@ package io.epmesh.node.dns;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/// The settings that make Erlang's resolver ask a peer, for the file that `ERL_INETRC` names.
+/// The settings that connect Erlang's resolver to a peer, for the file that `ERL_INETRC` names.
+/// Immutable.
 ///
-/// Erlang replaces its name servers whenever it reads `resolv.conf`, which cannot name a port. So
-/// these settings stop that, and list the system's servers after the peer, for when it is down.
-/// `alt_nameserver` is no substitute: Erlang skips it for names without a dot, and whenever the
-/// system's servers fail.
+/// Host names come from the peer's hosts file, and then from the system as always. The method `dns`
+/// would send every name that the system does not know through `inet_res`, which is slow where DNS
+/// is, and raises an exception on a malformed name.
 ///
-/// @param peer its DNS port
-/// @param system the system's own settings
-/// @param hostNames of this host; their domains are searched if the system names none
-public record Inetrc(InetSocketAddress peer, ResolvConf system, List<String> hostNames) {
+/// Applications that call `inet_res` themselves ask the peer. Erlang replaces its name servers
+/// whenever it reads `resolv.conf`, which cannot name a port. So these settings stop that, and list
+/// the system's servers after the peer, for when it is down. `alt_nameserver` is no substitute:
+/// Erlang skips it for names without a dot, and whenever the system's servers fail.
+public final class Inetrc {
     /// The name of the file in a peer's data directory.
     public static final String FILE_NAME = "inetrc";
+
+    /// The name of the hosts file next to it.
+    public static final String HOSTS_FILE_NAME = "hosts";
 
     static final String MARK = "%% epmesh writes the rest of this file. Do not edit it.\n";
 
     private static final Pattern LOOKUP = Pattern.compile("\\{\\s*lookup\\s*,\\s*\\[([^\\]]*)]");
     private static final Pattern OWN_SERVERS =
             Pattern.compile("\\{\\s*resolv_conf\\s*,(?!\\s*\"/etc/resolv\\.conf\")");
+    private static final Pattern HOSTS_FILE =
+            Pattern.compile("\\{\\s*hosts_file\\s*,\\s*\"([^\"]*)\"");
+    private static final Pattern OWN_DOMAIN = Pattern.compile("\\{\\s*domain\\s*,");
+    private static final Pattern DOMAIN = Pattern.compile("\\.|\\w[\\w.-]*");
+
+    private final InetSocketAddress peer;
+    private final Path hostsFile;
+    private final SystemResolver system;
+
+    /// Settings that fit the system as it is now.
+    ///
+    /// @param peer its DNS port
+    /// @param dataDir its data directory, absolute
+    public Inetrc(InetSocketAddress peer, Path dataDir) {
+        this(peer, dataDir, SystemResolver.read());
+    }
+
+    Inetrc(InetSocketAddress peer, Path dataDir, SystemResolver system) {
+        this.peer = peer;
+        this.hostsFile = dataDir.resolve(HOSTS_FILE_NAME);
+        this.system = system;
+    }
 
     /// {@return an application's own settings, followed by these}
     ///
@@ -34,16 +61,18 @@ public record Inetrc(InetSocketAddress peer, ResolvConf system, List<String> hos
     public String after(String own) {
         StringBuilder text = new StringBuilder(own);
         text.append(own.isEmpty() || own.endsWith("\n") ? "" : "\n").append(MARK);
-        if (hasOwnServers(own)) {
-            text.append(server("alt_nameserver", peer));
-        } else {
-            text.append("{resolv_conf, \"\"}.\n").append(server("nameserver", peer));
-            system.servers().stream()
-                    .filter(it -> !it.equals(peer))
-                    .forEach(it -> text.append(server("nameserver", it)));
-            text.append("{search, [").append(search()).append("]}.\n");
+        text.append(hasOwnServers(own) ? server("alt_nameserver", peer) : servers());
+        system.domain()
+                .filter(it -> DOMAIN.matcher(it).matches())
+                .filter(_ -> !OWN_DOMAIN.matcher(withoutComments(own)).find())
+                .ifPresent(it -> text.append("{domain, " + quoted(it) + "}.\n"));
+        text.append(hasOwnHostsFile(own) ? "{file, hosts, " : "{hosts_file, ");
+        text.append(quoted(hostsFile.toString())).append("}.\n");
+        String methods = methods(own);
+        if (!methods.contains("file")) {
+            methods = methods.isEmpty() ? "file" : "file, " + methods;
         }
-        return text.append("{lookup, [").append(lookup(own)).append("]}.\n").toString();
+        return text.append("{lookup, [").append(methods).append("]}.\n").toString();
     }
 
     /// {@return a file's text without the part that epmesh wrote}
@@ -57,34 +86,54 @@ public record Inetrc(InetSocketAddress peer, ResolvConf system, List<String> hos
         return OWN_SERVERS.matcher(withoutComments(own)).find();
     }
 
-    /// The root comes last, so a host of the mesh is found only if no domain has that name.
-    private String search() {
-        Stream<String> domains =
-                system.search().isEmpty()
-                        ? hostNames.stream()
-                                .filter(name -> name.matches("[^.]+\\..*[A-Za-z].*"))
-                                .map(name -> name.substring(name.indexOf('.') + 1))
-                                .limit(1)
-                        : system.search().stream();
-        return Stream.concat(domains.filter(it -> it.matches("\\w[\\w.-]*")), Stream.of("."))
-                .collect(Collectors.joining("\", \"", "\"", "\""));
+    /// {@return whether an application needs the one hosts file that Erlang can follow} The peer's
+    /// is then read once, at the start. The method `native` makes up for `/etc/hosts`.
+    public static boolean hasOwnHostsFile(String own) {
+        String file = lastValue(HOSTS_FILE, own).orElse("/etc/hosts");
+        String methods = methods(own);
+        return methods.contains("file")
+                && !file.isEmpty()
+                && !(file.equals("/etc/hosts") && methods.contains("native"));
     }
 
-    /// The application's methods keep their order, and DNS follows.
-    private static String lookup(String own) {
-        String methods =
-                LOOKUP.matcher(withoutComments(own))
-                        .results()
-                        .map(it -> it.group(1).strip())
-                        .reduce("native", (_, later) -> later);
-        if (methods.contains("dns") || methods.contains("bind")) {
-            return methods;
-        }
-        return methods.isEmpty() ? "dns" : methods + ", dns";
+    private String servers() {
+        StringBuilder text = new StringBuilder("{resolv_conf, \"\"}.\n");
+        text.append(server("nameserver", peer));
+        system.conf().servers().stream()
+                .filter(it -> !it.equals(peer))
+                .forEach(it -> text.append(server("nameserver", it)));
+        List<String> search =
+                system.conf().search().stream()
+                        .filter(it -> DOMAIN.matcher(it).matches())
+                        .map(Inetrc::quoted)
+                        .toList();
+        return search.isEmpty() ? text.toString() : text + "{search, " + search + "}.\n";
+    }
+
+    /// The application's lookup methods, as it wrote them.
+    private static String methods(String own) {
+        return lastValue(LOOKUP, own).orElse("native");
+    }
+
+    private static Optional<String> lastValue(Pattern setting, String own) {
+        return setting.matcher(withoutComments(own))
+                .results()
+                .map(it -> it.group(1).strip())
+                .reduce((_, later) -> later);
     }
 
     private static String withoutComments(String text) {
         return text.replaceAll("%.*", "");
+    }
+
+    /// An Erlang string in ASCII.
+    private static String quoted(String text) {
+        return text.codePoints()
+                .mapToObj(c ->
+                        c >= ' ' && c <= '~' && c != '"' && c != '\\'
+                                ? Character.toString(c)
+                                : "\\x{" + Integer.toHexString(c) + "}")
+                .collect(Collectors.joining("", "\"", "\""));
     }
 
     private static String server(String kind, InetSocketAddress server) {

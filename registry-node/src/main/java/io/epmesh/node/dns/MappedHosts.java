@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// Decides where the name of a host without a peer leads: to the host if an epmd there knows its
 /// mapped nodes, otherwise to an alias, and so through the relay. Thread-safe.
@@ -19,7 +20,7 @@ final class MappedHosts {
 
     private final HostAliases aliases;
     private final int epmdPort;
-    private final Cache<List<NodeEntry>, Boolean> direct = Resolver.shortMemory();
+    private final Cache<HostRoute.Mapped, Boolean> direct = Resolver.shortMemory();
 
     /// @param epmdPort of all hosts
     MappedHosts(HostAliases aliases, int epmdPort) {
@@ -28,19 +29,31 @@ final class MappedHosts {
     }
 
     /// Blocks while it asks the host.
-    InetAddress address(HostNames.Mapped host) {
-        List<NodeEntry> nodes = host.nodes();
-        return DomainNames.literal(nodes.getFirst().address())
-                .filter(address -> direct.get(nodes, _ -> isDirect(address, nodes)))
-                .orElseGet(() -> aliases.of(nodes.getFirst().node().host()));
+    InetAddress address(HostRoute.Mapped host) {
+        return address(host, direct.get(host, this::hasEpmd));
     }
 
-    private boolean isDirect(InetAddress address, List<NodeEntry> nodes) {
-        EpmdClient epmd = new EpmdClient(new InetSocketAddress(address, epmdPort), EPMD_TIMEOUT);
-        return nodes.size() < HostNames.SAMPLE
+    /// @param hasEpmd what [#hasEpmd] has found
+    InetAddress address(HostRoute.Mapped host, boolean hasEpmd) {
+        NodeEntry first = host.nodes().getFirst();
+        return DomainNames.literal(first.address())
+                .filter(_ -> hasEpmd)
+                .orElseGet(() -> aliases.of(first.node().host()));
+    }
+
+    /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks.
+    boolean hasEpmd(HostRoute.Mapped host) {
+        List<NodeEntry> nodes = host.nodes();
+        Optional<InetAddress> address = DomainNames.literal(nodes.getFirst().address());
+        return address.isPresent()
+                && nodes.size() < HostNodes.SAMPLE
                 && nodes.stream().map(NodeEntry::address).distinct().count() == 1
-                && epmd.names() instanceof EpmdResult.Listed(int _, List<NamedPort> listed)
+                && names(address.get()) instanceof EpmdResult.Listed(int _, List<NamedPort> listed)
                 && nodes.stream().allMatch(node -> isListed(node, listed));
+    }
+
+    private EpmdResult.OfNames names(InetAddress host) {
+        return new EpmdClient(new InetSocketAddress(host, epmdPort), EPMD_TIMEOUT).names();
     }
 
     private static boolean isListed(NodeEntry node, List<NamedPort> listed) {

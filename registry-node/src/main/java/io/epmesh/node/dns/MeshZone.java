@@ -26,6 +26,7 @@ record MeshZone(NameIndex index, boolean isJoined) {
     static final String DOMAIN = "epmesh.internal";
 
     private static final String NODES = "." + DOMAIN;
+    private static final String NODES_AND_MORE = NODES + ".";
     private static final String OLDEST = ".oldest" + NODES;
     private static final String ADDRESSES = ".ip" + NODES;
     private static final Set<String> PARENTS = Set.of(NODES, OLDEST, ADDRESSES);
@@ -35,6 +36,12 @@ record MeshZone(NameIndex index, boolean isJoined) {
 
     static boolean contains(String name) {
         return name.endsWith(NODES) || name.equals(DOMAIN);
+    }
+
+    /// Whether a client has added a search domain to a name of the zone, after an empty answer. A
+    /// wildcard in that domain would answer with an address that is no node's.
+    static boolean isWithSearchDomain(String name) {
+        return name.contains(NODES_AND_MORE);
     }
 
     /// Answers a query for a name that the zone [#contains].

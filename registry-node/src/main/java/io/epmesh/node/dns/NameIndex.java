@@ -70,9 +70,14 @@ final class NameIndex {
         return byAddress.get(address.getHostAddress());
     }
 
-    /// The peer with a host name or an address literal. A living one is preferred.
+    /// The peers with a host name or an address literal.
+    List<PeerId> peers(String host) {
+        return peers.getOrDefault(host, List.of());
+    }
+
+    /// One of them. A living one is preferred.
     Optional<PeerDescription> peer(String host) {
-        return peers.getOrDefault(host, List.of()).stream()
+        return peers(host).stream()
                 .min(
                         Comparator.comparing((PeerId id) -> !table().isLiving(id))
                                 .thenComparing(id -> id))

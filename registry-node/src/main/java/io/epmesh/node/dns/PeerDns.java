@@ -6,31 +6,35 @@ import io.epmesh.node.config.Setting;
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.naming.NameHistory;
-import io.epmesh.node.tasks.TaskThread;
+import io.epmesh.node.naming.PeerDescription;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// A peer's name server, and the file in its data directory that leads nodes there. The thread
-/// `inetrc` keeps the file in step with the system's settings, and owns the mutable fields.
+/// What a peer does for Erlang's resolver: its name server, and the files that nodes read.
+/// Thread-safe.
 public final class PeerDns implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PeerDns.class.getName());
 
-    /// Erlang itself looks at `resolv.conf` this often.
-    private static final int REFRESH_SECONDS = 5;
+    /// What the peer knows of the mesh. Any thread may call; nothing blocks.
+    public interface View {
+        /// {@return the newest names}
+        NameHistory history();
 
+        /// {@return whether these can be taken for the whole mesh}
+        boolean hasJoined();
+
+        /// {@return the peers that an earlier run knew, and that the names lack}
+        List<PeerDescription> absentPeers();
+    }
+
+    private final View mesh;
+    private final ResolverFiles files;
     private final Optional<DnsServer> server;
-    private final InetrcFile file;
-    private final List<String> hostNames;
-    private final TaskThread thread;
-    private Optional<ResolvConf> written = Optional.empty();
-    private boolean hasWarned;
 
     /// Opens the DNS port, if it is configured and free.
     ///
@@ -38,25 +42,24 @@ public final class PeerDns implements AutoCloseable {
     /// @throws IOException if a port that the operator chose is not free; says so in one sentence
     public PeerDns(
             Configuration configuration,
-            Supplier<NameHistory> names,
-            BooleanSupplier hasJoined,
+            View mesh,
             HostAliases aliases,
             int epmdPort,
             Consumer<Throwable> onBug)
             throws IOException {
+        this.mesh = mesh;
+        MappedHosts mapped = new MappedHosts(aliases, epmdPort);
+        files = new ResolverFiles(configuration.dataDir(), mesh, mapped, onBug);
         server =
                 listen(
                         configuration,
                         () ->
                                 new Resolver(
-                                        names,
-                                        hasJoined,
-                                        () -> systemServers(configuration),
-                                        new MappedHosts(aliases, epmdPort)));
-        file = new InetrcFile(configuration.dataDir().resolve(Inetrc.FILE_NAME));
-        hostNames = configuration.host().names();
-        thread = new TaskThread("inetrc", onBug);
-        var _ = thread.scheduleWithFixedDelay(this::refresh, 0, REFRESH_SECONDS, TimeUnit.SECONDS);
+                                        mesh,
+                                        this::selection,
+                                        new Forwarder(() -> systemServers(configuration)),
+                                        mapped));
+        files.start(address());
     }
 
     private static Optional<DnsServer> listen(
@@ -86,27 +89,27 @@ public final class PeerDns implements AutoCloseable {
                 .toList();
     }
 
-    /// Without a server the file has no settings, so nodes that name it resolve as usual.
-    private void refresh() {
-        ResolvConf system = ResolvConf.read();
-        if (written.equals(Optional.of(system))) {
-            return;
+    /// The names or the peers of the mesh have changed.
+    public void changed() {
+        if (server.isPresent()) {
+            files.hosts().changed();
         }
-        try {
-            file.write(
-                    address()
-                            .map(it -> new Inetrc(it, system, hostNames).after(""))
-                            .orElse(Inetrc.MARK));
-            written = Optional.of(system);
-            hasWarned = false;
-        } catch (IOException e) {
-            LOG.log(
-                    hasWarned ? Level.DEBUG : Level.WARNING,
-                    "dns: cannot write {0}, and will keep trying: {1}",
-                    file.path(),
-                    e.toString());
-            hasWarned = true;
-        }
+    }
+
+    /// {@return whether the hosts file may still lack a host}
+    ///
+    /// @param host empty: that of any peer or registered node
+    public boolean isPending(Optional<String> host) {
+        return server.isPresent() && files.hosts().state().isPending(host, mesh.history().table());
+    }
+
+    /// {@return how many hosts the file has no room for}
+    public int omittedHosts() {
+        return selection().omitted();
+    }
+
+    private HostsSelection.Result selection() {
+        return files.hosts().state().selection();
     }
 
     private Optional<InetSocketAddress> address() {
@@ -129,12 +132,7 @@ public final class PeerDns implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdown();
         server.ifPresent(DnsServer::close);
-        try {
-            var _ = thread.awaitTermination(1, TimeUnit.SECONDS); // the disk may hang
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        files.close();
     }
 }

@@ -72,17 +72,21 @@ final class QueryHandler extends SimpleChannelInboundHandler<Object> {
         if (resolver == null) {
             resolver = resolvers.get();
         }
-        CompletableFuture<ByteBuf> response = resolver.resolve(query.get(), transport);
+        CompletableFuture<Optional<ByteBuf>> response = resolver.resolve(query.get(), transport);
         if (response.isDone()) {
-            var _ = context.write(addressed.apply(response.join()), context.voidPromise());
+            response.join()
+                    .map(addressed)
+                    .ifPresent(it -> {
+                        var _ = context.write(it, context.voidPromise());
+                    });
             return;
         }
         var _ =
                 response.whenComplete((bytes, bug) -> {
                     if (bug != null) {
                         exceptionCaught(context, bug);
-                    } else {
-                        var _ = context.writeAndFlush(addressed.apply(bytes));
+                    } else if (bytes.isPresent()) {
+                        var _ = context.writeAndFlush(addressed.apply(bytes.get()));
                     }
                 });
     }

@@ -14,12 +14,13 @@ import java.util.Optional;
 ///
 /// @param servers in the order in which they are asked
 /// @param search the domains that complete a name, in order
-public record ResolvConf(List<InetSocketAddress> servers, List<String> search) {
+/// @param domain of the line `domain`, which completes long node names
+record ResolvConf(List<InetSocketAddress> servers, List<String> search, Optional<String> domain) {
     private static final Path FILE = Path.of("/etc/resolv.conf");
     private static final int DNS_PORT = 53;
 
     /// {@return the system's settings as they are now}
-    public static ResolvConf read() {
+    static ResolvConf read() {
         try {
             return parse(Files.readAllLines(FILE, StandardCharsets.ISO_8859_1));
         } catch (IOException _) {
@@ -30,6 +31,7 @@ public record ResolvConf(List<InetSocketAddress> servers, List<String> search) {
     static ResolvConf parse(List<String> lines) {
         List<InetSocketAddress> servers = new ArrayList<>();
         List<String> search = List.of();
+        Optional<String> domain = Optional.empty();
         for (String line : lines) {
             List<String> words = List.of(line.replaceFirst("[#;].*", "").strip().split("\\s+"));
             List<String> values = words.subList(1, words.size());
@@ -39,11 +41,17 @@ public record ResolvConf(List<InetSocketAddress> servers, List<String> search) {
                                 .findFirst()
                                 .flatMap(ResolvConf::server)
                                 .ifPresent(servers::add);
-                case "search", "domain" -> search = values;
+                case "search" -> search = values;
+                case "domain" -> {
+                    if (values.size() == 1) {
+                        search = values;
+                        domain = Optional.of(values.getFirst());
+                    }
+                }
                 default -> {}
             }
         }
-        return new ResolvConf(List.copyOf(servers), search);
+        return new ResolvConf(List.copyOf(servers), search, domain);
     }
 
     private static Optional<InetSocketAddress> server(String literal) {

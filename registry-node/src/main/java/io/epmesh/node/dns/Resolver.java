@@ -2,19 +2,14 @@ package io.epmesh.node.dns;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.epmesh.node.naming.NameHistory;
 import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.dns.DnsResponseCode;
-import java.io.IOException;
-import java.lang.System.Logger.Level;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /// Decides who answers a query: the mesh, or the system's name servers. Called on the thread `dns`;
@@ -27,33 +22,40 @@ final class Resolver {
     /// Queries that may wait for the network at a time. Further ones are refused.
     static final int MAX_WAITING = 128;
 
-    private static final System.Logger LOG = System.getLogger(Resolver.class.getName());
-    private static final Executor WAITING =
-            task -> Thread.ofVirtual().name("dns-query").start(task);
+    /// How long a host of the mesh waits for the system's servers: long enough for a second one,
+    /// and shorter than Erlang waits.
+    private static final long SYSTEM_MILLIS = Forwarder.HEDGE_MILLIS + 80;
 
-    private final Supplier<NameHistory> names;
-    private final BooleanSupplier hasJoined;
-    private final Supplier<List<InetSocketAddress>> systemServers;
+    private final PeerDns.View mesh;
+    private final Supplier<HostsSelection.Result> hosts;
+    private final Forwarder system;
     private final MappedHosts mapped;
     private final NameIndex index;
     private final Semaphore turns = new Semaphore(MAX_WAITING);
-    private final Cache<String, Boolean> unknownToSystem = shortMemory();
+    private final Cache<Question, Boolean> unknownToSystem = shortMemory();
 
-    /// @param systemServers may block
+    private record Question(String name, int type) {}
+
+    /// The mesh's answer for a host.
+    ///
+    /// @param mayBlock whether it needs the network
+    private record Own(Supplier<Answer> answer, boolean mayBlock) {}
+
+    /// @param hosts what the system's resolver has said about the hosts of the mesh
     Resolver(
-            Supplier<NameHistory> names,
-            BooleanSupplier hasJoined,
-            Supplier<List<InetSocketAddress>> systemServers,
+            PeerDns.View mesh,
+            Supplier<HostsSelection.Result> hosts,
+            Forwarder system,
             MappedHosts mapped) {
-        this.names = names;
-        this.hasJoined = hasJoined;
-        this.systemServers = systemServers;
+        this.mesh = mesh;
+        this.hosts = hosts;
+        this.system = system;
         this.mapped = mapped;
-        this.index = new NameIndex(names.get());
+        this.index = new NameIndex(mesh.history());
     }
 
     /// A cache for what the network said. It lasts long enough to serve a client's next attempt.
-    static <K> Cache<K, Boolean> shortMemory() {
+    static <K, V> Cache<K, V> shortMemory() {
         return Caffeine.newBuilder()
                 .executor(Runnable::run)
                 .maximumSize(4_096)
@@ -61,82 +63,115 @@ final class Resolver {
                 .build();
     }
 
-    /// Returns the response. A stage that fails reports a bug.
-    CompletableFuture<ByteBuf> resolve(Query query, Query.Transport transport) {
+    /// Returns the response; none if the system's servers are silent, so that the client reports a
+    /// timeout as it would without this peer. A stage that fails reports a bug.
+    CompletableFuture<Optional<ByteBuf>> resolve(Query query, Query.Transport transport) {
         if (!query.isStandard()) {
             return now(query, Answer.REFUSED, transport);
         }
         if (query.edns().filter(edns -> edns.version() != 0).isPresent()) {
             return now(query, Answer.UNKNOWN_EDNS, transport);
         }
-        boolean isJoined = hasJoined.getAsBoolean(); // first, so that the index is no older
-        index.follow(names.get());
+        boolean isJoined = mesh.hasJoined(); // first, so that the index is no older
+        index.follow(mesh.history());
         if (MeshZone.contains(query.name())) {
             MeshZone zone = new MeshZone(index, isJoined);
             return now(query, zone.answer(query.name(), query.type()), transport);
         }
-        Optional<HostNames.Known> known = new HostNames(index).find(query.name(), query.type());
-        if (known.orElse(null) instanceof HostNames.Answered(Answer answer)
-                && isUnknownToSystem(query)) {
-            return now(query, answer, transport);
+        if (MeshZone.isWithSearchDomain(query.name())) {
+            return now(query, Answer.NO_SUCH_NAME, transport);
+        }
+        Optional<Own> own = own(query);
+        boolean skipsSystem = own.isPresent() && isUnknownToSystem(query);
+        if (skipsSystem && !own.get().mayBlock()) {
+            return now(query, own.get().answer().get(), transport);
         }
         if (!turns.tryAcquire()) {
             return now(query, Answer.REFUSED, transport);
         }
-        Supplier<ByteBuf> response =
-                known.isPresent()
-                        ? () -> systemBeforeMesh(query, known.get(), transport)
-                        : () -> systemAlone(query, transport);
-        return CompletableFuture.supplyAsync(response, WAITING)
-                .whenComplete((_, _) -> turns.release());
+        CompletableFuture<Forwarder.Outcome> outcome =
+                skipsSystem
+                        ? CompletableFuture.completedFuture(new Forwarder.Failed())
+                        : system.forward(query, transport);
+        CompletableFuture<Optional<ByteBuf>> response =
+                own.isPresent()
+                        ? systemBeforeMesh(query, transport, outcome, own.get())
+                        : outcome.thenApply(it -> systemAlone(query, transport, it));
+        var _ = CompletableFuture.allOf(outcome, response).whenComplete((_, _) -> turns.release());
+        return response;
     }
 
-    private static CompletableFuture<ByteBuf> now(
+    private static CompletableFuture<Optional<ByteBuf>> now(
             Query query, Answer answer, Query.Transport transport) {
-        return CompletableFuture.completedFuture(DnsCodec.encode(query, answer, transport));
+        return CompletableFuture.completedFuture(
+                Optional.of(DnsCodec.encode(query, answer, transport)));
+    }
+
+    private Optional<Own> own(Query query) {
+        HostNames names = new HostNames(index);
+        Optional<InetAddress> reverse = DomainNames.fromReverse(query.name());
+        if (reverse.isPresent()) {
+            return names.nameOf(reverse.get())
+                    .map(host -> List.of(new Answer.Pointer(host)))
+                    .map(records -> new Own(() -> Answer.of(query.type(), records), false));
+        }
+        // The file also has the hosts of peers that this run has not met.
+        List<InetAddress> listed = hosts.get().file().addresses(query.name());
+        return names.route(query.name())
+                .or(() -> Optional.of(new HostRoute.Direct(listed)).filter(_ -> !listed.isEmpty()))
+                .map(route ->
+                        new Own(
+                                () -> Answer.ofAddresses(query.type(), addresses(route)),
+                                route instanceof HostRoute.Mapped));
+    }
+
+    private List<InetAddress> addresses(HostRoute route) {
+        return switch (route) {
+            case HostRoute.Direct(List<InetAddress> addresses) -> addresses;
+            case HostRoute.Mapped host -> List.of(mapped.address(host));
+        };
     }
 
     private boolean isUnknownToSystem(Query query) {
-        return unknownToSystem.getIfPresent(query.name()) != null;
+        return hosts.get().file().hosts().containsKey(query.name())
+                || unknownToSystem.getIfPresent(question(query)) != null;
     }
 
-    private ByteBuf systemAlone(Query query, Query.Transport transport) {
-        return askSystem(query, transport)
-                .orElseGet(() -> DnsCodec.encode(query, Answer.REFUSED, transport));
+    private static Question question(Query query) {
+        return new Question(query.name(), query.type().intValue());
     }
 
-    private ByteBuf systemBeforeMesh(
-            Query query, HostNames.Known known, Query.Transport transport) {
-        if (!isUnknownToSystem(query)) {
-            Optional<ByteBuf> response = askSystem(query, transport);
-            if (response.isPresent()
-                    && DnsCodec.code(response.get()).equals(DnsResponseCode.NOERROR)) {
-                return response.get();
-            }
-            unknownToSystem.put(query.name(), true);
+    private static Optional<ByteBuf> systemAlone(
+            Query query, Query.Transport transport, Forwarder.Outcome outcome) {
+        return switch (outcome) {
+            case Forwarder.Answered(ByteBuf response) ->
+                    Optional.of(DnsCodec.asResponseTo(query, response));
+            case Forwarder.Silent _ when transport == Query.Transport.UDP -> Optional.empty();
+            case Forwarder.Silent _, Forwarder.Failed _ ->
+                    Optional.of(DnsCodec.encode(query, Answer.REFUSED, transport));
+        };
+    }
+
+    private CompletableFuture<Optional<ByteBuf>> systemBeforeMesh(
+            Query query,
+            Query.Transport transport,
+            CompletableFuture<Forwarder.Outcome> outcome,
+            Own own) {
+        CompletableFuture<Forwarder.Outcome> inTime = outcome.copy();
+        if (!hosts.get().resolved().contains(query.name())) {
+            var _ =
+                    inTime.completeOnTimeout(
+                            new Forwarder.Silent(), SYSTEM_MILLIS, TimeUnit.MILLISECONDS);
         }
-        Answer answer =
-                switch (known) {
-                    case HostNames.Answered answered -> answered.answer();
-                    case HostNames.Mapped host ->
-                            Answer.ofAddresses(query.type(), List.of(mapped.address(host)));
-                };
-        return DnsCodec.encode(query, answer, transport);
-    }
-
-    /// Returns the first definite response: the name exists, or it does not.
-    private Optional<ByteBuf> askSystem(Query query, Query.Transport transport) {
-        for (InetSocketAddress server : systemServers.get()) {
-            try {
-                ByteBuf response = new DnsClient(server).exchange(query, transport);
-                DnsResponseCode code = DnsCodec.code(response);
-                if (code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN)) {
-                    return Optional.of(response);
-                }
-            } catch (IOException e) {
-                LOG.log(Level.DEBUG, "dns: no answer from {0}: {1}", server, e.toString());
-            }
-        }
-        return Optional.empty();
+        return inTime.thenApplyAsync(
+                it -> {
+                    if (it instanceof Forwarder.Answered(ByteBuf response)
+                            && DnsCodec.hasRecords(response)) {
+                        return Optional.of(DnsCodec.asResponseTo(query, response));
+                    }
+                    unknownToSystem.asMap().putIfAbsent(question(query), true);
+                    return Optional.of(DnsCodec.encode(query, own.answer().get(), transport));
+                },
+                Forwarder.THREADS);
     }
 }

@@ -5,7 +5,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.gossip.Limits;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,11 +56,8 @@ public final class HostAliases {
         return address.isLoopbackAddress() && (address.getAddress()[1] & 0x80) != 0;
     }
 
+    /// Aliases do not expire, since nodes find them in the hosts file without asking this peer.
     private static Cache<InetAddress, String> newCache() {
-        return Caffeine.newBuilder()
-                .executor(Runnable::run)
-                .maximumSize(Limits.MAPPINGS)
-                .expireAfterAccess(Duration.ofHours(1))
-                .build();
+        return Caffeine.newBuilder().executor(Runnable::run).maximumSize(Limits.MAPPINGS).build();
     }
 }

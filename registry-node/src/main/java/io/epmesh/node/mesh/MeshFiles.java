@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import io.epmesh.gossip.journal.Journal;
+import io.epmesh.node.dns.Inetrc;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -30,7 +31,7 @@ final class MeshFiles {
     private static final List<String> FILES = List.of(JOURNAL, "identity", "peers");
 
     /// These are deleted instead: a peer writes them again from what the mesh says.
-    private static final List<String> CACHES = List.of(MembersFile.NAME, "hosts");
+    private static final List<String> CACHES = List.of(MembersFile.NAME, Inetrc.HOSTS_FILE_NAME);
 
     private MeshFiles() {}
 

@@ -10,6 +10,7 @@ import io.epmesh.gossip.Vitals;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.runtime.Gossip;
+import io.epmesh.node.dns.PeerDns;
 import io.epmesh.node.kernel.ProcessFacts;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.naming.NameEvents;
@@ -40,7 +41,7 @@ import org.pcollections.PMap;
 /// This peer's part in the mesh: its data directory, its gossip, and the table published from it.
 /// Restarts under a new identity if another peer turns out to use the same one. The gossip thread
 /// writes the table; any thread may read it.
-public final class Replication implements Gossip.Listener, AutoCloseable {
+public final class Replication implements Gossip.Listener, PeerDns.View, AutoCloseable {
     /// How long a new identity waits for the disk before this peer goes on without it.
     private static final long DISK_MILLIS = 2_000;
 
@@ -147,7 +148,7 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
         return history.table();
     }
 
-    /// {@return whether the table can be taken for the whole mesh}
+    @Override
     public boolean hasJoined() {
         Gossip now = gossip;
         return now != null && now.hasJoined();
@@ -158,7 +159,7 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
         return new NameLookup(this::table, nodes::entry);
     }
 
-    /// {@return the peers that an earlier run knew, and that this one has not heard of}
+    @Override
     public List<PeerDescription> absentPeers() {
         return absentMembers().stream().map(RememberedMember::description).toList();
     }
@@ -167,7 +168,8 @@ public final class Replication implements Gossip.Listener, AutoCloseable {
         return members.absentAt(Instant.now());
     }
 
-    NameHistory history() {
+    @Override
+    public NameHistory history() {
         return history;
     }
 

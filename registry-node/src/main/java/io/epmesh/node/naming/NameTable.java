@@ -267,12 +267,11 @@ public final class NameTable {
     /// {@return the winning entries of a host's nodes, in the order of their names}
     ///
     /// @param host host part of their names
-    public List<NodeEntry> winnersOf(String host) {
+    public Stream<NodeEntry> winnersOf(String host) {
         FullName first = new FullName("!", host); // sorts before the host's other names
         return byName.tailMap(first, true).values().stream()
                 .map(held -> held.getFirst().entry())
-                .takeWhile(entry -> entry.node().host().equals(host))
-                .toList();
+                .takeWhile(entry -> entry.node().host().equals(host));
     }
 
     /// {@return all names that have an entry, in order}

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.NameHistory;
-import io.epmesh.node.naming.NameTable;
 import io.epmesh.node.naming.PeerDescription;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.dns.DnsRecordType;
@@ -23,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,16 +29,16 @@ class DnsServerTest {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(LOOPBACK, 0);
 
-    private final MeshState mesh = new MeshState();
+    private final FakeView view = new FakeView();
+    private final MeshState mesh = view.mesh;
     private final HostAliases aliases = new HostAliases();
     private final List<InetSocketAddress> system = new CopyOnWriteArrayList<>();
     private final ServerSocket epmd = new ServerSocket(0, 1, LOOPBACK);
     private final DnsServer server;
-    private volatile boolean isJoined = true;
-    private volatile NameHistory names = NameHistory.begin(1, NameTable.empty(MeshState.id(1)));
+    private volatile HostsFile listed = HostsFile.EMPTY;
 
     DnsServerTest() throws IOException {
-        server = serve(() -> names, system);
+        server = serve(view, system);
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(
                 2,
@@ -100,11 +97,11 @@ class DnsServerTest {
 
     @Test
     void peerThatHasNotJoined_listsNoNodes() throws Exception {
-        isJoined = false;
+        view.isJoined = false;
         mesh.register(1, MeshState.verified("a@h1", 9001));
         assertThat(dig("a.epmesh.internal")).contains("NOERROR", "ANSWER: 0");
         assertThat(records("a.oldest.epmesh.internal a.epmesh.internal SRV")).isEmpty();
-        isJoined = true;
+        view.isJoined = true;
         assertThat(records("a.epmesh.internal")).containsExactly("10.0.0.1");
     }
 
@@ -126,21 +123,60 @@ class DnsServerTest {
     }
 
     @Test
-    void otherVersionClassOrName_isRefused() throws Exception {
+    void otherVersionOrClass_isRefused() throws Exception {
         assertThat(dig("+edns=1 +noednsnegotiation h1")).contains("BADVERS");
         assertThat(dig("h1 CH TXT")).contains("REFUSED");
-        assertThat(dig("example.org")).contains("REFUSED");
     }
 
     @Test
     void nameThatTheSystemKnows_isNotOverridden() throws Exception {
-        MeshState other = new MeshState();
-        other.describe(1, "10.9.9.9", "h2", "www.example");
-        try (DnsServer upstream = serve(() -> NameHistory.begin(1, other.table(1)), List.of())) {
+        try (DnsServer upstream = upstream()) {
             system.add(upstream.address());
             assertThat(records("h2 h1 www.example www.example +tcp"))
                     .containsExactly("10.9.9.9", "10.0.0.1", "10.9.9.9", "10.9.9.9");
         }
+    }
+
+    @Test
+    void emptyAnswerOfTheSystem_countsAsUnknown() throws Exception {
+        try (DnsServer upstream = upstream()) {
+            system.add(upstream.address());
+            assertThat(records("h2 AAAA h2 A")).containsExactly("fd00::2", "10.9.9.9");
+        }
+    }
+
+    /// The server would wait 2 s for the dead one, and `dig` gives up after 1 s.
+    @Test
+    void deadServer_holdsUpNeitherTheNextOneNorTheMesh() throws Exception {
+        try (DatagramSocket dead = new DatagramSocket(ANY_PORT);
+                DnsServer upstream = upstream()) {
+            assertThat(records("h1")).containsExactly("10.0.0.1");
+            system.add((InetSocketAddress) dead.getLocalSocketAddress());
+            assertThat(records("+time=1 +tries=1 h2.example")).containsExactly("10.0.0.2");
+            system.add(upstream.address());
+            assertThat(records("+time=1 +tries=1 www.example")).containsExactly("10.9.9.9");
+        }
+    }
+
+    @Test
+    void nameOfTheZoneWithASearchDomain_isNotForwarded() throws Exception {
+        try (DatagramSocket silent = new DatagramSocket(ANY_PORT)) {
+            system.add((InetSocketAddress) silent.getLocalSocketAddress());
+            assertThat(dig("+time=5 +tries=1 a.epmesh.internal.corp.test")).contains("NXDOMAIN");
+        }
+    }
+
+    @Test
+    void hostThatOnlyTheFileHas_isAnswered() throws Exception {
+        listed = HostsFile.parse("10.0.0.7 h7");
+        assertThat(records("h7")).containsExactly("10.0.0.7");
+    }
+
+    @Test
+    void twoMachinesWithOneName_theOneWithTheNodeAnswers() throws Exception {
+        mesh.describe(3, "10.0.0.3", "h2");
+        mesh.register(3, MeshState.verified("b@h2", 9001));
+        assertThat(records("h2")).containsExactly("10.0.0.3");
     }
 
     @Test
@@ -176,7 +212,7 @@ class DnsServerTest {
     @Test
     void mutatedQueries_areDroppedOrAnswered() {
         mapMany(3);
-        Resolver resolver = resolver(this::publish, List.of());
+        Resolver resolver = resolver(view.publish(), List.of());
         Random random = new Random(29);
         List<String> seeds =
                 List.of(
@@ -193,7 +229,8 @@ class DnsServerTest {
             }
             Optional<Query> query = DnsCodec.decode(bytes);
             if (query.isPresent()) {
-                ByteBuf response = resolver.resolve(query.get(), Query.Transport.UDP).join();
+                ByteBuf response =
+                        resolver.resolve(query.get(), Query.Transport.UDP).join().orElseThrow();
                 assertThat(DnsCodec.isResponse(response, query.get())).isTrue();
                 answered++;
             }
@@ -207,20 +244,23 @@ class DnsServerTest {
         }
     }
 
-    private DnsServer serve(Supplier<NameHistory> view, List<InetSocketAddress> servers)
-            throws IOException {
-        return new DnsServer(ANY_PORT, () -> resolver(view, servers));
+    private DnsServer serve(FakeView of, List<InetSocketAddress> servers) throws IOException {
+        return new DnsServer(ANY_PORT, () -> resolver(of, servers));
     }
 
-    private Resolver resolver(Supplier<NameHistory> view, List<InetSocketAddress> servers) {
+    private Resolver resolver(FakeView of, List<InetSocketAddress> servers) {
         return new Resolver(
-                view, () -> isJoined, () -> servers, new MappedHosts(aliases, epmd.getLocalPort()));
+                of,
+                () -> HostsKeeper.State.of(listed).selection(),
+                new Forwarder(() -> servers),
+                new MappedHosts(aliases, epmd.getLocalPort()));
     }
 
-    private NameHistory publish() {
-        NameHistory before = names;
-        names = before.next(mesh.publish(before.table(), 1));
-        return names;
+    /// The system's server, which knows `www.example` and `h2` at 10.9.9.9.
+    private DnsServer upstream() throws IOException {
+        FakeView other = new FakeView();
+        other.mesh.describe(1, "10.9.9.9", "h2", "www.example");
+        return serve(other.publish(), List.of());
     }
 
     private List<String> records(String arguments) throws Exception {
@@ -228,7 +268,7 @@ class DnsServerTest {
     }
 
     private String dig(String arguments) throws Exception {
-        publish();
+        view.publish();
         String command =
                 "dig @127.0.0.1 -p %d +time=60 %s".formatted(server.address().getPort(), arguments);
         Process dig = new ProcessBuilder("sh", "-c", command).start();

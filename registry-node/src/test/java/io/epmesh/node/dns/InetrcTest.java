@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class InetrcTest {
     private static final InetSocketAddress PEER =
@@ -29,23 +34,41 @@ class InetrcTest {
 {nameserver, {127,0,0,1}, 4373}.
 {nameserver, {10,0,0,200}, 53}.
 {nameserver, {64768,0,0,0,0,0,0,1}, 53}.
-{search, ["a.example", "b.example.", "."]}.
-{lookup, [native, dns]}.
+{search, ["a.example", "b.example."]}.
+{domain, "old"}.
+{hosts_file, "/my \\x{22}data\\x{5c}/hosts"}.
+{lookup, [file, native]}.
 """);
     }
 
-    @Test
-    void after_noSearchDomains_keepsTheDomainOfTheHost() {
-        assertThat(inetrc().after("")).contains("{search, [\"home.example\", \".\"]}.");
+    @ParameterizedTest
+    @CsvSource({
+        "h1, 10.0.0.1 h1, , ",
+        "h1, 10.0.0.1 h1, corp.test, corp.test",
+        "h1, 10.0.0.1 h1.home.test h1 # mine, , home.test",
+        "h1, 10.0.0.1 h1.home.test h1, corp.test, ",
+        "h1, 10.0.0.1 www.home.test h1, , ",
+        "h1, 10.0.0.10 h10.home.test h10, , ",
+        "h1.home.test, 10.0.0.1 h1, corp.test, "
+    })
+    void domain_isSetOnlyWhereEveryNodeWouldFindTheSame(
+            String hostName, String hostsLine, String ofResolvConf, String expected) {
+        SystemResolver system =
+                new SystemResolver(
+                        new ResolvConf(List.of(), List.of(), Optional.ofNullable(ofResolvConf)),
+                        hostName,
+                        SystemResolver.canonicalName(hostName, Stream.of(hostsLine)));
+        assertThat(system.domain()).isEqualTo(Optional.ofNullable(expected));
     }
 
     @Test
     void after_ownSettings_keepsThemAndTheirOrder_andCanBeRepeated() {
-        String own = "{lookup,[\"file\",\n \"native\"]}.\n% {lookup, [yp]}.";
+        String own = "{lookup,[\"native\",\n \"file\"]}.\n% {lookup, [yp]}.";
         String text = inetrc().after(own);
         assertThat(text)
                 .startsWith(own + "\n")
-                .endsWith("{lookup, [\"file\",\n \"native\", dns]}.\n");
+                .endsWith("{lookup, [\"native\",\n \"file\"]}.\n")
+                .contains("{hosts_file, ");
         assertThat(inetrc().after(Inetrc.ownPart(text))).isEqualTo(text);
     }
 
@@ -56,10 +79,22 @@ class InetrcTest {
                 .doesNotContain("{nameserver", "{resolv_conf, \"\"}");
     }
 
+    @Test
+    void after_applicationNeedsItsHostsFile_keepsIt() {
+        for (String own :
+                List.of(
+                        "{lookup, [file, dns]}.",
+                        "{hosts_file, \"/my\"}. {lookup, [file, native]}.")) {
+            assertThat(inetrc().after(own).substring(own.length()))
+                    .contains("{file, hosts, \"/my ")
+                    .doesNotContain("hosts_file");
+        }
+    }
+
     private static Inetrc inetrc(String... resolvConf) {
         return new Inetrc(
                 PEER,
-                ResolvConf.parse(List.of(resolvConf)),
-                List.of("h1", "10.0.0.1", "h1.home.example"));
+                Path.of("/my \"data\\"),
+                new SystemResolver(ResolvConf.parse(List.of(resolvConf)), "h1", Optional.empty()));
     }
 }

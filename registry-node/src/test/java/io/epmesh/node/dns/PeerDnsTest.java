@@ -1,18 +1,19 @@
 package io.epmesh.node.dns;
 
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.node.Await;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.local.HostAliases;
-import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.NameHistory;
-import io.epmesh.node.naming.NameTable;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,14 +35,26 @@ class PeerDnsTest {
         }
     }
 
+    /// Under the unit of systemd, earlier versions closed the inetrc at its first change.
+    @Test
+    void start_opensItsFilesToAllUsers(@TempDir Path directory) throws Exception {
+        Path inetrc = Files.writeString(directory.resolve("inetrc"), "old");
+        Files.setPosixFilePermissions(inetrc, PosixFilePermissions.fromString("rw-r-----"));
+        try (PeerDns _ = start(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0"))) {
+            Await.until(
+                    "all may read the inetrc",
+                    () -> Files.getPosixFilePermissions(inetrc).contains(OTHERS_READ));
+        }
+        assertThat(inetrc).content().contains(directory.resolve("hosts").toString());
+        assertThat(Files.getPosixFilePermissions(directory.resolve("hosts"))).contains(OTHERS_READ);
+    }
+
     private static PeerDns start(Path directory, Map<ConfigurationKey, String> flags)
             throws Exception {
         HostFacts facts = new HostFacts(List.of("here"), List.of(), Map.of(), directory);
-        NameHistory names = NameHistory.begin(1, NameTable.empty(MeshState.id(1)));
         return new PeerDns(
                 Configuration.of(Sources.read(flags, Optional.empty(), Map.of()), facts),
-                () -> names,
-                () -> true,
+                new FakeView(),
                 new HostAliases(),
                 1,
                 _ -> {});

@@ -7,15 +7,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
-/// Reads and writes a file of Erlang's resolver settings. Its bytes are kept in any encoding.
-public record InetrcFile(Path path) {
-    private static final int MAX_BYTES = 1 << 20;
+/// Reads and writes a file of Erlang's resolver: an inetrc, or a hosts file. Its bytes are kept in
+/// any encoding.
+public record ResolverFile(Path path) {
+    /// Enough for a full hosts file with the longest names and two addresses each.
+    private static final int MAX_BYTES = 8 << 20;
+
+    private static final Set<PosixFilePermission> PUBLIC =
+            PosixFilePermissions.fromString("rw-r--r--");
 
     /// {@return its text}
     ///
-    /// @throws IOException also if it is larger than 1 MiB
+    /// @throws IOException also if it is larger than 8 MiB
     public String read() throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
@@ -28,7 +35,7 @@ public record InetrcFile(Path path) {
 
     /// {@return whether this user can read it, and it has this text}
     public boolean has(String text) throws IOException {
-        return Files.isReadable(path) && read().equals(text);
+        return Files.isReadable(path) && Files.size(path) == text.length() && read().equals(text);
     }
 
     /// Replaces the text in one step, unless it is the same. Every user may read a new file; an
@@ -45,19 +52,28 @@ public record InetrcFile(Path path) {
         try {
             if (exists) {
                 Files.copy(target, draft, StandardCopyOption.COPY_ATTRIBUTES);
-            } else {
-                Files.setPosixFilePermissions(
-                        Files.createFile(draft), PosixFilePermissions.fromString("rw-r--r--"));
             }
             Files.writeString(
                     draft,
                     text,
                     StandardCharsets.ISO_8859_1,
+                    StandardOpenOption.CREATE,
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.DSYNC);
+            // A copy that may not set the owner, as under systemd, skips the permissions too.
+            Files.setPosixFilePermissions(
+                    draft, exists ? Files.getPosixFilePermissions(target) : PUBLIC);
             Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(draft);
+        }
+    }
+
+    /// Writes a file of the peer, which the nodes of all users must be able to read.
+    void publish(String text) throws IOException {
+        write(text);
+        if (!Files.getPosixFilePermissions(path).containsAll(PUBLIC)) {
+            Files.setPosixFilePermissions(path, PUBLIC);
         }
     }
 }

@@ -1,0 +1,155 @@
+package io.epmesh.node.dns;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Runs checks that block, and keeps their results. Owned by one thread.
+///
+/// The owner works in rounds: it asks for the results that it needs, most urgent first. Checks that
+/// it no longer asks for are dropped. A result stays in use while its check is repeated.
+final class BackgroundChecks {
+    /// Enough for a hundred hosts in a few of the resolver's timeouts, if a name server is dead.
+    static final int MAX_RUNNING = 64;
+
+    /// A question to the outside. Equal checks are one check.
+    interface Check {
+        /// May block for a long time.
+        Result run();
+    }
+
+    enum Result {
+        YES,
+        NO,
+        /// Counts as no. All of these are repeated as soon as one of them gets an answer.
+        FAILED;
+
+        static Result of(boolean answer) {
+            return answer ? YES : NO;
+        }
+    }
+
+    private static final Optional<Result> FAILED = Optional.of(Result.FAILED);
+
+    private static final class State {
+        Optional<Result> result = Optional.empty();
+        boolean isRunning;
+        boolean isOutdated;
+        boolean isWanted;
+    }
+
+    private final Executor workers;
+    private final Executor owner;
+    private final Runnable changed;
+
+    /// In the order in which they were last started.
+    private final SequencedMap<Check, State> checks = new LinkedHashMap<>();
+
+    /// Checks without a result, which start before all repetitions.
+    private final Deque<Check> fresh = new ArrayDeque<>();
+
+    private final Deque<Check> outdated = new ArrayDeque<>();
+    private int running;
+
+    /// @param owner runs tasks on the owner's thread, and reports those that throw
+    /// @param changed called there when a result is new or has changed
+    BackgroundChecks(Executor workers, Executor owner, Runnable changed) {
+        this.workers = workers;
+        this.owner = owner;
+        this.changed = changed;
+    }
+
+    void beginRound() {
+        fresh.clear();
+        checks.values().forEach(state -> state.isWanted = false);
+    }
+
+    /// Empty until the check has ended for the first time.
+    Optional<Boolean> result(Check check) {
+        State state = checks.computeIfAbsent(check, _ -> new State());
+        if (!state.isWanted && state.result.isEmpty()) {
+            fresh.add(check);
+        }
+        state.isWanted = true;
+        return state.result.map(it -> it == Result.YES);
+    }
+
+    void endRound() {
+        checks.values().removeIf(state -> !state.isWanted);
+    }
+
+    /// Makes the check with the oldest result due again, and the oldest one that has failed.
+    void repeatOldest() {
+        idle(_ -> true).limit(1).forEach(this::repeat);
+        idle(it -> it == Result.FAILED).limit(1).forEach(this::repeat);
+    }
+
+    void repeatAll() {
+        checks.entrySet().forEach(this::repeat);
+    }
+
+    /// The checks that have such a result and do not run, oldest first.
+    private Stream<Map.Entry<Check, State>> idle(Predicate<Result> which) {
+        return checks.entrySet().stream()
+                .filter(it -> !it.getValue().isRunning)
+                .filter(it -> it.getValue().result.filter(which).isPresent());
+    }
+
+    private void repeat(Map.Entry<Check, State> check) {
+        if (!check.getValue().isOutdated) {
+            check.getValue().isOutdated = true;
+            outdated.add(check.getKey());
+        }
+    }
+
+    /// Starts up to `most` checks that are due. Returns whether others are left.
+    boolean start(int most) {
+        int limit = Math.min(running + most, MAX_RUNNING);
+        while (running < limit && isAnyDue()) {
+            Check check = fresh.isEmpty() ? outdated.remove() : fresh.remove();
+            State state = checks.get(check);
+            if (state != null && !state.isRunning && (state.result.isEmpty() || state.isOutdated)) {
+                start(check, state);
+            }
+        }
+        return isAnyDue();
+    }
+
+    private boolean isAnyDue() {
+        return !fresh.isEmpty() || !outdated.isEmpty();
+    }
+
+    private void start(Check check, State state) {
+        running++;
+        state.isRunning = true;
+        state.isOutdated = false;
+        checks.putLast(check, state);
+        CompletableFuture<Result> result = CompletableFuture.supplyAsync(check::run, workers);
+        var _ =
+                result.whenComplete(
+                        (_, _) -> owner.execute(() -> end(check, state, result.join())));
+    }
+
+    private void end(Check check, State state, Result result) {
+        Optional<Result> before = state.result;
+        running--;
+        state.isRunning = false;
+        state.result = Optional.of(result);
+        if (state.isOutdated) { // the system's settings changed while it ran
+            outdated.add(check);
+        }
+        if (before.equals(FAILED) && result != Result.FAILED && outdated.isEmpty()) {
+            idle(it -> it == Result.FAILED).forEach(this::repeat); // an outage has ended
+        }
+        if (state.isOutdated || !state.result.equals(before)) {
+            changed.run();
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.epmesh.node.dns;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.dns.DnsResponseCode;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// Passes queries to the system's name servers, in the order in which Erlang would ask them.
+/// Thread-safe; the waiting is done on virtual threads.
+///
+/// Erlang gives this peer 666 ms, then asks the system's servers itself, and later comes back. So
+/// the next server is asked a little before that, and a query that comes back shares the outcome of
+/// its first attempt.
+final class Forwarder {
+    /// How long one server may take before the next is asked too.
+    static final long HEDGE_MILLIS = 500;
+
+    static final Executor THREADS = task -> Thread.ofVirtual().name("dns-query").start(task);
+
+    private static final System.Logger LOG = System.getLogger(Forwarder.class.getName());
+
+    /// What the servers said.
+    sealed interface Outcome {}
+
+    /// The name exists, or it does not.
+    ///
+    /// @param response may have the id of another query
+    record Answered(ByteBuf response) implements Outcome {}
+
+    /// No server has such an answer, and at least one has reported an error.
+    record Failed() implements Outcome {}
+
+    /// No server has said anything.
+    record Silent() implements Outcome {}
+
+    private record Question(String bytesAfterId, Query.Transport transport) {}
+
+    private final Supplier<List<InetSocketAddress>> servers;
+    private final Cache<Question, CompletableFuture<Outcome>> slow = Resolver.shortMemory();
+
+    /// @param servers as they are now; may block
+    Forwarder(Supplier<List<InetSocketAddress>> servers) {
+        this.servers = servers;
+    }
+
+    /// A stage that fails reports a bug.
+    CompletableFuture<Outcome> forward(Query query, Query.Transport transport) {
+        ByteBuf message = query.message();
+        Question question =
+                new Question(
+                        ByteBufUtil.hexDump(
+                                message, Short.BYTES, message.readableBytes() - Short.BYTES),
+                        transport);
+        long start = System.nanoTime();
+        Supplier<Outcome> ask =
+                () -> {
+                    Outcome outcome = askAll(query, transport);
+                    if (System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(HEDGE_MILLIS)) {
+                        slow.invalidate(question);
+                    }
+                    return outcome;
+                };
+        CompletableFuture<Outcome> fresh = new CompletableFuture<>();
+        CompletableFuture<Outcome> earlier = slow.asMap().putIfAbsent(question, fresh);
+        return (earlier != null ? earlier : fresh.completeAsync(ask, THREADS)).copy();
+    }
+
+    private Outcome askAll(Query query, Query.Transport transport) {
+        Iterator<InetSocketAddress> unasked = servers.get().iterator();
+        if (!unasked.hasNext()) { // Erlang's own answer in this case
+            return new Answered(DnsCodec.encode(query, Answer.NO_SUCH_NAME, transport));
+        }
+        CompletionService<Outcome> outcomes = new ExecutorCompletionService<>(THREADS);
+        Outcome best = new Silent();
+        try {
+            for (int open = 0; !(best instanceof Answered) && (open > 0 || unasked.hasNext()); ) {
+                if (unasked.hasNext()) {
+                    InetSocketAddress server = unasked.next();
+                    var _ = outcomes.submit(() -> ask(server, query, transport));
+                    open++;
+                }
+                Future<Outcome> next = outcomes.poll(HEDGE_MILLIS, TimeUnit.MILLISECONDS);
+                if (next != null) {
+                    open--;
+                    best = next.get() instanceof Silent ? best : next.get();
+                }
+            }
+            return best;
+        } catch (ExecutionException | InterruptedException bug) { // nothing interrupts this thread
+            throw new IllegalStateException(bug);
+        }
+    }
+
+    private static Outcome ask(InetSocketAddress server, Query query, Query.Transport transport) {
+        try {
+            ByteBuf response = new DnsClient(server).exchange(query, transport);
+            DnsResponseCode code = DnsCodec.code(response);
+            return code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN)
+                    ? new Answered(response)
+                    : new Failed();
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "dns: no answer from {0}: {1}", server, e.toString());
+            return e instanceof SocketTimeoutException ? new Silent() : new Failed();
+        }
+    }
+}

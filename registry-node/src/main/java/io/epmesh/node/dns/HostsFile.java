@@ -1,0 +1,78 @@
+package io.epmesh.node.dns;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+
+/// The content of the hosts file that nodes read. Nobody changes it.
+///
+/// Erlang also answers reverse lookups from this file, with the first name that it finds for an
+/// address.
+///
+/// @param hosts by name in lower case; of several with one address, the first is its reverse name
+record HostsFile(SequencedMap<String, Host> hosts) {
+    static final HostsFile EMPTY = new HostsFile(new LinkedHashMap<>());
+
+    private static final String HEADER =
+            "# Hosts of the mesh that the system does not resolve. epmesh writes this file.\n";
+
+    private static final List<InetAddress> LOCALHOST =
+            List.of(InetAddress.ofLiteral("127.0.0.1"), InetAddress.ofLiteral("::1"));
+
+    /// @param name as its nodes write it
+    record Host(String name, List<InetAddress> addresses) {}
+
+    /// Lines that are not valid are left out.
+    static HostsFile parse(String text) {
+        SequencedMap<String, Host> hosts = new LinkedHashMap<>();
+        text.lines()
+                .map(line -> line.split(" ", -1))
+                .filter(words -> words.length == 2 && DomainNames.isHostName(words[1]))
+                .forEach(words ->
+                        DomainNames.literal(words[0])
+                                .ifPresent(address -> add(hosts, words[1], address)));
+        return new HostsFile(hosts);
+    }
+
+    /// Adds an address to those of a name.
+    static void add(Map<String, Host> hosts, String name, InetAddress address) {
+        hosts.computeIfAbsent(DomainNames.lower(name), _ -> new Host(name, new ArrayList<>()))
+                .addresses()
+                .add(address);
+    }
+
+    /// @param name in lower case
+    List<InetAddress> addresses(String name) {
+        Host host = hosts.get(name);
+        return host == null ? List.of() : host.addresses();
+    }
+
+    /// The text depends on the order of the hosts only as far as Erlang's answers do, so that a
+    /// restart of the peer does not change it.
+    String text() {
+        Set<InetAddress> named = new HashSet<>();
+        List<Host> first = new ArrayList<>();
+        List<Host> others = new ArrayList<>();
+        hosts.values().forEach(it -> (named.addAll(it.addresses()) ? first : others).add(it));
+        StringBuilder text = new StringBuilder(HEADER);
+        // Peers on one machine have these addresses, whose reverse name must stay.
+        LOCALHOST.stream().filter(named::contains).forEach(it -> line(text, it, "localhost"));
+        for (List<Host> group : List.of(first, others)) {
+            group.sort(Comparator.comparing(Host::name));
+            group.forEach(host -> host.addresses().forEach(it -> line(text, it, host.name())));
+        }
+        return text.toString();
+    }
+
+    private static void line(StringBuilder text, InetAddress address, String name) {
+        text.append(NetUtil.bytesToIpAddress(address.getAddress()));
+        text.append(' ').append(name).append('\n');
+    }
+}

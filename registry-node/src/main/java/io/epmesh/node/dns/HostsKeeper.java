@@ -1,0 +1,214 @@
+package io.epmesh.node.dns;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.NameHistory;
+import io.epmesh.node.naming.NameTable;
+import io.epmesh.node.naming.PeerDescription;
+import io.epmesh.node.tasks.TaskThread;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/// Keeps the hosts file in step with the mesh and with the system's resolver. The thread
+/// `resolver-files` owns the mutable fields; any thread may call [#changed] and read [#state].
+final class HostsKeeper {
+    /// Changes within this time share one selection.
+    private static final long PAUSE_MILLIS = 50;
+
+    /// A selection walks all hosts, so each this many of them add a millisecond to the pause.
+    private static final int HOSTS_PER_MILLI = 20;
+
+    /// Checks that may start in each [#PAUSE_MILLIS]. A burst could make the name server drop the
+    /// queries of applications.
+    private static final int STARTS = 16;
+
+    /// The file, and what it was made from. Immutable.
+    ///
+    /// @param nodes by host part
+    record State(
+            HostsSelection.Result selection,
+            Map<String, HostNodes> nodes,
+            Map<PeerId, PeerDescription> peers) {
+        static State of(HostsFile file) {
+            return new State(
+                    new HostsSelection.Result(file, Set.of(), Set.of(), true, 0),
+                    Map.of(),
+                    Map.of());
+        }
+
+        /// Whether the file may still change for a host, or for the host of any peer or registered
+        /// node.
+        boolean isPending(Optional<String> host, NameTable table) {
+            if (host.isEmpty()) {
+                return selection.arePeersPending() || !peers.equals(table.descriptions());
+            }
+            return DomainNames.isHostName(host.get())
+                    && (selection.pending().contains(DomainNames.lower(host.get()))
+                            || !nodes.getOrDefault(host.get(), HostNodes.NONE)
+                                    .equals(HostNodes.of(table.winnersOf(host.get()))));
+        }
+    }
+
+    private final PeerDns.View mesh;
+    private final MappedHosts mapped;
+    private final TaskThread thread;
+    private final Consumer<String> writer;
+    private final BackgroundChecks checks;
+    private final AtomicBoolean isUpdateDue = new AtomicBoolean();
+    private volatile State state = State.of(HostsFile.EMPTY);
+
+    /// Null before the first update.
+    private @Nullable NameHistory followed;
+
+    private PMap<String, HostNodes> nodes = HashTreePMap.empty();
+    private Set<String> excluded = Set.of();
+
+    /// Null while the peer has not joined: any host may be missing from the table then.
+    private @Nullable List<PeerDescription> absent;
+
+    /// Whether the selection is older than a check's result, or than the fields above.
+    private boolean isStale = true;
+
+    private boolean areStartsDue;
+
+    /// @param writer writes the file; may block
+    HostsKeeper(PeerDns.View mesh, MappedHosts mapped, TaskThread thread, Consumer<String> writer) {
+        this.mesh = mesh;
+        this.mapped = mapped;
+        this.thread = thread;
+        this.writer = writer;
+        // The system's resolver would block the carrier of a virtual thread.
+        this.checks =
+                new BackgroundChecks(
+                        Thread.ofPlatform().name("host-check").daemon()::start,
+                        thread,
+                        this::checked);
+    }
+
+    State state() {
+        return state;
+    }
+
+    /// Starts from the file of the last run.
+    void restore(HostsFile file) {
+        state = State.of(file);
+    }
+
+    /// The table has changed.
+    void changed() {
+        if (isUpdateDue.compareAndSet(false, true)) {
+            long pause = PAUSE_MILLIS + state.nodes().size() / HOSTS_PER_MILLI;
+            var _ = thread.schedule(this::update, pause, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /// The system's settings have changed, so every result may be wrong.
+    ///
+    /// @param names that never belong into the file, in lower case
+    void systemChanged(Set<String> names) {
+        excluded = names;
+        isStale = true;
+        checks.repeatAll();
+        update();
+    }
+
+    /// Repeats one or two checks, however large the mesh is.
+    void tick() {
+        checks.repeatOldest();
+        update();
+    }
+
+    private void checked() {
+        isStale = true;
+        changed();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // unchanged parts are shared, and equals would walk them
+    private void update() {
+        isUpdateDue.set(false);
+        List<PeerDescription> absentNow = mesh.hasJoined() ? mesh.absentPeers() : null;
+        NameHistory newest = mesh.history(); // read last, so that it is no older
+        boolean hasChanged =
+                followNodes(newest)
+                        || newest.table().descriptions() != state.peers()
+                        || !Objects.equals(absentNow, absent);
+        absent = absentNow;
+        if (isStale || hasChanged) {
+            isStale = false;
+            select(newest.table());
+        }
+        if (!areStartsDue) {
+            startChecks();
+        }
+    }
+
+    /// Returns whether the nodes of any host have changed.
+    private boolean followNodes(NameHistory newest) {
+        NameTable table = newest.table();
+        Optional<Set<FullName>> names =
+                Optional.ofNullable(followed).flatMap(it -> newest.changedSince(it.version()));
+        followed = newest;
+        boolean hasChanged = names.isEmpty();
+        nodes = hasChanged ? HashTreePMap.empty() : nodes;
+        for (String host : hosts(names.orElseGet(table::names))) {
+            HostNodes now = HostNodes.of(table.winnersOf(host));
+            if (!now.equals(nodes.getOrDefault(host, HostNodes.NONE))) {
+                nodes = now.isEmpty() ? nodes.minus(host) : nodes.plus(host, now);
+                hasChanged = true;
+            }
+        }
+        return hasChanged;
+    }
+
+    private static List<String> hosts(Collection<FullName> names) {
+        return names.stream()
+                .map(FullName::host)
+                .distinct()
+                .filter(DomainNames::isHostName)
+                .toList();
+    }
+
+    private void select(NameTable table) {
+        HostsSelection.Input input = new HostsSelection.Input(table, nodes, isAbsent(), excluded);
+        checks.beginRound();
+        HostsSelection.Result selection =
+                new HostsSelection(input, state.selection().file(), checks::result, mapped)
+                        .select();
+        checks.endRound();
+        writer.accept(selection.file().text());
+        state = new State(selection, nodes, table.descriptions());
+    }
+
+    private Predicate<InetAddress> isAbsent() {
+        if (absent == null) {
+            return _ -> true;
+        }
+        Set<InetAddress> addresses =
+                absent.stream()
+                        .flatMap(it -> Stream.concat(it.advertise().stream(), it.hosts().stream()))
+                        .flatMap(it -> DomainNames.literal(it).stream())
+                        .collect(Collectors.toSet());
+        return addresses::contains;
+    }
+
+    private void startChecks() {
+        areStartsDue = checks.start(STARTS);
+        if (areStartsDue) {
+            var _ = thread.schedule(this::startChecks, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+}

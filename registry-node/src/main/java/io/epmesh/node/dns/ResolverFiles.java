@@ -1,0 +1,113 @@
+package io.epmesh.node.dns;
+
+import io.epmesh.node.tasks.TaskThread;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// The files `inetrc` and `hosts` in a peer's data directory, which nodes read. The thread
+/// `resolver-files` writes them, and owns the mutable fields.
+final class ResolverFiles implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ResolverFiles.class.getName());
+
+    /// Erlang itself looks at its files this often.
+    private static final int REFRESH_SECONDS = 5;
+
+    private final Path directory;
+    private final ResolverFile inetrc;
+    private final ResolverFile hostsFile;
+    private final TaskThread thread;
+    private final HostsKeeper hosts;
+
+    /// The texts that could not be written.
+    private final Map<ResolverFile, String> unwritten = new HashMap<>();
+
+    private List<Object> systemVersion = List.of();
+
+    ResolverFiles(Path dataDir, PeerDns.View mesh, MappedHosts mapped, Consumer<Throwable> onBug) {
+        directory = dataDir;
+        inetrc = new ResolverFile(directory.resolve(Inetrc.FILE_NAME));
+        hostsFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME));
+        thread = new TaskThread("resolver-files", onBug);
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after close
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        hosts = new HostsKeeper(mesh, mapped, thread, text -> write(hostsFile, text));
+    }
+
+    HostsKeeper hosts() {
+        return hosts;
+    }
+
+    /// Starts to keep both files. Call it before the first [HostsKeeper#changed].
+    ///
+    /// @param server the peer's DNS port. Without one the files are empty, so nodes that name them
+    ///   resolve as usual
+    void start(Optional<InetSocketAddress> server) {
+        Runnable refresh =
+                () -> {
+                    Map.copyOf(unwritten).forEach(this::write);
+                    server.ifPresent(this::refresh);
+                };
+        thread.execute(server.isPresent() ? this::restore : this::clear);
+        var _ = thread.scheduleWithFixedDelay(refresh, 0, REFRESH_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void restore() {
+        try {
+            hosts.restore(HostsFile.parse(hostsFile.read()));
+        } catch (NoSuchFileException _) {
+            // the first start
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "dns: cannot read {0}: {1}", hostsFile.path(), e.toString());
+        }
+    }
+
+    private void clear() {
+        write(inetrc, Inetrc.MARK);
+        write(hostsFile, HostsFile.EMPTY.text());
+    }
+
+    private void refresh(InetSocketAddress server) {
+        List<Object> version = SystemResolver.version();
+        if (version.equals(systemVersion)) {
+            hosts.tick();
+            return;
+        }
+        systemVersion = version;
+        SystemResolver system = SystemResolver.read();
+        hosts.systemChanged(system.ownNames());
+        write(inetrc, new Inetrc(server, directory, system).after(""));
+    }
+
+    private void write(ResolverFile file, String text) {
+        try {
+            file.publish(text);
+            unwritten.remove(file);
+        } catch (IOException e) {
+            LOG.log(
+                    unwritten.put(file, text) == null ? Level.WARNING : Level.DEBUG,
+                    "dns: cannot write {0}, and will keep trying: {1}",
+                    file.path(),
+                    e.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+        try {
+            var _ = thread.awaitTermination(1, TimeUnit.SECONDS); // the disk may hang
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
