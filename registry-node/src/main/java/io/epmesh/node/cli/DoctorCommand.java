@@ -4,6 +4,7 @@ import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
+import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.doctor.Diagnosis;
 import io.epmesh.node.doctor.DiagnosisJson;
 import io.epmesh.node.doctor.Doctor;
@@ -30,7 +31,7 @@ final class DoctorCommand implements Command {
         return peer.usage("Checks this host's peer, or finds out why a node cannot be reached.")
                 .optionalOperand(
                         "NODE",
-                        "full name of the node that cannot be reached",
+                        "full name of the node that cannot be reached, or NAME.epmesh.internal",
                         text -> node = text);
     }
 
@@ -46,7 +47,13 @@ final class DoctorCommand implements Command {
 
     private List<Diagnosis> examine() {
         try {
-            return node == null ? host() : node(Arguments.node(full(node)));
+            if (node == null) {
+                return host();
+            }
+            String name = node.replaceFirst("\\.$", "");
+            return !name.contains("@") && DnsClient.isInMeshZone(name)
+                    ? Doctor.discovery(name, peer.port())
+                    : node(Arguments.node(full(node)));
         } catch (ConfigurationException e) {
             return Doctor.host(e);
         }

@@ -33,6 +33,17 @@ public final class Doctor {
                         "correct it: no peer can start with this configuration"));
     }
 
+    /// Examines a name in `epmesh.internal`.
+    ///
+    /// @param name without a final dot
+    /// @param epmdPort of this host's peer, 1..65535
+    /// @return the findings, in order
+    public static List<Diagnosis> discovery(String name, int epmdPort) {
+        try (SystemSurroundings network = new SystemSurroundings()) {
+            return new DiscoveryExamination(name, epmdPort, network).run();
+        }
+    }
+
     /// Examines the way to a node.
     ///
     /// @param node its full name

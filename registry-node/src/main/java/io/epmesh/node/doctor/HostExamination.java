@@ -2,6 +2,7 @@ package io.epmesh.node.doctor;
 
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Setting;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.PeerEntry;
 import java.net.InetAddress;
 import java.util.List;
@@ -40,6 +41,7 @@ final class HostExamination {
             new CablePorts(configuration, network, findings).run();
             relay();
             company.run(peer);
+            hostsFile();
             namespaces();
         }
         return findings.all();
@@ -117,8 +119,8 @@ final class HostExamination {
             wrong(
                     "host name",
                     "'%s' does not resolve".formatted(host),
-                    "add it to DNS or to the hosts file on all hosts, or set host-name to the name"
-                            + " that the nodes use");
+                    "start the nodes with 'epmesh env', add it to DNS or to the hosts file on all"
+                            + " hosts, or set host-name to the name that the nodes use");
         } else if (addresses.stream().noneMatch(network::isOwn)) {
             wrong(
                     "host name",
@@ -196,6 +198,21 @@ final class HostExamination {
                         + " before you restart or upgrade the peer");
     }
 
+    private void hostsFile() {
+        int omitted =
+                network.readiness(configuration.epmd().port())
+                        .map(Readiness::hostsOmitted)
+                        .orElse(0);
+        if (omitted > 0) {
+            findings.improvable(
+                    "hosts file",
+                    "is full, so nodes with 'epmesh env' may not resolve %d of the mesh's hosts"
+                            .formatted(omitted),
+                    "it leaves out the oldest mappings first: remove those that are not needed, or"
+                            + " start the nodes with -epmd_module epmesh_epmd");
+        }
+    }
+
     /// A node with its own network does not find the peer on its loopback.
     private void namespaces() {
         List<Namespaces.Node> elsewhere = network.nodesElsewhere();
@@ -211,12 +228,13 @@ final class HostExamination {
                                         + ")")
                         .toList();
         if (!unknown.isEmpty()) {
-            wrong(
+            findings.improvable(
                     "networks",
                     "nodes on this host run in a network of their own, as containers do, and no"
                             + " peer knows them: "
                             + String.join(", ", unknown),
-                    "an ordinary node registers only on its own loopback: run a peer in its"
+                    "ignore this if they do not belong to this mesh. An ordinary node registers"
+                            + " only on its own loopback: run a peer in its"
                             + " network, or the node in the host's; with epmesh_epmd it can"
                             + " register here: set register-allow to its network, and EPMESH_PEER"
                             + " to an address of this host");

@@ -2,12 +2,12 @@ package io.epmesh.node.doctor;
 
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
-import io.epmesh.node.config.Syntax;
 import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.cuts.Effect;
 import io.epmesh.node.cuts.NodePair;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.PeerEntry;
@@ -52,7 +52,8 @@ final class NodeExamination {
 
     List<Diagnosis> run() {
         Optional<NodeEntry> entry = mesh();
-        Optional<InetAddress> host = host();
+        HostLookup lookup = new HostLookup(node.host(), network, findings);
+        Optional<InetAddress> host = isOfMeshHost ? lookup.ofMeshHost() : lookup.run(entry, dns);
         Optional<InetSocketAddress> byEpmd = host.flatMap(it -> epmd(it, entry));
         Optional<InetSocketAddress> byMesh = entry.flatMap(this::dialled);
         if (entry.isPresent() && byEpmd.isPresent() && isRelayed(entry.get(), byEpmd.get())) {
@@ -62,8 +63,7 @@ final class NodeExamination {
         byMesh.ifPresent(to -> greet("distribution port", to, refused()));
         boolean answers = findings.all().getLast().isWell();
         // If a mapped node answers, another port from epmd is a relay's. If it does not, a relay on
-        // this
-        // host cannot reach it either.
+        // this host cannot reach it either.
         boolean isBrokenAnyway =
                 isMapped
                         && !answers
@@ -104,7 +104,13 @@ final class NodeExamination {
         isHere = found.filter(it -> isRegisteredWith(peer, it)).isPresent();
         isMapped = found.filter(it -> it.source() == NodeEntry.Source.MAPPING).isPresent();
         isOfMeshHost = List.of(peer.value("mesh-host").split(",")).contains(node.host());
-        if (found.isEmpty()) {
+        Optional<Readiness> alone = network.readiness(epmdPort).filter(it -> !it.joined());
+        if (found.isEmpty() && alone.isPresent()) {
+            wrong(
+                    "mesh",
+                    "this peer has not joined its mesh, and does not know %s".formatted(node),
+                    alone.get().reason());
+        } else if (found.isEmpty()) {
             wrong(
                     "mesh",
                     "no peer knows %s".formatted(node),
@@ -120,11 +126,7 @@ final class NodeExamination {
             well("mesh", "%s is at %s".formatted(node, text(found.get())));
         }
         found.filter(NodeEntry::conflicting).ifPresent(it -> conflict());
-        dns =
-                Syntax.LOOPBACK_PORT
-                        .reader()
-                        .apply(peer.value("dns"))
-                        .flatMap(it -> it.stream().findFirst());
+        dns = peer.dns();
         cuts(hostNames(peer, found));
         isInContainer = found.filter(it -> isBehind(peer.peers(), it)).isPresent();
         return found;
@@ -198,39 +200,6 @@ final class NodeExamination {
                 .findFirst()
                 .filter(_ -> entry.port() != 0)
                 .map(address -> new InetSocketAddress(address, entry.port()));
-    }
-
-    private Optional<InetAddress> host() {
-        List<InetAddress> addresses = network.resolve(node.host());
-        Optional<InetAddress> byPeer =
-                dns.filter(_ -> addresses.isEmpty() && !isOfMeshHost)
-                        .flatMap(server ->
-                                network.resolveAt(server, node.host()).stream().findFirst());
-        if (byPeer.isPresent()) {
-            findings.improvable(
-                    "host",
-                    "only the mesh knows %s, as %s"
-                            .formatted(node.host(), byPeer.get().getHostAddress()),
-                    "ordinary nodes need 'epmesh env'"
-                            + (HostAliases.isAlias(byPeer.get())
-                                    ? "; they connect through this peer, and lose the"
-                                            + " connection when it ends"
-                                    : ""));
-            return byPeer;
-        }
-        if (addresses.isEmpty()) {
-            wrong(
-                    "host",
-                    "'%s' does not resolve on this host".formatted(node.host()),
-                    isOfMeshHost
-                            ? "it is a mesh host: add the line '127.77.0.1 %s' to the hosts file"
-                                    .formatted(node.host())
-                            : "add it to DNS or to the hosts file, or start the nodes with"
-                                    + " -epmd_module epmesh_epmd, which needs no DNS");
-            return Optional.empty();
-        }
-        well("host", "%s is %s".formatted(node.host(), addresses.getFirst().getHostAddress()));
-        return Optional.of(addresses.getFirst());
     }
 
     /// Does what a stock node does.

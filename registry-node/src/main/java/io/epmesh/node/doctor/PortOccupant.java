@@ -1,9 +1,12 @@
 package io.epmesh.node.doctor;
 
 import io.epmesh.node.config.Setting;
+import io.epmesh.node.config.Syntax;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.naming.PeerEntry;
+import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 
 /// What answers at an EPMD port of this host.
 sealed interface PortOccupant {
@@ -17,6 +20,14 @@ sealed interface PortOccupant {
         public Peer {
             settings = List.copyOf(settings);
             peers = List.copyOf(peers);
+        }
+
+        /// Its name server; empty if it has none.
+        Optional<InetSocketAddress> dns() {
+            return Syntax.LOOPBACK_PORT
+                    .reader()
+                    .apply(value("dns"))
+                    .flatMap(it -> it.stream().findFirst());
         }
 
         /// The value of a key. Every peer sends all keys.

@@ -3,6 +3,7 @@ package io.epmesh.node.doctor;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.NodeEntry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +20,9 @@ interface Surroundings {
 
     /// Asks the peer at a port of this host for a node.
     Optional<NodeEntry> lookup(int port, String node);
+
+    /// Asks the peer at a port of this host whether it has joined; empty if it does not say.
+    Optional<Readiness> readiness(int port);
 
     /// Resolves a host name or an address literal; empty if it is not known.
     List<InetAddress> resolve(String host);

@@ -10,6 +10,7 @@ import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.kernel.SocketHolders;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
 import io.epmesh.node.session.MeshClient;
@@ -72,6 +73,15 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
     public Optional<NodeEntry> lookup(int port, String node) {
         try (MeshClient client = MeshClient.connect(LOOPBACK.getHostAddress(), port, PATIENCE)) {
             return client.lookup(node);
+        } catch (MeshClientException e) {
+            return Optional.empty(); // it has ended in the meantime
+        }
+    }
+
+    @Override
+    public Optional<Readiness> readiness(int port) {
+        try (MeshClient client = MeshClient.connect(LOOPBACK.getHostAddress(), port, PATIENCE)) {
+            return client.readiness(Optional.empty());
         } catch (MeshClientException e) {
             return Optional.empty(); // it has ended in the meantime
         }

@@ -4,6 +4,7 @@ import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.NodeEntry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,6 +34,7 @@ final class FakeSurroundings implements Surroundings {
     final List<Namespaces.Node> elsewhere = new ArrayList<>();
     final Map<InetSocketAddress, HandshakeResult> greetings = new HashMap<>();
     Optional<String> withoutNativeTls = Optional.empty();
+    Optional<Readiness> readiness = Optional.empty();
 
     static InetSocketAddress at(String address, int port) {
         return new InetSocketAddress(InetAddress.ofLiteral(address), port);
@@ -46,6 +48,11 @@ final class FakeSurroundings implements Surroundings {
     @Override
     public Optional<NodeEntry> lookup(int port, String node) {
         return Optional.ofNullable(nodes.get(node));
+    }
+
+    @Override
+    public Optional<Readiness> readiness(int port) {
+        return readiness;
     }
 
     @Override

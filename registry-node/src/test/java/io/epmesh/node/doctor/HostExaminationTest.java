@@ -375,9 +375,10 @@ class HostExaminationTest {
         assertThat(wrong()).isEmpty();
         network.elsewhere.add(new Namespaces.Node(18, "b@c2"));
         network.elsewhere.add(new Namespaces.Node(19, ""));
-        assertThat(wrong())
+        assertThat(wrong()).as("they may belong to another mesh").isEmpty();
+        assertThat(advice())
+                .filteredOn(it -> it.step().equals("networks"))
                 .singleElement()
-                .satisfies(it -> assertThat(it.step()).isEqualTo("networks"))
                 .satisfies(it ->
                         assertThat(it.text())
                                 .endsWith(": b@c2 (process 18), without a name (process 19)"));

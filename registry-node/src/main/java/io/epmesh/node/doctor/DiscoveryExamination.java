@@ -1,0 +1,72 @@
+package io.epmesh.node.doctor;
+
+import io.epmesh.node.mesh.Readiness;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Explains what an application on this host gets for a name in `epmesh.internal`. For one thread.
+final class DiscoveryExamination {
+    private final String name;
+    private final int epmdPort;
+    private final Surroundings network;
+    private final Diagnoses findings = new Diagnoses();
+
+    /// @param epmdPort of this host's peer
+    DiscoveryExamination(String name, int epmdPort, Surroundings network) {
+        this.name = name;
+        this.epmdPort = epmdPort;
+        this.network = network;
+    }
+
+    List<Diagnosis> run() {
+        if (!(network.atPort(epmdPort) instanceof PortOccupant.Peer peer)) {
+            findings.wrong(
+                    "mesh",
+                    "no peer answers on port %d of this host".formatted(epmdPort),
+                    "'epmesh doctor' says why");
+            return findings.all();
+        }
+        Optional<Readiness> alone = network.readiness(epmdPort).filter(it -> !it.joined());
+        if (peer.dns().isEmpty()) {
+            findings.wrong(
+                    "dns",
+                    "the peer has no DNS port: it is off, or was taken at the start",
+                    "set dns to a free ADDRESS:PORT and restart the peer");
+        } else if (alone.isPresent()) {
+            findings.wrong(
+                    "mesh",
+                    "this peer has not joined its mesh, so it lists no nodes",
+                    alone.get().reason());
+        } else {
+            answer(peer.dns().get());
+        }
+        return findings.all();
+    }
+
+    private void answer(InetSocketAddress server) {
+        List<InetAddress> addresses = network.resolveAt(server, name);
+        String nodes = name.substring(0, name.indexOf('.'));
+        if (addresses.isEmpty()) {
+            findings.wrong(
+                    "dns",
+                    "%s has no address: the mesh has no node called '%s'".formatted(name, nodes),
+                    "the first label is the part before the @ of a node's name; 'epmesh names'"
+                            + " lists them");
+            return;
+        }
+        findings.well(
+                "dns",
+                addresses.stream()
+                        .map(InetAddress::getHostAddress)
+                        .collect(Collectors.joining(", ", name + " is ", "")));
+        findings.improvable(
+                "nodes",
+                "only inet_res finds this name, in nodes with 'epmesh env'",
+                "it stands for nodes called '%s' anywhere in the mesh: give each cluster its own"
+                                .formatted(nodes)
+                        + " node name, or its own mesh");
+    }
+}

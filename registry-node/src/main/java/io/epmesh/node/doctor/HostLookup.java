@@ -1,0 +1,95 @@
+package io.epmesh.node.doctor;
+
+import io.epmesh.node.dns.DnsClient;
+import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.naming.NodeEntry;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/// Resolves the host part of a node's name, as a node on this host would. Each method returns the
+/// address that the node would go on with.
+record HostLookup(String host, Surroundings network, Diagnoses findings) {
+    private static final String STEP = "host";
+
+    /// A label that only a wildcard answers.
+    static final String NO_SUCH_LABEL = "epmesh-no-such-host";
+
+    /// @param entry what the mesh knows of the node
+    /// @param dns the name server of this host's peer
+    Optional<InetAddress> run(Optional<NodeEntry> entry, Optional<InetSocketAddress> dns) {
+        if (DnsClient.isInMeshZone(host)) {
+            return wrong(
+                    "%s lists nodes for inet_res, and is no host name".formatted(host),
+                    "use the host part that 'epmesh names' shows");
+        }
+        List<InetAddress> addresses = network.resolve(host);
+        if (addresses.isEmpty()) {
+            return byMesh(dns);
+        }
+        boolean leadsToNode =
+                entry.filter(it -> !Collections.disjoint(network.resolve(it.address()), addresses))
+                        .isPresent();
+        if (!leadsToNode && isWildcard(addresses)) {
+            return wrong(
+                    "'%s' resolves to %s only because of a wildcard in DNS, as any name there does"
+                            .formatted(host, addresses.getFirst().getHostAddress()),
+                    "give it a record in DNS or a line in the hosts file, or start the nodes with"
+                            + " -epmd_module epmesh_epmd; 'epmesh env' leaves the system's answers"
+                            + " alone");
+        }
+        return well(addresses.getFirst());
+    }
+
+    Optional<InetAddress> ofMeshHost() {
+        List<InetAddress> addresses = network.resolve(host);
+        return addresses.isEmpty()
+                ? unknown(
+                        "it is a mesh host: add the line '127.77.0.1 %s' to the hosts file"
+                                .formatted(host))
+                : well(addresses.getFirst());
+    }
+
+    private boolean isWildcard(List<InetAddress> addresses) {
+        boolean isAddress = host.matches("[0-9.]+|.*:.*");
+        String sibling = host.replaceFirst("^[^.]*", NO_SUCH_LABEL);
+        return !isAddress && !Collections.disjoint(network.resolve(sibling), addresses);
+    }
+
+    private Optional<InetAddress> byMesh(Optional<InetSocketAddress> dns) {
+        Optional<InetAddress> found =
+                dns.flatMap(server -> network.resolveAt(server, host).stream().findFirst());
+        if (found.isEmpty()) {
+            return unknown(
+                    "nodes with 'epmesh env' resolve it once it has a peer or a mapping"
+                            + (dns.isEmpty() ? ", and this host a peer with dns" : "")
+                            + "; or add it to DNS or to the hosts file, or start the nodes with"
+                            + " -epmd_module epmesh_epmd, which needs no DNS");
+        }
+        findings.improvable(
+                STEP,
+                "only the mesh knows %s, as %s".formatted(host, found.get().getHostAddress()),
+                "ordinary nodes need 'epmesh env'"
+                        + (HostAliases.isAlias(found.get())
+                                ? "; they connect through this peer, and lose the"
+                                        + " connection when it ends"
+                                : ""));
+        return found;
+    }
+
+    private Optional<InetAddress> well(InetAddress address) {
+        findings.well(STEP, "%s is %s".formatted(host, address.getHostAddress()));
+        return Optional.of(address);
+    }
+
+    private Optional<InetAddress> unknown(String advice) {
+        return wrong("'%s' does not resolve on this host".formatted(host), advice);
+    }
+
+    private Optional<InetAddress> wrong(String text, String advice) {
+        findings.wrong(STEP, text, advice);
+        return Optional.empty();
+    }
+}
