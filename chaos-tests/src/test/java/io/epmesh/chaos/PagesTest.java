@@ -3,11 +3,14 @@ package io.epmesh.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.chaos.ScriptedNameServer.Behaviour;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,9 +77,25 @@ final class PagesTest {
         for (Host host : hosts.all()) {
             RabbitMq.install(host);
         }
-        hosts.forgetNames();
-        startPeers("");
-        follow("docs/applications.md", "RabbitMQ without a list of hosts");
+        followInAnUntidyCloud(
+                Recipe.read("docs/applications.md", "RabbitMQ without a list of hosts"));
+    }
+
+    /// The hosts know no name but their own, as Debian's images have it. DNS has a reverse name for
+    /// every address, its first server is dead, and the network of h3 comes 20 s late.
+    private void followInAnUntidyCloud(Recipe recipe) throws Exception {
+        try (var dead = new ScriptedNameServer(hosts.host(2), 53, Behaviour.DEAD);
+                var cloud = new ScriptedNameServer(hosts.host(2), 54, Behaviour.HEALTHY)) {
+            for (Host host : hosts.all()) {
+                hosts.write(host, "hosts", "127.0.0.1 localhost\n127.0.1.1 " + host + "\n");
+                hosts.write(host, "resolv.conf", dead.line() + cloud.line() + "search corp.test\n");
+            }
+            hosts.cut(hosts.host(3), hosts.host(1));
+            hosts.cut(hosts.host(3), hosts.host(2));
+            startPeers("");
+            CompletableFuture.delayedExecutor(20, TimeUnit.SECONDS).execute(hosts::heal);
+            follow(recipe);
+        }
     }
 
     @Test
@@ -84,9 +103,7 @@ final class PagesTest {
         for (Host host : hosts.all()) {
             RabbitMq.installVersion4(host);
         }
-        hosts.forgetNames();
-        startPeers("");
-        follow(
+        followInAnUntidyCloud(
                 new Recipe(
                         Recipe.read("docs/applications.md", "RabbitMQ without a list of hosts")
                                 .steps()

@@ -44,7 +44,7 @@ class DocumentsTest {
                     "(?:\\w+[$>] )?(?:sudo )?(?:[A-Z_]+=\\S+ )*(?:(?:\\./)?bin/)?epmesh( .*|$)");
 
     /// What may follow the command.
-    private static final Pattern END = Pattern.compile("\\s+#.*| &$| [|>].*");
+    private static final Pattern END = Pattern.compile("\\s+#.*| &$| (&&|[|>]).*");
 
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
 
