@@ -87,16 +87,29 @@ otp_fetch_promtool() {
         otp_unpack_own prometheus prometheus
 }
 
+# Installs the missing libraries of the packages $1... It names no others: apt would upgrade them.
+otp_install_libraries() {
+    local library missing=()
+    while read -r library; do
+        dpkg -s "$library" 2>/dev/null | grep -q '^Status: .* installed' || missing+=("$library")
+    done < <(apt-cache depends "$@" | sed -n 's/^ *Depends: \(lib.*\)$/\1/p' | grep -v llvm | sort -u)
+    ((${#missing[@]} == 0)) || debian_install "${missing[@]}"
+}
+
 # PostgreSQL. Installing its package would start a server, so only its libraries are installed.
 otp_fetch_postgresql() {
-    local otp=$1 server client libraries
+    local otp=$1 server client
     [[ ! -d $otp/postgresql ]] || return 0
     server=$(apt-cache depends postgresql | grep -Eom 1 'postgresql-[0-9]+') || return
     client=${server/-/-client-}
-    mapfile -t libraries < <(apt-cache depends "$server" "$client" |
-        sed -n 's/^ *Depends: \(lib.*\)$/\1/p' | grep -v llvm | sort -u)
-    dpkg -s "${libraries[@]}" >/dev/null 2>&1 || debian_install "${libraries[@]}" || return
-    otp_unpack_own "$server $client" postgresql
+    otp_install_libraries "$server" "$client" && otp_unpack_own "$server $client" postgresql
+}
+
+# PgBouncer, in the same way.
+otp_fetch_pgbouncer() {
+    local otp=$1
+    [[ ! -d $otp/pgbouncer ]] || return 0
+    otp_install_libraries pgbouncer && otp_unpack_own pgbouncer pgbouncer
 }
 
 # RabbitMQ, with its scripts in $otp/rabbitmq/sbin. Installing its package would start it.
