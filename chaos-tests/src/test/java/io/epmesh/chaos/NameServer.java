@@ -40,11 +40,16 @@ final class NameServer {
         for (Host each : hosts.all()) {
             command.add("--host-record=%s.fleet.test,%s".formatted(each, each.address()));
             command.add("--srv-host=%s,%s.fleet.test,%d".formatted(SERVICE, each, port(each)));
-            Path etc = Path.of("/etc/netns").resolve(each.entry().network().getFileName());
-            Files.writeString(etc.resolve("resolv.conf"), "nameserver " + host.address() + "\n");
+            resolvConf(each, "nameserver " + host.address() + "\n");
         }
         process = host.process(command.toArray(String[]::new)).start();
         Await.within(Mesh.SETTLED, () -> host.run("getent", "hosts", SEED).orFail());
+    }
+
+    /// Rewrites the `/etc/resolv.conf` of a host, also for its running processes.
+    static void resolvConf(Host host, String text) throws IOException {
+        Path etc = Path.of("/etc/netns").resolve(host.entry().network().getFileName());
+        Files.writeString(etc.resolve("resolv.conf"), text);
     }
 
     /// Differs from host to host, as under a scheduler.
