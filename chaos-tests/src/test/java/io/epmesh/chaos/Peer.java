@@ -227,15 +227,20 @@ final class Peer implements AutoCloseable {
     void restartInAnotherBoot() throws IOException {
         Path bootId = host.directory().resolve("boot_id");
         Files.writeString(bootId, UUID.randomUUID() + "\n");
+        restartWith(bootId, Path.of("/proc/sys/kernel/random/boot_id"));
+    }
+
+    /// Restarts it so that it finds `file` in place of `original`.
+    void restartWith(Path file, Path original) throws IOException {
         List<String> command =
                 new ArrayList<>(
                         List.of(
                                 "sh",
                                 "-c",
                                 // the mount is private to this process, thanks to `ip netns exec`
-                                "mount --bind \"$0\" /proc/sys/kernel/random/boot_id"
-                                        + " && exec \"$@\"",
-                                bootId.toString()));
+                                "mount --bind \"$0\" \"$1\" && shift && exec \"$@\"",
+                                file.toString(),
+                                original.toString()));
         command.addAll(List.of(startCommand(host)));
         process = log(host, host.process(command.toArray(String[]::new)));
     }

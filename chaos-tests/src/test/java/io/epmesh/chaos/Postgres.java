@@ -13,6 +13,10 @@ import org.junit.jupiter.api.Assumptions;
 final class Postgres {
     static final String PASSWORD = "s3cret & 'more'";
 
+    /// PostgreSQL and PgBouncer refuse to run as root, so root gets another number.
+    static final List<String> NOT_AS_ROOT =
+            List.of("unshare", "--map-user=65534", "--map-group=65534");
+
     private final Host host;
     private final Path programs = programs();
     private final Path data;
@@ -79,6 +83,33 @@ final class Postgres {
                 .toList();
     }
 
+    /// The same through a JDBC URL, such as that of a pooler.
+    List<String> sql(String url, String statement) {
+        return run("psql", "-XAt", "-c", statement, url.substring("jdbc:".length()))
+                .lines()
+                .toList();
+    }
+
+    /// Starts a session that runs the statements and then stays open, until its input is closed.
+    Process hold(String statements) throws IOException {
+        Process session =
+                host.process(command("psql", "-X", "-h", "" + data, "postgres", "app")).start();
+        session.outputWriter().append(statements).append(";\n").flush();
+        return session;
+    }
+
+    /// Offers TLS with a new self-signed certificate for the host's name, and returns its file.
+    Path offerTls() {
+        Path certificate = data.resolve("server.crt");
+        String request =
+                "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=%s -keyout %s -out %s"
+                        .formatted(host.name(), data.resolve("server.key"), certificate);
+        host.run(request.split(" ", -1)).orFail();
+        sql("ALTER SYSTEM SET ssl = on");
+        run("pg_ctl", "reload");
+        return certificate;
+    }
+
     /// The statements that it has run.
     long statements() throws IOException {
         return Files.readAllLines(data.resolve("log")).stream()
@@ -86,18 +117,17 @@ final class Postgres {
                 .count();
     }
 
-    /// PostgreSQL refuses to run as root, so root gets another number.
     private String run(String program, String... arguments) {
-        Stream<String> start =
-                Stream.of(
-                        "env",
-                        "PGDATA=" + data,
-                        "unshare",
-                        "--map-user=65534",
-                        "--map-group=65534",
-                        "" + programs.resolve(program));
-        return host.run(Stream.concat(start, Stream.of(arguments)).toArray(String[]::new))
-                .orFail()
-                .out();
+        return host.run(command(program, arguments)).orFail().out();
+    }
+
+    private String[] command(String program, String... arguments) {
+        return Stream.of(
+                        List.of("env", "PGDATA=" + data, "PGPASSWORD=" + PASSWORD),
+                        NOT_AS_ROOT,
+                        List.of("" + programs.resolve(program)),
+                        List.of(arguments))
+                .flatMap(List::stream)
+                .toArray(String[]::new);
     }
 }

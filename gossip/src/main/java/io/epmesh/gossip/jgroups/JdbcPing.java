@@ -2,43 +2,41 @@ package io.epmesh.gossip.jgroups;
 
 import io.epmesh.gossip.JoinTarget;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.sql.Connection;
-import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import org.jgroups.Address;
 import org.jgroups.View;
 import org.jgroups.protocols.JDBC_PING2;
 import org.jgroups.protocols.PingData;
+import org.jgroups.stack.IpAddress;
+import org.jgroups.util.Util;
 
 /// `join = jdbc:postgresql://…`: JGroups' `JDBC_PING2`, with one row for each member of a [Roster].
 ///
 /// JGroups would use the database on the threads that start the channel and install views, and only
-/// log its failures. Here only [#find] uses it. No connection stays open, since a fleet would take
-/// all that a database allows.
+/// log its failures. Here only [#find] uses it, through [Transactions].
 final class JdbcPing extends JDBC_PING2 implements Source, Roster.Store {
     private static final String UNDEFINED_TABLE = "42P01";
 
     /// The errors of a peer that creates the table at the same moment as another.
     private static final Set<String> CREATED_MEANWHILE = Set.of("23505", "42P07", "42710");
 
-    private static final String TIMEOUT_SECONDS = "5";
     private static final int MAX_REMOVALS = 2_500;
-    private static final int MAX_PASSWORD_BYTES = 4_096;
 
     private final Roster roster = new Roster(this, System::nanoTime);
-    private final JoinTarget.Database database;
+    private final Transactions transactions;
     private List<PingData> rows = List.of(); // as last listed
+    private volatile String advice = DatabaseAdvice.GENERAL; // for the last failure
 
     JdbcPing(JoinTarget.Database database) {
-        this.database = database;
+        transactions = new Transactions(database);
         registerShutdownHook(false);
         setInitializeSql(
                 """
@@ -51,10 +49,10 @@ final class JdbcPing extends JDBC_PING2 implements Source, Roster.Store {
                 SET cluster = excluded.cluster, ip = excluded.ip, coord = excluded.coord
                 """);
         setDeleteSingleSql("DELETE FROM epmesh_peers WHERE address = ?");
-        // One invalid row would keep JGroups from reading any, so such rows read as port 0.
+        // JGroups cannot parse an invalid row, so such rows read as port 0.
         setSelectAllPingdataSql(
                 """
-                SELECT CASE WHEN valid THEN address ELSE 'uuid://0-0-0-0-0' END, '',
+                SELECT CASE WHEN valid THEN address ELSE 'uuid://0-0-0-0-0' END,
                     CASE WHEN valid THEN ip ELSE '0.0.0.0:0' END, coord
                 FROM (SELECT *, address ~ '^uuid://%s$' AND ip ~ '^%s$' AS valid
                     FROM epmesh_peers WHERE cluster = ? LIMIT %s) AS listed
@@ -80,6 +78,7 @@ final class JdbcPing extends JDBC_PING2 implements Source, Roster.Store {
 
     @Override
     public Found find() throws IOException {
+        advice = DatabaseAdvice.GENERAL;
         return roster.find();
     }
 
@@ -90,8 +89,7 @@ final class JdbcPing extends JDBC_PING2 implements Source, Roster.Store {
 
     @Override
     public String advice() {
-        return "check the database and join-password-file; the user must be allowed to create,"
-                + " read and write the table epmesh_peers";
+        return advice;
     }
 
     @Override
@@ -117,84 +115,79 @@ final class JdbcPing extends JDBC_PING2 implements Source, Roster.Store {
     }
 
     private List<PingData> readOrCreate() throws Exception {
+        List<PingData> all = new ArrayList<>();
         try {
-            return readFromDB(cluster_name);
+            transactions.run(connection -> all.addAll(select(connection)));
         } catch (SQLException e) {
             if (!UNDEFINED_TABLE.equals(e.getSQLState())) {
                 throw e;
             }
+            create();
         }
-        try (Connection connection = getConnection();
-                Statement create = connection.createStatement()) {
-            create.execute(initialize_sql);
+        return all;
+    }
+
+    /// JGroups' own reading would close the connection before the commit.
+    private List<PingData> select(Connection connection) throws Exception {
+        List<PingData> all = new ArrayList<>();
+        try (PreparedStatement query = connection.prepareStatement(select_all_pingdata_sql)) {
+            query.setString(1, cluster_name);
+            try (ResultSet row = query.executeQuery()) {
+                while (row.next()) {
+                    Address member = Util.addressFromString(row.getString(1));
+                    IpAddress listens = new IpAddress(row.getString(2));
+                    all.add(new PingData(member, true, "", listens).coord(row.getBoolean(3)));
+                }
+            }
+        }
+        return all;
+    }
+
+    private void create() throws Exception {
+        try {
+            transactions.run(connection -> {
+                try (Statement create = connection.createStatement()) {
+                    create.execute(initialize_sql);
+                }
+            });
         } catch (SQLException e) {
             if (!CREATED_MEANWHILE.contains(String.valueOf(e.getSQLState()))) {
                 throw e;
             }
         }
-        return List.of();
     }
 
     /// A peer that resigns writes nothing: the coordinator corrects its row.
     @Override
     public void update(List<PingData> members, Set<Address> gone) throws IOException {
         List<PingData> changed = Roster.missing(members, rows);
-        if (changed.isEmpty() && gone.isEmpty()) {
-            return;
-        }
-        try (Connection connection = getConnection()) {
-            connection.setAutoCommit(false);
-            // Each transaction locks its rows in order, so two coordinators cannot deadlock.
-            for (PingData member : changed) {
-                insert(connection, member, cluster_name);
+        List<Address> strangers = gone.stream().sorted().limit(MAX_REMOVALS).toList();
+        // Each transaction locks its rows in order, so two coordinators cannot deadlock.
+        try {
+            if (!changed.isEmpty()) {
+                transactions.run(connection -> {
+                    for (PingData member : changed) {
+                        insert(connection, member, cluster_name);
+                    }
+                });
             }
-            connection.commit();
-            for (Address stranger : gone.stream().sorted().limit(MAX_REMOVALS).toList()) {
-                delete(connection, cluster_name, stranger);
+            if (!strangers.isEmpty()) {
+                transactions.run(connection -> {
+                    for (Address stranger : strangers) {
+                        delete(connection, cluster_name, stranger);
+                    }
+                });
             }
-            connection.commit();
-        } catch (SQLException e) {
+        } catch (Exception e) {
             throw failure(e);
         }
     }
 
-    /// Parameters of the URL override these.
-    @Override
-    protected Connection getConnection() throws SQLException {
-        Properties properties = new Properties();
-        properties.setProperty("ApplicationName", "epmesh");
-        properties.setProperty("connectTimeout", TIMEOUT_SECONDS);
-        properties.setProperty("socketTimeout", TIMEOUT_SECONDS);
-        properties.setProperty("prepareThreshold", "0"); // for poolers such as PgBouncer
-        if (database.passwordFile().isPresent()) {
-            properties.setProperty("password", password(database.passwordFile().get()));
-        }
-        return DriverManager.getConnection(database.url(), properties);
-    }
-
-    /// Read for each connection, so that it can be changed while the peer runs.
-    private static String password(Path file) throws SQLException {
-        String flaw;
-        try {
-            if (!Files.isRegularFile(file)) {
-                flaw = "no such file";
-            } else if (Files.getPosixFilePermissions(file)
-                    .contains(PosixFilePermission.OTHERS_READ)) {
-                flaw = "other users can read it. Run chmod o-r on it";
-            } else if (Files.size(file) > MAX_PASSWORD_BYTES) {
-                flaw = "too large (expected: the password on one line)";
-            } else {
-                return Files.readString(file).lines().findFirst().orElse("");
-            }
-        } catch (IOException e) {
-            flaw = "the peer's user cannot read it as UTF-8 text";
-        }
-        throw new SQLException("join-password-file: %s: %s".formatted(file, flaw));
-    }
-
-    /// The driver's message often says only that the attempt failed.
-    private static IOException failure(Exception e) {
-        return new IOException(
-                e.getMessage() + (e.getCause() == null ? "" : " (" + e.getCause() + ")"), e);
+    /// The driver's message often says only that the attempt failed. The server's may have several
+    /// lines, such as a position in the statement.
+    private IOException failure(Exception e) {
+        advice = DatabaseAdvice.of(e);
+        String text = e.getMessage() + (e.getCause() == null ? "" : " (" + e.getCause() + ")");
+        return new IOException(text.replaceAll("\\s*\\n\\s*", "; "), e);
     }
 }
