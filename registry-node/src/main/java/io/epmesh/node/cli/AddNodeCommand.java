@@ -1,12 +1,13 @@
 package io.epmesh.node.cli;
 
-import java.time.Duration;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.MappingRequest;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -83,6 +84,9 @@ final class AddNodeCommand implements Command {
         FullName name = Arguments.node(node);
         PeerLocation address = Arguments.endpoint(endpoint);
         int port = address.port().orElseThrow();
+        var _ =
+                Arguments.checked(() ->
+                        new MappingRequest(name, address.host(), Optional.empty(), port, override));
         return peer.write(
                 client ->
                         "added %s at %s".formatted(name, endpoint)

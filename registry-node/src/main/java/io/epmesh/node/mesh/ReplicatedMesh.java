@@ -331,6 +331,9 @@ public final class ReplicatedMesh implements Mesh {
                 return Optional.of(peer.get().advertise().getFirst());
             }
         }
+        if (MappingRequest.isShortAddress(host.orElse(name.host()))) {
+            return Optional.empty();
+        }
         try {
             return Optional.of(InetAddress.getByName(host.orElse(name.host())).getHostAddress());
         } catch (UnknownHostException e) {

@@ -2,6 +2,7 @@ package io.epmesh.node.naming;
 
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// A mapping that a person or program wants to add.
 ///
@@ -16,11 +17,15 @@ public record MappingRequest(
         Optional<String> address,
         int port,
         boolean override) {
+    private static final Pattern SHORT_ADDRESS = Pattern.compile("[0-9]{1,10}(\\.[0-9]+){0,2}");
+
     /// Checks the values.
     ///
     /// @throws IllegalArgumentException naming the value and what is allowed
     public MappingRequest {
         host = host.map(it -> new FullName("x", it).host()); // must be valid as a host part
+        host.ifPresent(it -> refuseShortAddress("host", it));
+        address.ifPresent(it -> refuseShortAddress("address", it));
         address = address.map(MappingRequest::canonical);
         Ranges.check("port", port, 1, 0xffff);
     }
@@ -28,6 +33,23 @@ public record MappingRequest(
     /// {@return the same request with an address}
     public MappingRequest at(String resolved) {
         return new MappingRequest(node, host, Optional.of(resolved), port, override);
+    }
+
+    /// Whether a host is an IPv4 address with fewer than four numbers. Java would take `10` for
+    /// 0.0.0.10 and `10.1.8` for 10.1.0.8, but people write those only by mistake.
+    ///
+    /// @param host a name or an address
+    /// @return whether it must not be resolved
+    public static boolean isShortAddress(String host) {
+        return SHORT_ADDRESS.matcher(host).matches();
+    }
+
+    private static void refuseShortAddress(String what, String text) {
+        if (isShortAddress(text)) {
+            throw new IllegalArgumentException(
+                    "%s: '%s' is an incomplete address (expected: four numbers, as in 10.0.0.8)"
+                            .formatted(what, text));
+        }
     }
 
     private static String canonical(String address) {
