@@ -1,6 +1,7 @@
 package io.epmesh.node.cli;
 
-import io.epmesh.node.cli.MappingFile.Mistake;
+import io.epmesh.node.cli.MappingFile.Detail;
+import io.epmesh.node.cli.MappingFile.Remark;
 import io.epmesh.node.cli.MappingFile.Row;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.MappingEntry;
@@ -34,7 +35,7 @@ final class ImportPlan {
     private final Map<FullName, MappingEntry> existing = new HashMap<>();
     private final Map<FullName, Row> seen = new HashMap<>();
     private final Map<Action, List<Row>> rows = new EnumMap<>(Action.class);
-    private final List<Mistake> mistakes = new ArrayList<>();
+    private final List<Remark> mistakes = new ArrayList<>();
 
     ImportPlan(List<Row> file, List<PeerEntry> peers, List<MappingEntry> mappings) {
         for (PeerEntry peer : peers) {
@@ -56,7 +57,7 @@ final class ImportPlan {
         return rows.computeIfAbsent(action, _ -> new ArrayList<>());
     }
 
-    List<Mistake> mistakes() {
+    List<Remark> mistakes() {
         return mistakes;
     }
 
@@ -77,7 +78,7 @@ final class ImportPlan {
             String text =
                     "%s differs from line %s (expected: one mapping for a node)"
                             .formatted(node, first.place());
-            mistakes.add(new Mistake(row.place(), text));
+            mistakes.add(new Remark(row.place(), text));
         }
     }
 
@@ -96,24 +97,34 @@ final class ImportPlan {
             String text =
                     "host '%s' does not resolve here (expected: a known host, or ADDRESS:PORT)"
                             .formatted(host);
-            mistakes.add(new Mistake(row.place(), text));
-        } else if (old != null && addresses.contains(old.address()) && agree(old, request)) {
+            mistakes.add(new Remark(row.place(), text));
+        } else if (old != null && addresses.contains(old.address()) && agree(old, row)) {
             rows(Action.UNCHANGED).add(row);
         } else {
             rows(old == null ? Action.ADDED : Action.REPLACED)
-                    .add(new Row(row.place(), request.at(addresses.getFirst()), row.writer()));
+                    .add(
+                            new Row(
+                                    row.place(),
+                                    request.at(addresses.getFirst()),
+                                    row.writer(),
+                                    row.detail()));
         }
     }
 
     /// A mapping in conflict is written again, which settles it.
-    private static boolean agree(MappingEntry old, MappingRequest request) {
-        return old.host().equals(request.host())
-                && old.port() == request.port()
-                && old.override() == request.override()
-                && old.conflicts().isEmpty();
+    private static boolean agree(MappingEntry old, Row row) {
+        MappingRequest request = row.request();
+        return old.port() == request.port()
+                && old.conflicts().isEmpty()
+                && (row.detail() == Detail.ENDPOINT
+                        || (old.host().equals(request.host())
+                                && old.override() == request.override()));
     }
 
     private static List<String> resolve(String host) {
+        if (MappingRequest.isShortAddress(host)) {
+            return List.of();
+        }
         try {
             return Stream.of(InetAddress.getAllByName(host))
                     .map(InetAddress::getHostAddress)

@@ -18,17 +18,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/// The mappings and the mistakes in a file: the JSON of `mappings --format json`, or lines of `NODE
-/// [HOST:]PORT [--override]`.
-record MappingFile(List<Row> rows, List<Mistake> mistakes) {
-    private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*");
-
-    /// Spreadsheets save commas or semicolons. They and Erlang put names into quotes.
-    private static final Pattern WORD = Pattern.compile("[^\\s,;\"'\u2018-\u201f]+");
+/// The mappings in a file, its mistakes, and the rows that are not mappings. The file is the JSON
+/// of `mappings --format json`, or a [MappingList].
+record MappingFile(List<Row> rows, List<Remark> mistakes, List<Remark> skipped) {
+    /// A list may start with a bracket too, as in `[brokers]`.
+    private static final Pattern JSON = Pattern.compile("\\s*+(\\{|\\[(?!\\s*+\\p{L}))");
 
     private static final Set<String> USED =
             Set.of("node", "host", "given", "address", "port", "override", "writer");
@@ -36,53 +32,35 @@ record MappingFile(List<Row> rows, List<Mistake> mistakes) {
 
     /// @param place where it is in the file
     /// @param writer the host on which an exported mapping was added
-    record Row(String place, MappingRequest request, Optional<String> writer) {}
+    record Row(String place, MappingRequest request, Optional<String> writer, Detail detail) {}
+
+    /// How much a row says about its mapping.
+    enum Detail {
+        FULL,
+        /// The dashboard's CSV has neither the given host nor `override`.
+        ENDPOINT
+    }
 
     /// @param place `LINE`, or `LINE:COLUMN` in JSON, which may be one long line
-    record Mistake(String place, String text) {}
+    record Remark(String place, String text) {}
 
     static MappingFile parse(String text) throws IOException {
-        MappingFile file = new MappingFile(new ArrayList<>(), new ArrayList<>());
-        if (text.stripLeading().startsWith("{") || text.stripLeading().startsWith("[")) {
+        MappingFile file = new MappingFile(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        if (JSON.matcher(text).lookingAt()) {
             file.readJson(text);
         } else {
-            file.readLines(text.lines().toList());
+            new MappingList(text, file).read();
         }
         return file;
     }
 
-    private void add(String place, Function<String, Row> row) {
+    /// Reads one row, and records its mistake if it has one.
+    void attempt(String place, Runnable reading) {
         try {
-            rows.add(row.apply(place));
+            reading.run();
         } catch (IllegalArgumentException | UsageException e) {
-            mistakes.add(new Mistake(place, String.valueOf(e.getMessage())));
+            mistakes.add(new Remark(place, String.valueOf(e.getMessage())));
         }
-    }
-
-    private void readLines(List<String> lines) {
-        for (int i = 0; i < lines.size(); i++) {
-            String line = COMMENT.matcher(lines.get(i)).replaceFirst("");
-            List<String> words = WORD.matcher(line).results().map(MatchResult::group).toList();
-            if (!words.isEmpty()) {
-                add(Integer.toString(i + 1), place -> ofWords(place, words));
-            }
-        }
-    }
-
-    private static Row ofWords(String place, List<String> words) {
-        boolean override = words.getLast().equals("--override");
-        if (words.size() != (override ? 3 : 2)) {
-            throw new IllegalArgumentException(
-                    "'%.80s' (expected: NODE [HOST:]PORT [--override])"
-                            .formatted(String.join(" ", words)));
-        }
-        FullName node = FullName.parse(words.getFirst());
-        PeerLocation at = Arguments.endpoint(words.get(1));
-        int port = at.port().orElseThrow();
-        return new Row(
-                place,
-                new MappingRequest(node, at.host(), Optional.empty(), port, override),
-                Optional.empty());
     }
 
     /// Also takes the bare list, as `jq` leaves it.
@@ -105,7 +83,7 @@ record MappingFile(List<Row> rows, List<Mistake> mistakes) {
             // The parser's remarks in brackets are about itself.
             String reason = e.getOriginalMessage().replaceFirst("(?s) \\(.*", "");
             mistakes.add(
-                    new Mistake(
+                    new Remark(
                             place(
                                     Objects.requireNonNullElse(
                                             e.getLocation(), json.currentLocation())),
@@ -124,7 +102,7 @@ record MappingFile(List<Row> rows, List<Mistake> mistakes) {
             }
             json.skipChildren();
         }
-        add(start, place -> ofFields(place, fields));
+        attempt(start, () -> rows.add(ofFields(start, fields)));
     }
 
     private static Row ofFields(String place, Map<String, String> fields) {
@@ -154,7 +132,8 @@ record MappingFile(List<Row> rows, List<Mistake> mistakes) {
                         address,
                         Integer.parseInt(port),
                         Boolean.parseBoolean(override)),
-                Optional.ofNullable(fields.get("writer")));
+                Optional.ofNullable(fields.get("writer")),
+                Detail.FULL);
     }
 
     private static String checked(String field, String value, String pattern, String expected) {

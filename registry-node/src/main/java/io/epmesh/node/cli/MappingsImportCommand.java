@@ -2,7 +2,7 @@ package io.epmesh.node.cli;
 
 import io.epmesh.gossip.TextFile;
 import io.epmesh.node.cli.ImportPlan.Action;
-import io.epmesh.node.cli.MappingFile.Mistake;
+import io.epmesh.node.cli.MappingFile.Remark;
 import io.epmesh.node.cli.MappingFile.Row;
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.naming.MappingRequest;
@@ -40,8 +40,8 @@ final class MappingsImportCommand implements Command {
                         () -> dryRun = true)
                 .operand(
                         "FILE",
-                        "output of 'mappings --format json', or lines of NODE [HOST:]PORT;"
-                                + " - is standard input",
+                        "output of 'mappings --format json', lines of NODE [HOST:]PORT, or CSV with"
+                                + " a header; - is standard input",
                         text -> file = text);
     }
 
@@ -54,7 +54,9 @@ final class MappingsImportCommand implements Command {
         return peer.ask(client -> {
             client.extendDeadline();
             ImportPlan plan = new ImportPlan(parsed.rows(), client.peers(), client.mappings());
-            return plan.mistakes().isEmpty() ? carryOut(plan) : reject(plan.mistakes());
+            return plan.mistakes().isEmpty()
+                    ? carryOut(plan, parsed.skipped())
+                    : reject(plan.mistakes());
         });
     }
 
@@ -74,7 +76,7 @@ final class MappingsImportCommand implements Command {
         }
     }
 
-    private int reject(List<Mistake> mistakes) {
+    private int reject(List<Remark> mistakes) {
         mistakes.forEach(it -> complain(it.place(), it.text()));
         peer.terminal().error("nothing was imported");
         return ExitCode.USAGE;
@@ -84,7 +86,8 @@ final class MappingsImportCommand implements Command {
         peer.terminal().error("%s:%s: %s".formatted(file, place, text));
     }
 
-    private int carryOut(ImportPlan plan) throws IOException {
+    private int carryOut(ImportPlan plan, List<Remark> notMappings) throws IOException {
+        notMappings.forEach(it -> complain(it.place(), it.text()));
         for (Row row : plan.rows(Action.SKIPPED)) {
             complain(
                     row.place(),
@@ -108,7 +111,7 @@ final class MappingsImportCommand implements Command {
             plan.rows(Action.ADDED).forEach(row -> announce("add", row.request()));
             plan.rows(Action.REPLACED).forEach(row -> announce("replace", row.request()));
         }
-        summarize(plan);
+        summarize(plan, notMappings.size());
         return ExitCode.OK;
     }
 
@@ -121,11 +124,12 @@ final class MappingsImportCommand implements Command {
                                 "would %s %s at %s".formatted(verb, request.node(), endpoint)));
     }
 
-    private void summarize(ImportPlan plan) throws IOException {
+    private void summarize(ImportPlan plan, int notMappings) throws IOException {
         Map<String, Integer> counts = new LinkedHashMap<>();
         for (Action action : Action.values()) {
             counts.put(action.name().toLowerCase(Locale.ROOT), plan.rows(action).size());
         }
+        counts.merge("skipped", notMappings, Integer::sum);
         String text =
                 counts.entrySet().stream()
                         .map(it -> it.getValue() + " " + it.getKey())

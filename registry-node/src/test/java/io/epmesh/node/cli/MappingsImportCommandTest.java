@@ -120,6 +120,30 @@ class MappingsImportCommandTest {
     }
 
     @Test
+    void dashboardCsv_addsItsMappings_keepsTheirOverride_andSkipsRegistrations() throws Exception {
+        imported(peer, "a@here localhost:1 --override", 0);
+        String csv =
+                """
+                node,address,port,type,source,state,peer,creation,since,hostIs,conflicting
+                a@here,127.0.0.1,1,normal,mapping,up,,,2026-01-01T00:00:00Z,verified,true
+                a@here,127.0.0.1,0,hidden,live,up,69e5,7,2026-01-01T00:00:00Z,assumed,true
+                '-b@here,::1,2,normal,mapping,up,,,2026-01-01T00:00:00Z,verified,false
+                """;
+        assertThat(imported(peer, csv, 0))
+                .contains("list:3: skipped a@here", "1 added, 0 replaced, 1 unchanged, 1 skipped");
+        assertThat(peer.get("/api/v1/mappings")).contains("\"override\":true", "\"-b@here\"");
+    }
+
+    @Test
+    void incompleteAddress_isNotTakenForAnother_byImportOrAddNode() throws Exception {
+        assertThat(imported(peer, "a@127.1 1", 2)).contains("'127.1' does not resolve");
+        assertThat(run(peer, 2, "add-node", "a@here", "127.1:1")).contains("incomplete address");
+        // 127.0.0.1 as one number
+        assertThat(run(peer, 1, "add-node", "a@2130706433", "1")).contains("does not resolve");
+        assertThat(peer.get("/api/v1/mappings")).isEqualTo(NONE);
+    }
+
+    @Test
     void localhostOfAnotherHost_isSkipped() throws Exception {
         String json =
                 """
