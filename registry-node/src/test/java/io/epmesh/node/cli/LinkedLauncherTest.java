@@ -1,0 +1,68 @@
+package io.epmesh.node.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The launchers find their files through any kind of link. A script stands in for the virtual
+/// machine, and prints its arguments.
+@Timeout(60)
+class LinkedLauncherTest {
+    @TempDir private Path directory;
+
+    @BeforeEach
+    void install() throws IOException {
+        script("package/bin/epmesh", Files.readString(Path.of("../packaging/epmesh")));
+        script("package/bin/epmd", Files.readString(Path.of("../bin/epmd")));
+        script("package/lib/launch.sh", Files.readString(Path.of("../bin/lib/launch.sh")));
+        script("package/lib/hold-port.pl", "exec @ARGV;\n");
+        for (String program : List.of("java", "javac")) {
+            script("package/lib/runtime/bin/" + program, "#!/bin/sh\necho \"$@\"\n");
+        }
+        script("package/lib/runtime/release", "JAVA_VERSION=\"25\"\n");
+        link("bin", Path.of("package/bin"));
+        link("epmesh", Path.of("bin/epmesh"));
+        link("source", Path.of("../bin").toRealPath());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "bin/epmesh version",
+                "./epmesh version",
+                "sh epmesh version",
+                "cd bin && ./epmesh version",
+                "LISTEN_PID=$$ LISTEN_FDS=1 exec bin/epmd -systemd",
+                "JAVA_HOME=$PWD/package/lib/runtime EPMESH_APP=. source/epmesh version"
+            })
+    void launcher_throughALink_startsTheMachine(String command) throws Exception {
+        Process shell =
+                new ProcessBuilder("sh", "-c", command)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        assertThat(new String(shell.getInputStream().readAllBytes(), UTF_8)).contains(" -jar ");
+        assertThat(shell.waitFor()).isZero();
+    }
+
+    private void script(String name, String text) throws IOException {
+        Path file = directory.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private void link(String name, Path target) throws IOException {
+        Files.createSymbolicLink(directory.resolve(name), target);
+    }
+}
