@@ -43,7 +43,7 @@ public final class Epmesh {
     ///
     /// @param starter runs a peer for the command `start`
     /// @param arguments command and options
-    /// @return its exit code: 0 success, 1 "no", 2 bad usage, 3 no peer answers
+    /// @return its exit code: 0 success, 1 "no", 2 bad usage, 3 no peer answers, 70 a bug
     public static int run(Starter starter, String... arguments) {
         return run(
                 new Terminal(utf8(System.out), utf8(System.err), System.getenv()),
@@ -52,12 +52,18 @@ public final class Epmesh {
     }
 
     static int run(Terminal terminal, Starter starter, String... arguments) {
-        int code = new Epmesh(terminal, starter).run(List.of(arguments));
-        terminal.out().flush();
-        return code;
+        try {
+            return new Epmesh(terminal, starter).run(List.of(arguments));
+        } catch (Exception | Error bug) { // the JVM would exit with 1, which means "no"
+            terminal.error("internal error. Please report it with the following lines");
+            bug.printStackTrace(terminal.err());
+            return ExitCode.BUG;
+        } finally {
+            terminal.out().flush();
+        }
     }
 
-    private int run(List<String> words) {
+    private int run(List<String> words) throws Exception {
         Optional<Call> call = call(words);
         if (call.isPresent()) {
             return run(call.get());
@@ -100,7 +106,7 @@ public final class Epmesh {
         return usages;
     }
 
-    private int run(Call call) {
+    private int run(Call call) throws Exception {
         String program = PROGRAM + " " + call.name();
         Usage usage = call.command().usage();
         if (isAsked(HELP, call.words())) {
@@ -115,9 +121,6 @@ public final class Epmesh {
             return call.command().run();
         } catch (UsageException e) {
             return usage(String.valueOf(e.getMessage()), program);
-        } catch (Exception bug) {
-            bug.printStackTrace(terminal.err());
-            return ExitCode.NO;
         }
     }
 

@@ -12,5 +12,8 @@ final class ExitCode {
     /// No peer answers, or not in time to know whether a write succeeded.
     static final int NO_PEER = 3;
 
+    /// A bug in the command, or in the peer that it asked. `EX_SOFTWARE` of sysexits.h.
+    static final int BUG = 70;
+
     private ExitCode() {}
 }

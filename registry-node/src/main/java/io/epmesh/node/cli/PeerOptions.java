@@ -90,6 +90,7 @@ final class PeerOptions {
     static int exitCode(MeshClientException e) {
         return switch (e) {
             case MeshClientException.Refused _ -> ExitCode.NO;
+            case MeshClientException.Bug _ -> ExitCode.BUG;
             case MeshClientException.Unreachable _, MeshClientException.NotEpmesh _ ->
                     ExitCode.NO_PEER;
         };

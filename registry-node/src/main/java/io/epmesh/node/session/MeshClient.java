@@ -358,7 +358,7 @@ public final class MeshClient implements AutoCloseable {
         Frame frame = read();
         if (frame.type() == MessageType.ERROR) {
             Answer.Failure failure = expect(Answer.Failure.class, MeshCodec.decodeAnswer(frame));
-            throw new MeshClientException.Refused(failure.text());
+            throw MeshClientException.of(failure);
         }
         if (frame.type() != MessageType.WELCOME) {
             throw new MalformedException(
@@ -427,7 +427,7 @@ public final class MeshClient implements AutoCloseable {
                     "invalid answer from %s: %s".formatted(where, reason(e)));
         }
         if (failure.isPresent()) {
-            throw new MeshClientException.Refused(failure.get().text());
+            throw MeshClientException.of(failure.get());
         }
     }
 

@@ -8,6 +8,12 @@ public abstract sealed class MeshClientException extends Exception {
         super(message);
     }
 
+    static MeshClientException of(Answer.Failure failure) {
+        return failure.code() == ErrorCode.INTERNAL.number()
+                ? new Bug(failure.text())
+                : new Refused(failure.text());
+    }
+
     /// Nothing answers there, or not in time.
     public static final class Unreachable extends MeshClientException {
         private static final long serialVersionUID = 1;
@@ -22,6 +28,15 @@ public abstract sealed class MeshClientException extends Exception {
         private static final long serialVersionUID = 1;
 
         NotEpmesh(String message) {
+            super(message);
+        }
+    }
+
+    /// A bug in the peer kept it from answering.
+    public static final class Bug extends MeshClientException {
+        private static final long serialVersionUID = 1;
+
+        Bug(String message) {
             super(message);
         }
     }

@@ -112,7 +112,8 @@ class DocumentsTest {
     void guide_hasEveryExitCode_andNoOther() throws IOException {
         List<List<String>> rows = rows("commands.md", "Exit codes");
         assertThat(rows.stream().map(row -> Integer.parseInt(row.getFirst())))
-                .containsExactly(ExitCode.OK, ExitCode.NO, ExitCode.USAGE, ExitCode.NO_PEER);
+                .containsExactly(
+                        ExitCode.OK, ExitCode.NO, ExitCode.USAGE, ExitCode.NO_PEER, ExitCode.BUG);
     }
 
     /// Blocks must show whole commands; within a sentence a command may lack its arguments.
