@@ -36,7 +36,7 @@ record CutCommands(
 
         /// The order is accepted.
         ///
-        /// @param changes to be written together
+        /// @param changes to be written together, unless they exceed one write
         /// @param remarks what the order does not do yet
         record Write(List<MappingChange> changes, List<Remark> remarks) implements Decision {}
     }
@@ -83,7 +83,7 @@ record CutCommands(
 
     private Optional<String> tooMany(Collection<NodePair> pairs) {
         long added = pairs.stream().filter(pair -> !book.has(pair)).count();
-        return book.size() + added <= KnownCuts.LIMIT
+        return added == 0 || book.size() + added <= KnownCuts.LIMIT
                 ? Optional.empty()
                 : Optional.of(
                         "cuts: %d new, %d already in the mesh (expected: at most %d in total)"

@@ -248,9 +248,31 @@ public final class MeshCuts implements AutoCloseable {
                     when none.isEmpty() ->
                     CompletableFuture.completedFuture(new CutResult.Done(remarks));
             case Decision.Write(List<MappingChange> changes, List<Remark> remarks) ->
-                    write.apply(changes.stream().limit(Limits.CHANGES).toList())
+                    writeFrom(0, changes)
                             .thenApplyAsync(outcome -> result(outcome, remarks), this::runAnyway);
         };
+    }
+
+    /// Writes in parts. A fix can exceed one write, after peers gave cuts while they were apart.
+    private CompletionStage<WriteOutcome> writeFrom(int first, List<MappingChange> changes) {
+        int end = Math.min(first + Limits.CHANGES, changes.size());
+        return write.apply(changes.subList(first, end))
+                .thenCompose(outcome ->
+                        switch (outcome) {
+                            case WriteOutcome.Done _ when end < changes.size() ->
+                                    writeFrom(end, changes);
+                            case WriteOutcome.Refused(String reason) when first > 0 ->
+                                    partly(first, changes.size(), reason);
+                            case WriteOutcome _ -> CompletableFuture.completedFuture(outcome);
+                        });
+    }
+
+    /// Not a refusal, which would say that nothing has changed.
+    private static CompletionStage<WriteOutcome> partly(int done, int all, String reason) {
+        return CompletableFuture.completedFuture(
+                new WriteOutcome.Unknown(
+                        "only %d of %d pairs were changed (%s). Repeat the order for the rest"
+                                .formatted(done, all, reason)));
     }
 
     private static CutResult result(WriteOutcome outcome, List<Remark> remarks) {

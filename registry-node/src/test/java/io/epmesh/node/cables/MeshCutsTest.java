@@ -3,6 +3,8 @@ package io.epmesh.node.cables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.Changes;
+import io.epmesh.gossip.Limits;
+import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.Await;
 import io.epmesh.node.cuts.CableEntry;
@@ -250,6 +252,22 @@ class MeshCutsTest {
         assertThat(outcome(cuts.cables()).cuts().size()).isEqualTo(9_990);
         done(cuts.fix(Optional.empty()));
         assertThat(outcome(cuts.cables()).cuts().size()).isZero();
+    }
+
+    /// Peers that were apart can each have given as many cuts as the limit allows.
+    @Test
+    void fix_moreCutsThanOneWriteHolds_opensAll() {
+        List<MappingChange> many =
+                IntStream.rangeClosed(0, Limits.CHANGES + 1)
+                        .mapToObj(i -> request(i).changes("h1").getFirst())
+                        .toList();
+        outcome(replication.running().write(many.subList(0, 2)));
+        outcome(replication.running().write(many.subList(2, many.size())));
+        Await.until("all are known", () -> cuts.orders().size() == many.size());
+
+        done(fix("a@h1", "n0@h2"));
+        done(cuts.fix(Optional.empty()));
+        assertThat(cuts.orders().size()).isZero();
     }
 
     @Test
