@@ -173,7 +173,7 @@ public final class Daemon {
         this.standby = new StandbyRelay(sources);
         this.adoption =
                 new RestartRecovery(
-                        configuration.dataDir(),
+                        configuration,
                         nodes,
                         handshake,
                         configuration.epmd().registrations()::contains,

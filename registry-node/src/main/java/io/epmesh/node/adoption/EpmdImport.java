@@ -46,7 +46,7 @@ public final class EpmdImport {
                 }
                 case Takeover.Found.Foreign(String reason) -> refuse(reason);
                 case Takeover.Found.Epmd(List<RecordedNode> nodes) -> {
-                    int code = write(configuration.dataDir(), nodes);
+                    int code = write(configuration, nodes);
                     if (code == 0) {
                         new KeptPort(configuration).keepAddresses();
                     }
@@ -58,11 +58,12 @@ public final class EpmdImport {
         }
     }
 
-    private static int write(Path directory, List<RecordedNode> nodes) {
+    private static int write(Configuration configuration, List<RecordedNode> nodes) {
+        Path directory = configuration.dataDir();
         try {
             Files.createDirectories(directory);
             try (FileChannel _ = DataDirectory.lock(directory);
-                    RegistrationLog log = RestartRecovery.log(directory)) {
+                    RegistrationLog log = RestartRecovery.log(configuration)) {
                 nodes.forEach(log::put);
             }
         } catch (DataDirectory.InUseException | IOException e) {

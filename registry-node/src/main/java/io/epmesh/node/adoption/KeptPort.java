@@ -116,12 +116,19 @@ public final class KeptPort {
 
     /// Whether the peer has served this port before, and `takeover` is not set either way.
     public boolean mayReclaim() {
+        int port = configuration.epmd().port();
+        return configuration.isDefault(ConfigurationKey.TAKEOVER)
+                && port != 0
+                && port == lastServed();
+    }
+
+    /// The port that the peer has served last; 0 if that is unknown.
+    int lastServed() {
         try {
-            return configuration.isDefault(ConfigurationKey.TAKEOVER)
-                    && read(portFile).equals(Optional.of("" + configuration.epmd().port()));
-        } catch (IOException e) {
+            return read(portFile).map(Integer::parseInt).orElse(0);
+        } catch (IOException | NumberFormatException e) {
             LOG.log(Level.WARNING, "cannot read {0}: {1}", portFile, e.toString());
-            return false;
+            return 0;
         }
     }
 

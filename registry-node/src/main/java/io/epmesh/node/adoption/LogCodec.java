@@ -29,12 +29,14 @@ import java.util.OptionalLong;
 ///        | Extra: length 16, bytes | said name: text | said host: text |
 /// freed: | 3 8 | name: text |
 /// floor: | 4 8 | creation 32 |
+/// port:  | 5 8 | EPMD port 16 |
 /// ```
 final class LogCodec {
     private static final int BOOT = 1;
     private static final int HELD = 2;
     private static final int FREED = 3;
     private static final int FLOOR = 4;
+    private static final int PORT = 5;
     private static final int SOCKET_KNOWN = 1;
     private static final int SAID = 2;
 
@@ -64,6 +66,10 @@ final class LogCodec {
             case LogRecord.Floor(long creation) -> {
                 out.writeByte(FLOOR);
                 out.writeInt((int) creation);
+            }
+            case LogRecord.Port(int port) -> {
+                out.writeByte(PORT);
+                out.writeShort(port);
             }
         }
     }
@@ -108,6 +114,7 @@ final class LogCodec {
                 case HELD -> Optional.of(new LogRecord.Held(held(in)));
                 case FREED -> Optional.of(new LogRecord.Freed(new NodeName(text(in))));
                 case FLOOR -> Optional.of(new LogRecord.Floor(u32(in)));
+                case PORT -> Optional.of(new LogRecord.Port(u16(in)));
                 default -> Optional.empty();
             };
         } catch (BufferUnderflowException | IllegalArgumentException | UnknownHostException e) {

@@ -7,6 +7,9 @@ sealed interface LogRecord {
     /// What follows belongs to this boot of the kernel. Earlier registrations are void.
     record Boot(String id) implements LogRecord {}
 
+    /// The registrations were made at this EPMD port; 0 if the system chose the port.
+    record Port(int port) implements LogRecord {}
+
     /// The node is registered. Replaces earlier records of the name.
     record Held(RecordedNode node) implements LogRecord {}
 

@@ -33,6 +33,9 @@ public final class RegistrationLog implements AutoCloseable {
     /// Invariant: what a reader of the file finds, unless `broken`. Oldest registration first.
     private final Map<NodeName, RecordedNode> nodes = new LinkedHashMap<>();
 
+    /// The EPMD port of the registrations; 0 if the log does not say.
+    private int port;
+
     private long floor;
     private long compactAt = COMPACT_BYTES;
 
@@ -71,6 +74,28 @@ public final class RegistrationLog implements AutoCloseable {
         return new RegistrationLog(file, null, boot);
     }
 
+    /// Makes this the log of an EPMD port, and forgets registrations that were made at another.
+    /// Their nodes may be alive, but they belong to the epmd at that port.
+    ///
+    /// @param wanted 0 for any free one
+    /// @param served the port that counts if the log names none; 0 if that is unknown too
+    void usePort(int wanted, int served) {
+        int before = port != 0 ? port : served;
+        if (before != 0 && before != wanted && !nodes.isEmpty()) {
+            LOG.log(
+                    Level.INFO,
+                    "registrations: dropped {0} that were made at epmd-port {1}. If that port is"
+                            + " still in use, give each port its own data-dir",
+                    nodes.size(),
+                    Integer.toString(before));
+            nodes.clear();
+            change(new LogRecord.Boot(boot));
+        }
+        if (port != wanted) {
+            change(new LogRecord.Port(wanted));
+        }
+    }
+
     /// Writes the file again if a write has failed.
     void repair() {
         if (broken) {
@@ -99,6 +124,7 @@ public final class RegistrationLog implements AutoCloseable {
     private void apply(LogRecord entry) {
         switch (entry) {
             case LogRecord.Boot _ -> {}
+            case LogRecord.Port(int number) -> port = number;
             case LogRecord.Held(RecordedNode node) -> {
                 RecordedNode before = nodes.put(node.name(), node);
                 if (before != null && before.creation() != node.creation()) {
@@ -164,6 +190,7 @@ public final class RegistrationLog implements AutoCloseable {
         Consumer<LogRecord> add = entry -> records.add(LogCodec.encode(entry));
         add.accept(new LogRecord.Floor(floor));
         add.accept(new LogRecord.Boot(boot));
+        add.accept(new LogRecord.Port(port));
         nodes.values().forEach(node -> add.accept(new LogRecord.Held(node)));
         attempt(journal -> {
             journal.rewrite(records);

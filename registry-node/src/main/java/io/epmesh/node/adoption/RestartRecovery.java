@@ -5,6 +5,7 @@ import io.epmesh.epmd.Directory;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.Registration;
+import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.kernel.KernelBoot;
 import io.epmesh.node.kernel.ListeningSockets;
@@ -59,7 +60,7 @@ public final class RestartRecovery implements AutoCloseable {
     /// @param mayRegister whether a source on another host may register nodes here
     /// @param onBug called when a broken invariant has stopped it: the peer must stop too
     public RestartRecovery(
-            Path dataDir,
+            Configuration configuration,
             LocalNodes nodes,
             DistributionHandshake handshake,
             Predicate<InetAddress> mayRegister,
@@ -68,7 +69,7 @@ public final class RestartRecovery implements AutoCloseable {
         this.mayRegister = mayRegister;
         this.onBug = onBug;
         this.prover = new Prover(handshake, ListeningSockets::read, OwnAddresses::contains);
-        RegistrationLog log = open(dataDir);
+        RegistrationLog log = open(configuration);
         this.remembered = log.nodes();
         this.creationFloor = log.creationFloor();
         this.recorder =
@@ -77,21 +78,28 @@ public final class RestartRecovery implements AutoCloseable {
         this.adopted = adoptedNodes(List.of());
     }
 
-    private static RegistrationLog open(Path dataDir) {
+    private static RegistrationLog open(Configuration configuration) {
         try {
-            return log(dataDir);
+            return log(configuration);
         } catch (IOException e) {
             LOG.log(
                     Level.ERROR,
                     "registrations: cannot be saved ({0}): a restart would lose them",
                     e.toString());
-            return RegistrationLog.unopened(dataDir.resolve(FILE), KernelBoot.id());
+            return RegistrationLog.unopened(file(configuration), KernelBoot.id());
         }
     }
 
-    /// Opens the registration log of a data directory. Nobody else may have it open.
-    static RegistrationLog log(Path dataDir) throws IOException {
-        return RegistrationLog.open(dataDir.resolve(FILE), KernelBoot.id());
+    /// Opens the registration log of a data directory, for the configured EPMD port. Nobody else
+    /// may have it open.
+    static RegistrationLog log(Configuration configuration) throws IOException {
+        RegistrationLog log = RegistrationLog.open(file(configuration), KernelBoot.id());
+        log.usePort(configuration.epmd().port(), new KeptPort(configuration).lastServed());
+        return log;
+    }
+
+    private static Path file(Configuration configuration) {
+        return configuration.dataDir().resolve(FILE);
     }
 
     /// An upper bound of all creations handed out.

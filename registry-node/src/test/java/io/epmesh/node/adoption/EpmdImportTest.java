@@ -52,7 +52,7 @@ class EpmdImportTest {
             } finally {
                 epmd.destroyForcibly();
             }
-            try (RegistrationLog log = RestartRecovery.log(directory)) {
+            try (RegistrationLog log = RestartRecovery.log(configuration(port, Map.of()))) {
                 assertThat(log.nodes())
                         .singleElement()
                         .satisfies(recorded -> {
@@ -60,6 +60,9 @@ class EpmdImportTest {
                             assertThat(recorded.info().port()).isEqualTo(node.getLocalPort());
                             assertThat(recorded.socket()).isPresent();
                         });
+            }
+            try (RegistrationLog log = RestartRecovery.log(configuration(port - 1, Map.of()))) {
+                assertThat(log.nodes()).as("at another port").isEmpty();
             }
         }
     }
@@ -104,13 +107,17 @@ class EpmdImportTest {
     }
 
     private int run(int port, Map<ConfigurationKey, String> more) throws Exception {
+        return EpmdImport.run(configuration(port, more));
+    }
+
+    private Configuration configuration(int port, Map<ConfigurationKey, String> more)
+            throws Exception {
         Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
         flags.putAll(more);
         flags.put(ConfigurationKey.EPMD_PORT, Integer.toString(port));
         flags.put(ConfigurationKey.DATA_DIR, directory.toString());
-        return EpmdImport.run(
-                Configuration.of(
-                        Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of())));
+        return Configuration.of(
+                Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
     }
 
     private static EpmdClient client(int port) {

@@ -62,6 +62,7 @@ class LogCodecTest {
         check(new LogRecord.Boot("1-2"), "01 0003 312d32");
         check(new LogRecord.Freed(new NodeName("å")), "03 0002 c3a5");
         check(new LogRecord.Floor(0xffffffffL), "04 ffffffff");
+        check(new LogRecord.Port(0xfffe), "05 fffe");
     }
 
     @Test
