@@ -9,6 +9,7 @@ import io.epmesh.node.naming.Glob;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
@@ -29,18 +30,18 @@ final class Api {
 
     private final Mesh mesh;
     private final CableOrders orders;
-    private final MappingWrites mappings;
+    private final MappingResource mappings;
     private final Health health;
 
     Api(Mesh mesh, Health health) {
         this.mesh = mesh;
         this.orders = new CableOrders(mesh);
-        this.mappings = new MappingWrites(mesh);
+        this.mappings = new MappingResource(mesh);
         this.health = health;
     }
 
     /// @param body of a POST or PUT; otherwise empty
-    CompletionStage<Reply> answer(HttpMethod method, String uri, String body) {
+    CompletionStage<Reply> answer(HttpMethod method, String uri, HttpHeaders headers, String body) {
         try {
             QueryStringDecoder query = new QueryStringDecoder(uri);
             String path = query.path();
@@ -61,8 +62,8 @@ final class Api {
             }
             check(query.parameters());
             return switch (method.name()) {
-                case "PUT" -> mappings.put(path, body);
-                case "DELETE" -> mappings.delete(path);
+                case "PUT" -> mappings.put(path, headers, body);
+                case "DELETE" -> mappings.delete(path, headers);
                 default -> orders.post(path, body);
             };
         } catch (IllegalArgumentException e) {
@@ -77,8 +78,8 @@ final class Api {
     }
 
     private static List<String> methods(String path) {
-        if (MappingWrites.isResource(path)) {
-            return List.of("PUT", "DELETE");
+        if (MappingResource.isResource(path)) {
+            return List.of("GET", "PUT", "DELETE");
         }
         return List.of(CableOrders.isResource(path) ? "POST" : "GET");
     }
@@ -97,7 +98,7 @@ final class Api {
                     true;
             default ->
                     CableOrders.isResource(path)
-                            || MappingWrites.isResource(path)
+                            || MappingResource.isResource(path)
                             || Page.has(path)
                             || (path.startsWith(NODES) && path.length() > NODES.length());
         };
@@ -111,6 +112,9 @@ final class Api {
             check(query, "mesh");
         } else {
             check(query);
+        }
+        if (MappingResource.isResource(path)) {
+            return done(mappings.get(path));
         }
         return switch (path) {
             case "/livez" -> done(Reply.ok(out -> MeshJson.flag(out, "live", true)));

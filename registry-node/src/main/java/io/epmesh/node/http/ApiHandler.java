@@ -143,7 +143,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         String body = request.content().toString(StandardCharsets.UTF_8);
-        api.answer(method, request.uri(), body)
+        api.answer(method, request.uri(), request.headers(), body)
                 .whenComplete((reply, failure) ->
                         ctx.executor()
                                 .execute(() ->

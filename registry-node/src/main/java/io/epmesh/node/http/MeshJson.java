@@ -37,6 +37,13 @@ public final class MeshJson {
         }
     }
 
+    /// Writes one mapping.
+    static void mapping(OutputStream out, MappingEntry mapping) throws IOException {
+        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+            mapping(json, mapping);
+        }
+    }
+
     /// Writes `{"peers":[…]}`.
     public static void peers(OutputStream out, List<PeerEntry> peers) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(out)) {

@@ -5,6 +5,7 @@ import io.epmesh.gossip.MappingChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /// The replicated changes that add or remove a mapping on this host. They never touch the
@@ -27,6 +28,14 @@ public final class MappingChanges {
                 MappingChange.remove(NodeMapping.key(node, table.hostsHere().getFirst())),
                 table.mappingsOf(node),
                 writer -> table.hostsHere().contains(writer) || !isInMesh(writer, table));
+    }
+
+    /// {@return the mapping that a put on this host would replace}
+    public static Optional<MappingEntry> replaced(FullName node, NameTable table) {
+        return table.mappingsOf(node).values().stream()
+                .filter(it ->
+                        !node.isOfSpeaker() || table.hostsHere().contains(it.writer().orElse("")))
+                .findFirst();
     }
 
     private static boolean isInMesh(String host, NameTable table) {

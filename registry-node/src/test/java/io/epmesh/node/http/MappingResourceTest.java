@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class MappingWritesTest {
+class MappingResourceTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final String ALLOWED = "X-Epmesh: 1\r\nAuthorization: Bearer " + TOKEN;
 
@@ -51,7 +51,7 @@ class MappingWritesTest {
                     PUT    | a@h1 | {'port':65536}       | 400 | port: 65536
                     PUT    | a@h1 | {'port':9,'host':1}  | 400 | host (expected
                     PUT    | a@h1 | {'port':9,'hots':''} | 400 | field: hots
-                    POST   | a@h1 | {'port':9}           | 405 | PUT or DELETE
+                    POST   | a@h1 | {'port':9}           | 405 | GET or PUT or DELETE
                     """)
     void badRequest_isExplained(String method, String node, String body, int status, String text)
             throws IOException {

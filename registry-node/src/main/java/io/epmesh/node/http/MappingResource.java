@@ -1,0 +1,115 @@
+package io.epmesh.node.http;
+
+import io.epmesh.node.mesh.Mesh;
+import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.MappingChanges;
+import io.epmesh.node.naming.MappingEntry;
+import io.epmesh.node.naming.MappingRequest;
+import io.epmesh.node.naming.WriteResult;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/// Reads, adds and removes single mappings. Thread-safe.
+final class MappingResource {
+    private static final String PREFIX = "/api/v1/mappings/";
+    private static final CompletableFuture<Void> IDLE = CompletableFuture.completedFuture(null);
+
+    /// Starts writes. The previous one ends on the gossip thread, which must stay free.
+    private static final Executor WRITER = Thread.ofVirtual().name("http-mapping")::start;
+
+    private final Mesh mesh;
+
+    /// For each name that is being written: completes when its newest write has ended.
+    private final Map<FullName, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
+
+    MappingResource(Mesh mesh) {
+        this.mesh = mesh;
+    }
+
+    /// Whether a path is one of these.
+    static boolean isResource(String path) {
+        return path.startsWith(PREFIX);
+    }
+
+    /// @throws IllegalArgumentException if the name is not valid
+    Reply get(String path) {
+        FullName node = node(path);
+        return find(node)
+                .map(mapping -> Reply.ok(out -> MeshJson.mapping(out, mapping)))
+                .orElseGet(() ->
+                        Reply.error(
+                                HttpResponseStatus.NOT_FOUND,
+                                node + " (expected: a node with a mapping)"));
+    }
+
+    /// @throws IllegalArgumentException if the name, a condition or the body is not valid
+    CompletionStage<Reply> put(String path, HttpHeaders headers, String text) {
+        OrderBody body = OrderBody.parse(text, Set.of("host", "port", "override"));
+        Optional<String> host =
+                body.has("host") ? Optional.of(body.text("host", "")) : Optional.empty();
+        MappingRequest request =
+                new MappingRequest(
+                        node(path),
+                        host,
+                        Optional.empty(),
+                        body.port("port"),
+                        body.flag("override"));
+        return inTurn(request.node(), Precondition.of(headers), () -> mesh.addMapping(request));
+    }
+
+    /// @throws IllegalArgumentException if the name or a condition is not valid
+    CompletionStage<Reply> delete(String path, HttpHeaders headers) {
+        FullName node = node(path);
+        return inTurn(node, Precondition.of(headers), () -> mesh.removeMapping(node.toString()));
+    }
+
+    /// Waits for earlier writes of the name, so that none comes between a check and its write.
+    private CompletionStage<Reply> inTurn(
+            FullName node, Precondition condition, Supplier<CompletionStage<WriteResult>> write) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        return Objects.requireNonNullElse(newest.put(node, ended), IDLE)
+                .thenComposeAsync(_ -> checked(node, condition, write), WRITER)
+                .whenComplete((_, _) -> {
+                    newest.remove(node, ended);
+                    ended.complete(null);
+                });
+    }
+
+    private CompletionStage<Reply> checked(
+            FullName node, Precondition condition, Supplier<CompletionStage<WriteResult>> write) {
+        Optional<String> objection = condition.objection(find(node).isPresent());
+        if (objection.isPresent()) {
+            String text = "the mapping of %s %s".formatted(node, objection.get());
+            return CompletableFuture.completedStage(
+                    Reply.error(HttpResponseStatus.PRECONDITION_FAILED, text));
+        }
+        return write.get().thenApply(MappingResource::reply);
+    }
+
+    private Optional<MappingEntry> find(FullName node) {
+        return MappingChanges.replaced(node, mesh.history().table());
+    }
+
+    private static FullName node(String path) {
+        return FullName.parse(path.substring(PREFIX.length()));
+    }
+
+    private static Reply reply(WriteResult result) {
+        return switch (result) {
+            case WriteResult.Done _ ->
+                    Reply.ok(out -> MeshJson.texts(out, Map.of("result", "done")));
+            case WriteResult.Refused(String reason) ->
+                    Reply.error(HttpResponseStatus.CONFLICT, reason);
+            case WriteResult.Unknown(String reason) -> Reply.unknown(reason);
+        };
+    }
+}
