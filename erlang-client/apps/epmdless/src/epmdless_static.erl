@@ -1,5 +1,5 @@
-%% epmdless's epmd module with one port for every node: ERL_DIST_PORT, or else -erl_epmd_port.
-%% Without either it works like epmesh_epmd.
+%% epmdless's epmd module with one port for every node: ERL_DIST_PORT, or else the kernel's
+%% erl_epmd_node_listen_port or -erl_epmd_port. Without any it works like epmesh_epmd.
 -module(epmdless_static).
 
 -export([start_link/0, register_node/2, register_node/3, listen_port_please/2]).

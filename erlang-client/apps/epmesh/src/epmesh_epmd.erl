@@ -79,11 +79,20 @@ family(inet_tcp) -> inet;
 family(inet6_tcp) -> inet6;
 family(Family) -> Family.
 
-%% With -erl_epmd_port a node starts whatever epmd says, as with erl_epmd.
+%% A node with a fixed port starts whatever epmd says, as with erl_epmd.
 on_taken() ->
-    case init:get_argument(erl_epmd_port) of
-        {ok, _} -> start;
-        error -> fail
+    case {init:get_argument(erl_epmd_port), node_listen_port()} of
+        {error, undefined} -> fail;
+        _ -> start
+    end.
+
+%% The new spelling of -erl_epmd_port. The erl_epmd of older releases does not know it.
+-spec node_listen_port() -> {ok, inet:port_number()} | undefined.
+node_listen_port() ->
+    case application:get_env(kernel, erl_epmd_node_listen_port) of
+        {ok, Port} when is_integer(Port), Port >= 0, Port =< 65535 -> {ok, Port};
+        {ok, Other} -> error({bad_port, erl_epmd_node_listen_port, Other});
+        undefined -> undefined
     end.
 
 %% Before OTP 23 the kernel does not accept -1, and has only three creations.
@@ -98,7 +107,10 @@ own_creation() ->
 -spec listen_port_please(name(), host()) -> {ok, inet:port_number()}.
 listen_port_please(Name, Host) ->
     _ = remember_host(Name, Host),
-    erl_epmd:listen_port_please(Name, Host).
+    case {erl_epmd:listen_port_please(Name, Host), node_listen_port()} of
+        {Given, undefined} -> Given;
+        {_, Fixed} -> Fixed
+    end.
 
 remember_host(Name, Host) ->
     case {epmesh_text:to_binary(Name), whereis(epmesh_sup)} of
@@ -228,11 +240,13 @@ port_please(Name, Host, Timeout) ->
     end.
 
 plain_port(Name, Host, Timeout) ->
-    case epmesh_text:to_binary(Name) of
-        {ok, Short} ->
+    case {epmesh_text:to_binary(Name), node_listen_port()} of
+        {{ok, _}, {ok, Port}} when Port > 0 ->
+            {port, Port, 6};
+        {{ok, Short}, _} ->
             Ask = fun() -> erl_epmd:port_please(binary_to_list(Short), plain(Host), ?PORT_MS) end,
             within(min(Timeout, ?PORT_MS), Ask);
-        error ->
+        {error, _} ->
             {error, {bad_name, Name}}
     end.
 

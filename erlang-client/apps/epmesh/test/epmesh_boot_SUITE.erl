@@ -17,6 +17,7 @@ all() ->
         epmd_listens_lookupsAreAsErlEpmds,
         epmd_hasTheName_nodeFails,
         epmd_hasTheName_nodeWithPortOfItsOwnStarts,
+        nodeListenPort_isTheOtherSpellingOfErlEpmdPort,
         epmd_restarts_nodeRegistersAgain,
         epmd_stays_itIsToldOnceWhatItDoesNotKnow,
         peer_replacesEpmd_stockNodeFindsIt,
@@ -129,6 +130,19 @@ epmd_hasTheName_nodeWithPortOfItsOwnStarts(Config) ->
             []
         )
     ),
+    epmesh_world:stop_epmd(Epmd).
+
+%% The node starts although its name is taken, listens at the port, and expects others there.
+nodeListenPort_isTheOtherSpellingOfErlEpmdPort(Config) ->
+    Port = epmesh_world:free_port(),
+    Epmd = epmesh_world:c_epmd(Port),
+    _ = starts_in_time(Config, Port),
+    Own = integer_to_list(epmesh_world:free_port()),
+    Check =
+        "{ok, _} = gen_tcp:connect({127, 0, 0, 1}, " ++ Own ++ ", []),"
+        "{port, " ++ Own ++ ", _} = epmesh_epmd:port_please(b, {127, 0, 0, 1}), halt().",
+    Flags = ["-kernel", "erl_epmd_node_listen_port", Own, "-sname", "a@localhost", "-eval", Check],
+    ?assertEqual({0, <<>>}, epmesh_world:erl(Port, epmesh_world:flags() ++ Flags, [])),
     epmesh_world:stop_epmd(Epmd).
 
 epmd_restarts_nodeRegistersAgain(Config) ->
