@@ -11,7 +11,7 @@ licenses_of() {
     jgroups-*) echo "Apache-2.0, the JGroups project" ;;
     netty-common-*) echo "Apache-2.0, the Netty project; contains JCTools, Apache-2.0" ;;
     netty-tcnative-boringssl-*) echo "Apache-2.0, the Netty project; contains BoringSSL and APR" ;;
-    netty-*) echo "Apache-2.0, the Netty project" ;;
+    netty-*) echo "Apache-2.0, the Netty project; see netty/NOTICE.txt for parts by others" ;;
     pcollections-*) echo "MIT, Copyright 2008 Harold Cooper, 2015 The pcollections Authors" ;;
     postgresql-*) echo "BSD-2-Clause, the PostgreSQL Global Development Group and OnGres" ;;
     *) return 1 ;;
@@ -32,6 +32,9 @@ licenses_make() {
     mkdir "$texts"
     cp -RL --no-preserve=mode "$1/lib/runtime/legal" "$texts/java"
     [[ ! -r $JAVA_HOME/NOTICE ]] || install -m 644 "$JAVA_HOME/NOTICE" "$texts/java/"
+    # Netty's jars lack its NOTICE, and the terms of the code that it has taken from others. These
+    # are copies from its repository, to be renewed with the version of Netty.
+    cp -R --no-preserve=mode "${root:?}/packaging/licenses/netty" "$texts/netty"
     # PCollections' jar lacks its text. The terms are the same for all who use that licence.
     sed -n '/^Permission is hereby granted/,/SOFTWARE\.$/p' "$texts/java/java.base/siphash.md" \
         >"$texts/MIT"
