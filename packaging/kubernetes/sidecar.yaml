@@ -52,6 +52,9 @@ spec:
             - {name: EPMESH_JOIN, value: "dns:app"}
             - {name: EPMESH_DATA_DIR, value: /var/lib/epmesh}
             - {name: EPMESH_LOG_FORMAT, value: json}
+            # The pod's address ends with it, so its names must go at once too. A preStop hook would
+            # be too early: it runs while the application is still stopping.
+            - {name: EPMESH_LEAVE_ON_STOP, value: "true"}
           ports:
             - {name: epmd, containerPort: 4369}
             - {name: gossip, containerPort: 4370}
@@ -70,10 +73,6 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 3
-          # The pod's address ends with it, so its names must go at once too.
-          lifecycle:
-            preStop:
-              exec: {command: [epmesh, leave]}
           # Resident: about 100 MiB at rest; at most a heap of 256 MiB, and the rest of the process.
           # No CPU limit: a throttled peer looks dead to the others.
           resources:

@@ -25,11 +25,26 @@ final class MeshMembershipTest {
             Await.within(
                     PROMPT, () -> Mesh.checkLookup(mesh.host(1), "rabbit@h2", OptionalInt.empty()));
             Await.within(SETTLED, () -> assertThat(mesh.peer(2).isRunning()).isFalse());
-            assertThat(mesh.host(1).api("peers").having("id"))
-                    .extracting(peer -> peer.text("state"))
-                    .containsExactlyInAnyOrder("up", "left");
+            checkStates(mesh.host(1), "up", "left");
             assertThat(mesh.host(1).epmesh("status").exit()).isZero();
         }
+    }
+
+    @Test
+    void stop_withLeaveOnStop_isALeave() throws Exception {
+        try (Hosts hosts = Hosts.start(2);
+                Peer _ = Peer.first(hosts.host(1));
+                Peer second = Peer.start(hosts.host(2), "join = h1\nleave-on-stop = true")) {
+            Await.within(START, () -> checkStates(hosts.host(1), "up", "up"));
+            second.stop();
+            Await.within(PROMPT, () -> checkStates(hosts.host(1), "up", "left"));
+        }
+    }
+
+    private static void checkStates(Host host, String... states) {
+        assertThat(host.api("peers").having("id"))
+                .extracting(peer -> peer.text("state"))
+                .containsExactlyInAnyOrder(states);
     }
 
     @Test

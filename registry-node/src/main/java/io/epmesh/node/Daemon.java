@@ -255,7 +255,8 @@ public final class Daemon {
             close(List.of(epmd.get()));
             return 1;
         }
-        lifetime.stopOnSignal();
+        lifetime.onSignal(
+                configuration.leavesOnStop() ? () -> lifetime.leave(mesh) : lifetime::stop);
         epmd.get().ready();
         replication.start();
         adoption.start(epmd.get(), scheduler);

@@ -1,6 +1,8 @@
 package io.epmesh.node;
 
 import io.epmesh.node.log.DaemonLog;
+import io.epmesh.node.mesh.Mesh;
+import io.epmesh.node.naming.WriteResult;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -12,6 +14,9 @@ final class Lifetime {
 
     /// How long a signal waits for the peer to close its parts.
     private static final long CLOSE_SECONDS = 8;
+
+    /// How much of that time leaving the mesh may take.
+    private static final long LEAVE_SECONDS = 3;
 
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -32,12 +37,29 @@ final class Lifetime {
         exitCode.complete(70);
     }
 
-    /// Stops the peer on a signal. The JVM exits when the hook returns.
-    void stopOnSignal() {
+    /// Leaves the mesh, which stops the peer once the others are told. Stops it in any case.
+    void leave(Mesh mesh) {
+        if (exitCode.isDone()) {
+            return; // not a signal: the JVM runs its hooks at every exit
+        }
+        LOG.log(Level.INFO, "leave-on-stop: leaving the mesh");
+        var _ = exitCode.completeOnTimeout(0, LEAVE_SECONDS, TimeUnit.SECONDS);
+        mesh.leave()
+                .thenAccept(result -> {
+                    if (!(result instanceof WriteResult.Done)) {
+                        LOG.log(Level.WARNING, "leave-on-stop: could not leave: {0}", result);
+                    }
+                });
+    }
+
+    /// Ends the peer on a signal. The JVM exits when the hook returns.
+    ///
+    /// @param end stops the peer, at once or soon
+    void onSignal(Runnable end) {
         try {
             Runtime.getRuntime()
                     .addShutdownHook(
-                            Thread.ofPlatform().name("shutdown").unstarted(this::stopAndWait));
+                            Thread.ofPlatform().name("shutdown").unstarted(() -> endAndWait(end)));
         } catch (IllegalStateException _) {
             stop(); // the signal came first
         }
@@ -51,8 +73,8 @@ final class Lifetime {
         return code;
     }
 
-    private void stopAndWait() {
-        stop();
+    private void endAndWait(Runnable end) {
+        end.run();
         try {
             if (!closed.await(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 LOG.log(Level.WARNING, "did not shut down within {0} s", CLOSE_SECONDS);

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /// @param takeover whether to replace an epmd that has the port, and to keep its names
 /// @param host this host's names and addresses
 /// @param gossip how peers find and reach each other
+/// @param leavesOnStop whether a signal makes the peer leave the mesh before it ends
 /// @param operatorFile has the token for writes; empty: any user of this host may write
 /// @param dataDir absolute path of the data directory
 /// @param http where the HTTP interface listens; empty: it is off
@@ -35,6 +36,7 @@ public record Configuration(
         boolean takeover,
         Host host,
         Gossip gossip,
+        boolean leavesOnStop,
         Optional<Path> operatorFile,
         Path dataDir,
         Optional<InetSocketAddress> http,
@@ -175,6 +177,7 @@ public record Configuration(
                 takeover,
                 there,
                 gossip.at(address),
+                leavesOnStop,
                 operatorFile,
                 dataDir,
                 http,

@@ -34,6 +34,7 @@ public enum ConfigurationKey {
     JOIN_PASSWORD_FILE("FILE", null, "the password for a database in join"),
     KEY_FILE("FILE", null, "the mesh's shared key, made by 'epmesh keys new'"),
     INSECURE_GOSSIP("BOOLEAN", null, "allow gossip in clear text beyond loopback"),
+    LEAVE_ON_STOP("BOOLEAN", null, "leave the mesh on SIGTERM, for hosts that never come back"),
     OPERATOR_FILE(
             "FILE", null, "file with the operator token; none: any user of this host may write"),
     DATA_DIR("DIRECTORY", null, "identity, journal and registrations of this peer"),

@@ -59,6 +59,7 @@ final class ConfigurationReader {
                 value(ConfigurationKey.TAKEOVER, "false", Syntax.BOOLEAN),
                 new Configuration.Host(names, advertise),
                 gossip,
+                value(ConfigurationKey.LEAVE_ON_STOP, "false", Syntax.BOOLEAN),
                 file(ConfigurationKey.OPERATOR_FILE),
                 directory(ConfigurationKey.DATA_DIR, facts.stateDir()),
                 loopbackPort(ConfigurationKey.HTTP, Configuration.HTTP_PORT),

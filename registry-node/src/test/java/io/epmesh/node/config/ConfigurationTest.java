@@ -57,6 +57,7 @@ class ConfigurationTest {
         defaults.put(ConfigurationKey.JOIN_PASSWORD_FILE, "none");
         defaults.put(ConfigurationKey.KEY_FILE, "none");
         defaults.put(ConfigurationKey.INSECURE_GOSSIP, "false");
+        defaults.put(ConfigurationKey.LEAVE_ON_STOP, "false");
         defaults.put(ConfigurationKey.OPERATOR_FILE, "none");
         defaults.put(ConfigurationKey.DATA_DIR, "/state/epmesh");
         defaults.put(ConfigurationKey.HTTP, "127.0.0.1:4371");
@@ -109,6 +110,7 @@ class ConfigurationTest {
                                         List.of(),
                                         Optional.empty(),
                                         false),
+                                false,
                                 Optional.empty(),
                                 Path.of("/state/epmesh"),
                                 Optional.of(new InetSocketAddress(address("127.0.0.1"), 4371)),
@@ -148,6 +150,7 @@ class ConfigurationTest {
                         join = h2, h3:99, [2001:db8::3]:98, dns:peers.test, multicast
                         key-file = /etc/epmesh/mesh.pem
                         insecure-gossip = true
+                        leave-on-stop = true
                         operator-file = /etc/epmesh/operator
                         join-password-file = /etc/epmesh/database
                         data-dir = /var/tmp/../tmp/peer
@@ -200,6 +203,7 @@ class ConfigurationTest {
                                         new JoinTarget.Multicast(4370)),
                                 Optional.of(Path.of("/etc/epmesh/mesh.pem")),
                                 true));
+        assertThat(configuration.leavesOnStop()).isTrue();
         assertThat(configuration.operatorFile()).contains(Path.of("/etc/epmesh/operator"));
         assertThat(configuration.dataDir()).isEqualTo(Path.of("/var/tmp/peer"));
         assertThat(configuration.http()).contains(new InetSocketAddress(address("::1"), 0));

@@ -152,6 +152,14 @@ final class KubernetesManifestsTest {
         assertThat(Manifests.at(peer, "securityContext.capabilities.add")).isEmpty();
     }
 
+    /// The kubelet runs the hooks of all containers at once, but signals a sidecar last.
+    @Test
+    void sidecar_leavesOnItsSignal_notInAHook() throws Exception {
+        JsonObject peer = peer(DIRECTORY.resolve("sidecar.yaml"));
+        assertThat(Manifests.at(peer, "lifecycle.preStop")).isEmpty();
+        assertThat(environment(peer)).containsEntry("EPMESH_LEAVE_ON_STOP", "true");
+    }
+
     private static JsonObject named(Path file, String kind) throws IOException {
         return Manifests.parse(Files.readString(file)).stream()
                 .filter(it -> kind.equals(text(it, "kind")))
