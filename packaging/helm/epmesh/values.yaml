@@ -1,3 +1,9 @@
+# false installs nothing. It has no default, which would override the tags of a parent chart.
+#enabled: true
+
+# The name of all objects. Empty: RELEASE, or RELEASE-epmesh in a subchart.
+fullnameOverride: ""
+
 image:
   # Where you pushed the image of packaging/docker/Dockerfile.
   repository: registry.example.org/epmesh
@@ -31,6 +37,8 @@ resources:
 
 # Without its peer, the nodes of a machine cannot be found.
 priorityClassName: system-node-critical
+# Adds a ResourceQuota that admits this class in the namespace: true, false, or auto (on GKE).
+priorityQuota: auto
 tolerations: []
 nodeSelector: {}
 podAnnotations: {}

@@ -41,6 +41,28 @@ kubernetes_protect_kernel() {
     done
 }
 
+# Prints the rules of a strict cluster: a namespace is restricted unless a label says otherwise, and
+# the system's priority classes need a quota, as on GKE.
+kubernetes_admission() {
+    cat <<EOF
+apiVersion: apiserver.config.k8s.io/v1
+kind: AdmissionConfiguration
+plugins:
+  - name: PodSecurity
+    configuration:
+      apiVersion: pod-security.admission.config.k8s.io/v1
+      kind: PodSecurityConfiguration
+      defaults: {enforce: restricted}
+  - name: ResourceQuota
+    configuration:
+      apiVersion: apiserver.config.k8s.io/v1
+      kind: ResourceQuotaConfiguration
+      limitedResources:
+        - resource: pods
+          matchScopes: [{scopeName: PriorityClass, operator: In, values: [system-node-critical]}]
+EOF
+}
+
 kubernetes_control_plane() {
     local token
     token=$(openssl rand -hex 16)
@@ -64,11 +86,13 @@ EOF
     }
 }
 EOF
+    kubernetes_admission >"$work/admission.yaml"
     daemon etcd etcd --data-dir /run/etcd
     daemon apiserver kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir "$work/tls" \
         --advertise-address "$control" --token-auth-file "$work/tokens" \
         --service-account-{key,signing-key}-file="$work/accounts.pem" \
         --service-account-issuer test --service-cluster-ip-range 10.216.0.0/24 \
+        --admission-control-config-file "$work/admission.yaml" \
         --kubelet-preferred-address-types InternalIP
     eventually "the API server answers" kubectl get --raw /readyz
     local options=(--kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0)

@@ -1,5 +1,24 @@
+{{/* Empty if the chart is switched off. It is on if the value is missing. */}}
+{{- define "epmesh.enabled" -}}
+{{ if ne (toString .Values.enabled) "false" }}true{{ end }}
+{{- end }}
+
+{{/*
+The name of all objects, which is also the label of the pods. In a subchart the release's name
+belongs to the application. Changing this rule replaces all peers of an installed release at once.
+*/}}
+{{- define "epmesh.name" -}}
+{{- if .Values.fullnameOverride }}
+{{- .Values.fullnameOverride }}
+{{- else if and (contains "/charts/" .Template.BasePath) (ne .Release.Name .Chart.Name) }}
+{{- print .Release.Name "-" .Chart.Name | lower | replace "_" "-" | trunc 63 | trimSuffix "-" }}
+{{- else }}
+{{- .Release.Name }}
+{{- end }}
+{{- end }}
+
 {{- define "epmesh.labels" -}}
-{app.kubernetes.io/name: {{ .Release.Name | quote }}}
+{app.kubernetes.io/name: {{ include "epmesh.name" . | quote }}}
 {{- end }}
 
 {{- define "epmesh.image" -}}
@@ -18,7 +37,7 @@
   "gossip-port" "4370"
   "gossip-address" "$(POD_IP)"
   "key-file" (print "/etc/epmesh/" .Values.key.file)
-  "join" (print "dns:" .Release.Name)
+  "join" (print "dns:" (include "epmesh.name" .))
   "data-dir" "/var/lib/epmesh" }}
 {{- range $key, $value := .Values.config }}
 {{- /* YAML reads a bare off as false. */}}

@@ -1,8 +1,9 @@
+{{- if include "epmesh.enabled" . -}}
 {{- $config := include "epmesh.config" . | fromYaml -}}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
-  name: {{ .Release.Name | quote }}
+  name: {{ include "epmesh.name" . | quote }}
   labels: {{ include "epmesh.labels" . }}
 spec:
   selector:
@@ -96,3 +97,4 @@ spec:
           hostPath: {path: {{ quote .Values.hostPath }}, type: DirectoryOrCreate}
         - name: key
           secret: {secretName: {{ quote .Values.key.secretName }}, defaultMode: 0440}
+{{- end }}

@@ -1,8 +1,8 @@
-{{- if .Values.podMonitor.enabled -}}
+{{- if and (include "epmesh.enabled" .) .Values.podMonitor.enabled -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ .Release.Name | quote }}
+  name: {{ include "epmesh.name" . | quote }}
   labels: {{- merge (include "epmesh.labels" . | fromYaml) .Values.podMonitor.labels | toYaml | nindent 4 }}
 spec:
   selector:

@@ -1,8 +1,9 @@
+{{- if include "epmesh.enabled" . -}}
 {{- $config := include "epmesh.config" . | fromYaml -}}
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name | quote }}
+  name: {{ include "epmesh.name" . | quote }}
   labels: {{ include "epmesh.labels" . }}
 spec:
   # Headless: its name resolves to all hosts that have a peer, including those that are not ready
@@ -12,3 +13,4 @@ spec:
   selector: {{ include "epmesh.labels" . }}
   ports:
     - {name: gossip, port: {{ get $config "gossip-port" | int }}, targetPort: gossip}
+{{- end }}

@@ -9,9 +9,11 @@ import com.google.gson.JsonObject;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class HelmChartTest {
     private static final Path HELM = Path.of("../target/otp/helm/bin/helm");
     private static final Path PACKAGING = Path.of("../packaging");
+    private static final Path CHART = PACKAGING.resolve("helm/epmesh");
 
     @Test
     void plainManifest_isMadeFromTheChart() throws Exception {
@@ -64,18 +67,70 @@ final class HelmChartTest {
         assertThat(render(values, 1)).contains(message);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "shop, '', shop-epmesh",
+        "shop, 'epmesh: {enabled: true, fullnameOverride: shop}', shop",
+        "epmesh, '', epmesh"
+    })
+    void subchart_leavesTheReleasesNameToTheApplication(
+            String release, String values, String name, @TempDir Path parent) throws Exception {
+        Files.writeString(
+                parent.resolve("Chart.yaml"), "{apiVersion: v2, name: shop, version: 1.0.0}");
+        Path charts = Files.createDirectory(parent.resolve("charts"));
+        Files.createSymbolicLink(charts.resolve("epmesh"), CHART.toRealPath());
+        String output = helm(values, 0, release, parent.toString());
+        List<JsonObject> objects = Manifests.parse(output.substring(output.indexOf("---")));
+
+        assertThat(texts(objects, "metadata.name")).containsExactly(name, name);
+        assertThat(objects.stream().flatMap(it -> Manifests.at(it, "spec.selector")))
+                .allMatch(it -> it.toString().contains("name\":\"" + name + "\""));
+        assertThat(texts(objects, "spec.template.spec.containers.env.value"))
+                .contains("dns:" + name);
+    }
+
+    @Test
+    void notEnabled_rendersNothing() throws Exception {
+        String values =
+                """
+                enabled: false
+                priorityQuota: true
+                podMonitor: {enabled: true}
+                prometheusRule: {enabled: true}
+                """;
+        assertThat(render(values, 0)).isBlank();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "v1.33.5-gke.1, shop, '', true",
+        "v1.33.5-gke.1, kube-system, '', false",
+        "v1.33.5-gke.1, shop, 'priorityQuota: false', false",
+        "v1.33.5, shop, 'priorityQuota: true', true"
+    })
+    void priorityClass_getsAQuotaWhereItNeedsOne(
+            String version, String namespace, String values, boolean hasQuota) throws Exception {
+        String chart = CHART.toString();
+        String output = helm(values, 0, "x", chart, "--kube-version", version, "-n", namespace);
+        String[] classes = hasQuota ? new String[] {"system-node-critical"} : new String[0];
+        assertThat(texts(Manifests.parse(output), "spec.scopeSelector.matchExpressions.values"))
+                .containsExactly(classes);
+    }
+
     private static Stream<String> texts(List<JsonObject> objects, String path) {
         return objects.stream().flatMap(it -> Manifests.at(it, path)).map(JsonElement::getAsString);
     }
 
     private static String render(String values, int exitCode) throws Exception {
+        return helm(values, exitCode, "epmesh", CHART.toString());
+    }
+
+    private static String helm(String values, int exitCode, String... arguments) throws Exception {
         assumeTrue(
                 Files.isExecutable(HELM), "needs Helm, which bin/verify fetches with micromamba");
-        String chart = PACKAGING.resolve("helm/epmesh").toString();
-        Process helm =
-                new ProcessBuilder(HELM.toString(), "template", "epmesh", chart, "--values", "-")
-                        .redirectErrorStream(true)
-                        .start();
+        List<String> command = new ArrayList<>(List.of(HELM.toString(), "template", "--values=-"));
+        command.addAll(List.of(arguments));
+        Process helm = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (OutputStream in = helm.getOutputStream()) {
             in.write(values.getBytes(UTF_8));
         }
