@@ -2,6 +2,7 @@ package io.epmesh.node.dns;
 
 import io.epmesh.node.naming.FullName;
 import io.netty.util.NetUtil;
+
 import java.net.InetAddress;
 import java.util.Locale;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.regex.Pattern;
 /// Converts between host names, addresses and names in DNS.
 final class DomainNames {
     private static final int MAX_LENGTH = 253;
-    private static final Pattern VALID = Pattern.compile("[\\w-]{1,63}(\\.[\\w-]{1,63})*");
+    private static final int MAX_LABEL_LENGTH = 63;
     private static final Pattern NUMERIC = Pattern.compile("(?i)((\\d++|0x[0-9a-f]*+)(\\.|$))++");
     private static final Pattern REVERSE_V4 =
             Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.in-addr\\.arpa");
@@ -23,17 +24,25 @@ final class DomainNames {
         return name.toLowerCase(Locale.ROOT);
     }
 
-    /// Whether a text is a name that DNS can carry, and not an address.
+    /// Whether a text is a name that DNS can carry, and not an address. It runs for each host of
+    /// the mesh, so it uses no pattern.
     static boolean isValid(String name) {
-        return name.length() <= MAX_LENGTH
-                && VALID.matcher(name).matches()
-                && literal(name).isEmpty();
+        int label = 0;
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            boolean fits = c < 0x80 && (Character.isLetterOrDigit(c) || c == '-' || c == '_');
+            if (c == '.' ? label == 0 : !fits || label == MAX_LABEL_LENGTH) {
+                return false;
+            }
+            label = c == '.' ? 0 : label + 1;
+        }
+        return label > 0 && name.length() <= MAX_LENGTH && !NetUtil.isValidIpV4Address(name);
     }
 
     /// Whether other hosts can look a host part up. Resolvers read `10` and `0x7f.1` as addresses.
     static boolean isHostName(String name) {
         return isValid(name)
-                && !NUMERIC.matcher(name).matches()
+                && !(Character.isDigit(name.charAt(0)) && NUMERIC.matcher(name).matches())
                 && !new FullName("any", lower(name)).isOfSpeaker();
     }
 

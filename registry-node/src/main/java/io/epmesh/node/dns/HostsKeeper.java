@@ -6,6 +6,11 @@ import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.NameTable;
 import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.node.tasks.TaskThread;
+
+import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
@@ -19,9 +24,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
 
 /// Keeps the hosts file in step with the mesh and with the system's resolver. The thread
 /// `resolver-files` owns the mutable fields; any thread may call [#changed] and read [#state].
@@ -29,8 +31,10 @@ final class HostsKeeper {
     /// Changes within this time share one selection.
     private static final long PAUSE_MILLIS = 50;
 
-    /// A selection walks all hosts, so each this many of them add a millisecond to the pause.
-    private static final int HOSTS_PER_MILLI = 20;
+    /// A selection walks all hosts. With many, the pause is this many times as long as it took.
+    private static final int REST_FACTOR = 10;
+
+    private static final long MAX_PAUSE_MILLIS = 5_000;
 
     /// Checks that may start in each [#PAUSE_MILLIS]. A burst could make the name server drop the
     /// queries of applications.
@@ -70,6 +74,7 @@ final class HostsKeeper {
     private final BackgroundChecks checks;
     private final AtomicBoolean isUpdateDue = new AtomicBoolean();
     private volatile State state = State.of(HostsFile.EMPTY);
+    private volatile long restsUntil = System.nanoTime();
 
     /// Null before the first update.
     private @Nullable NameHistory followed;
@@ -111,7 +116,8 @@ final class HostsKeeper {
     /// The table has changed.
     void changed() {
         if (isUpdateDue.compareAndSet(false, true)) {
-            long pause = PAUSE_MILLIS + state.nodes().size() / HOSTS_PER_MILLI;
+            long rest = TimeUnit.NANOSECONDS.toMillis(restsUntil - System.nanoTime());
+            long pause = Math.clamp(rest, PAUSE_MILLIS, MAX_PAUSE_MILLIS);
             var _ = thread.schedule(this::update, pause, TimeUnit.MILLISECONDS);
         }
     }
@@ -132,9 +138,12 @@ final class HostsKeeper {
         update();
     }
 
+    /// While thousands of checks wait for their start, their results are taken at each tick.
     private void checked() {
         isStale = true;
-        changed();
+        if (!areStartsDue) {
+            changed();
+        }
     }
 
     @SuppressWarnings("ReferenceEquality") // unchanged parts are shared, and equals would walk them
@@ -184,11 +193,14 @@ final class HostsKeeper {
 
     private void select(NameTable table) {
         HostsSelection.Input input = new HostsSelection.Input(table, nodes, isAbsent(), excluded);
+        long start = System.nanoTime();
         checks.beginRound();
         HostsSelection.Result selection =
                 new HostsSelection(input, state.selection().file(), checks::result, mapped)
                         .select();
         checks.endRound();
+        long end = System.nanoTime();
+        restsUntil = end + REST_FACTOR * (end - start);
         writer.accept(selection.file().text());
         state = new State(selection, nodes, table.descriptions());
     }
