@@ -6,10 +6,13 @@ import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.PeerEntry;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
+
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 final class WaitCommand implements Command {
     private final PeerOptions peer;
@@ -83,12 +86,15 @@ final class WaitCommand implements Command {
         if (told.isPresent()) {
             return told.get();
         }
+        List<PeerEntry> up =
+                client.peers().stream().filter(it -> it.state() == PeerEntry.State.UP).toList();
+        Set<String> itself = new HashSet<>(Set.of(Syntax.NONE));
+        up.forEach(it -> itself.addAll(it.hosts()));
         boolean joined =
-                client.peers().stream()
-                                .anyMatch(it -> !it.self() && it.state() == PeerEntry.State.UP)
+                up.size() > 1
                         || client.settings().stream()
                                 .anyMatch(it ->
-                                        it.key().equals("join") && it.value().equals(Syntax.NONE));
+                                        it.key().equals("join") && itself.contains(it.value()));
         return new Readiness(joined, List.of(), false, 0);
     }
 }
