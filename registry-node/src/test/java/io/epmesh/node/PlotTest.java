@@ -1,0 +1,27 @@
+package io.epmesh.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/// Checks that the plot of `docs/performance.md` shows the figures of that page.
+final class PlotTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+    @Test
+    void plot_drawnAgain_isUnchanged() throws Exception {
+        Process plot =
+                new ProcessBuilder(ROOT.resolve("bin/plot").toString())
+                        .redirectErrorStream(true)
+                        .start();
+        String drawn = new String(plot.getInputStream().readAllBytes(), UTF_8);
+
+        assertThat(plot.waitFor()).as(drawn).isZero();
+        assertThat(Files.readString(ROOT.resolve("docs/performance.svg")))
+                .as("run bin/plot > docs/performance.svg")
+                .isEqualTo(drawn);
+    }
+}
