@@ -21,15 +21,8 @@ record RabbitMq(Host host, Process process) {
 
     /// Starts `rabbit@HOST`; [#awaitStart] waits until it is up.
     static RabbitMq launch(Host host) throws IOException {
-        return launch(host, "");
-    }
-
-    /// Starts one with a configuration.
-    ///
-    /// @param configuration its `rabbitmq.conf`
-    static RabbitMq launch(Host host, String configuration) throws IOException {
         Path home = prepare(host);
-        Files.writeString(home.resolve("rabbitmq.conf"), configuration);
+        Files.writeString(home.resolve("rabbitmq.conf"), "");
         ProcessBuilder builder = command(host, "rabbitmq-server");
         return new RabbitMq(
                 host,

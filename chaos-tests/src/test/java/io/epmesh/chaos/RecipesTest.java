@@ -4,8 +4,6 @@ import static io.epmesh.chaos.Mesh.SETTLED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,14 +53,9 @@ final class RecipesTest {
 
     @Test
     void rabbitMq() throws Exception {
-        RabbitMq.assumeThere();
-        Recipe recipe = Recipe.read(PAGE, "RabbitMQ");
-        List<RabbitMq> brokers = new ArrayList<>();
         for (Host host : hosts.all()) {
-            RabbitMq.install(host);
-            brokers.add(RabbitMq.launch(host, recipe.file("rabbitmq.conf")));
+            RabbitMq.installVersion4(host);
         }
-        brokers.forEach(RabbitMq::awaitStart);
-        run.follow(recipe);
+        run.follow(Recipe.read(PAGE, "RabbitMQ"));
     }
 }
