@@ -44,8 +44,10 @@ EOF
 
 # Fetches missing suites. One that is not available is left out, and its tests are skipped.
 otp_fetch() {
-    local otp=$1 suite
+    local otp suite
     [[ -r $otp_keyring ]] && command -v dpkg-deb >/dev/null || return 0
+    # apt looks for a relative path under its own directories, such as /etc/apt.
+    otp=$(mkdir -p "$1" && cd "$1" && pwd -P) || return
     mkdir -p "$otp"/apt/{state/lists/partial,cache/archives/partial}
     : >"$otp/apt/status"
     for suite in $otp_suites; do
