@@ -35,6 +35,7 @@
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
     <doclint>all/protected</doclint>
+    <test.jvm.options>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</test.jvm.options>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -56,6 +57,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <pcollections.version>5.0.0</pcollections.version>
     <slf4j.version>2.0.17</slf4j.version>
+    <surefire.version>3.5.4</surefire.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
 
@@ -296,11 +298,28 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>${surefire.version}</version>
           <configuration>
+            <excludedGroups>integration</excludedGroups>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</argLine>
+            <argLine>${test.jvm.options}</argLine>
+          </configuration>
+        </plugin>
+        <plugin>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>${surefire.version}</version>
+          <configuration>
+            <!-- The tag selects a test, not the name of its class. -->
+            <groups>integration</groups>
+            <includes>
+              <include>**/*Test.java</include>
+            </includes>
+            <!-- The same class path as Surefire's, instead of the module's jar. -->
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+            <useModulePath>false</useModulePath>
+            <trimStackTrace>false</trimStackTrace>
+            <argLine>${test.jvm.options}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -371,6 +390,17 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <executions>
@@ -384,4 +414,20 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- -Dtest=NAME selects integration tests too. Failsafe would otherwise run all of them. -->
+    <profile>
+      <id>selected-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.test>${test}</it.test>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -82,9 +82,17 @@
           </compilerArgs>
         </configuration>
       </plugin>
+      <!-- Failsafe runs every test of this module, with or without the tag. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <skipTests>true</skipTests>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <groups combine.self="override"/>
           <!-- A class often waits, for what is to be noticed; each has hosts of its own. -->
           <forkCount>2</forkCount>
           <systemPropertyVariables>

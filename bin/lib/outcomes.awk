@@ -1,4 +1,4 @@
-# Reads XML reports of Surefire, EUnit or Common Test, and prints one line for each test:
+# Reads XML reports of Surefire, Failsafe, EUnit or Common Test, and prints one line for each test:
 #   passed, failed or skipped <tab> class.test <tab> reason
 # A record is a tag and the text after it. The content of CDATA is text, whatever it looks like.
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Tests access for sources on other hosts, over real sockets. They run in a network namespace
 /// where programs may use any address in 198.51.100.0/24, though no interface has one.
 @Timeout(120)
+@Tag("integration")
 class AccessTest {
     private static final String FAR = "ip route add local 198.51.100.0/24 dev lo";
     private static final InetAddress ASKS = InetAddress.ofLiteral("198.51.100.1");

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +125,7 @@ class ActivationTest {
     }
 
     /// The manager holds the socket, so the next peer answers clients that connected in the gap.
+    @Tag("integration")
     @Test
     void peer_killed_answersThoseThatCameInTheGap() throws Exception {
         try (StandInManager manager = new StandInManager("4", peer(), Map.of())) {
@@ -140,6 +142,7 @@ class ActivationTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void peer_dualStackSocket_takesMappedAddressesForLocal() throws Exception {
         try (StandInManager manager = new StandInManager("6", peer(), Map.of())) {

@@ -9,6 +9,7 @@ import java.net.SocketException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Tests hosts with IPv4, IPv6 or both, some without a loopback address. Each is a namespace with
 /// 192.0.2.1, 192.0.2.2, 2001:db8::1 and 2001:db8::2, or those of its only family.
 @Timeout(240)
+@Tag("integration")
 class AddressFamiliesTest {
     private static final String FOUR =
             "ip addr add 192.0.2.1/32 dev lo; ip addr add 192.0.2.2/32 dev lo;";

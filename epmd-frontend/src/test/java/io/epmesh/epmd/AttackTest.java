@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -44,6 +45,7 @@ class AttackTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void strangers_thatStaySilent_haveTheirShareAndNoMore() throws Exception {
         int share = EpmdLimits.DEFAULTS.unidentifiedPerSource();
@@ -112,6 +114,7 @@ class AttackTest {
     }
 
     /// The C program exits when it runs out of descriptors, and loses all registrations.
+    @Tag("integration")
     @Test
     void server_withFewOpenFiles_keepsItsNodesAndAnswers() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/bin/prlimit")), "skipped: needs prlimit");

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 /// client can observe, on epmesh, and on the C program so that the table stays true. Tests such as
 /// `ClaimsTest` and `PendingConnectionsTest` cover the others.
 @Timeout(240)
+@Tag("integration")
 class DeviationTest {
     private static final String ALIVE_X = "000e 78 9999 4d 00 0006 0005 0001 78 0000";
     private static final String REFUSED = "760100000063";

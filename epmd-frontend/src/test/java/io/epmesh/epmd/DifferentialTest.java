@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares the C program and epmesh on `-Depmd.differential.requests=N` random requests (about a
 /// third malformed) from `-Depmd.differential.seed=S`. A failure names seed, step and bytes.
+@Tag("integration")
 class DifferentialTest {
     private static final int REQUESTS = Integer.getInteger("epmd.differential.requests", 4_000);
     private static final long SEED = Long.getLong("epmd.differential.seed", 1);

@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Starts real peers with `bin/epmd`, as `erl` does. It runs the last build of `bin/epmesh`,
 /// because the peer is built after this module.
 @Timeout(480)
+@Tag("integration")
 class EpmdDaemonTest {
     private static final String REGISTERED =
             "{ok, [{_, _}]} = erl_epmd:names(), io:format(\"registered\"), halt().";

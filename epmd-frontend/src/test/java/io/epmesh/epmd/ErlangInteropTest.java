@@ -16,11 +16,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Runs Erlang's own programs against the server: the `epmd` command and real nodes.
 @Timeout(240)
+@Tag("integration")
 class ErlangInteropTest {
     private record Outcome(int code, String text) {}
 

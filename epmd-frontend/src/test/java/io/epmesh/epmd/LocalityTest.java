@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -114,6 +115,7 @@ class LocalityTest {
         assertThat(counters.statistics().replies()).isEqualTo(2);
     }
 
+    @Tag("integration")
     @Test
     void isLocal_anyOwnAddress_isWhateverItConnectedTo() throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,7 @@ class MetricsTest {
                 .isSubsetOf(told());
     }
 
+    @Tag("integration")
     @Test
     void alertsAndMetrics_passPromtool() throws Exception {
         assumeTrue(promtool("--version") == 0, "promtool is not installed (prometheus)");

@@ -19,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks the source tree for what no compiler checks, after TigerBeetle's `tidy.zig`.
@@ -93,6 +94,7 @@ final class TidyTest {
     }
 
     /// Finding out whether tests catch them takes minutes, and is left to `bin/mutants`.
+    @Tag("integration")
     @Test
     void mutants_apply() throws Exception {
         List<Path> patches;

@@ -31,10 +31,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests cables between two relays with mutual TLS.
+@Tag("integration")
 class TunnelTest {
     private static final Treatment CUT =
             new Treatment.Carry(new Passage.Stalled(), new Passage.Stalled());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,6 +54,7 @@ class ScenarioTest {
         }
     }
 
+    @Tag("integration")
     @ParameterizedTest
     @MethodSource("names")
     void scenario_underManySeeds_ends(String name) {

@@ -15,11 +15,13 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A handful of seeds; `bin/simulate` runs thousands, and `bin/mutants` shows that faults in the
 /// core are found.
 class SeedRunTest {
+    @Tag("integration")
     @Test
     void campaign_fewSeeds_holds() throws InterruptedException, ExecutionException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

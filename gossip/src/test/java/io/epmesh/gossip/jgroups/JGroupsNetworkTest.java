@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -115,6 +116,7 @@ class JGroupsNetworkTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void kill_ofAProcess_isSuspected() throws Exception {
         try (TestPeer one = TestPeer.start(1);
@@ -127,6 +129,7 @@ class JGroupsNetworkTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void restart_afterKill_isReachedAsItsNewIncarnation() throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();

@@ -22,10 +22,12 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The three steps of `docs/operations.md`, on three peers that keep talking.
+@Tag("integration")
 class KeyRotationTest {
     private static final int PEERS = 3;
     private static final long TALK_MILLIS = 10;

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,6 +91,7 @@ class ReachTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void join_thatFails_namesTheStep() throws Exception {
         Optional<Path> key = key("ours");

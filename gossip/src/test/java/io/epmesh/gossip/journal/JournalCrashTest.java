@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real processes that are killed while they write, and a real disk that is full.
 @Timeout(300)
+@Tag("integration")
 class JournalCrashTest {
     private static final int KILLS = Integer.getInteger("epmesh.journalKills", 8);
     private static final int PER_REWRITE = 40;

@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The journal used to be replaced only when no local write was under way. Several clients that
 /// wrote without pause left no such moment, and it grew until no start could read it.
+@Tag("integration")
 class BusyJournalTest {
     private static final int CLIENTS = 3;
     private static final int WRITES = 8;

@@ -21,11 +21,13 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /// The entries of the largest owner allowed reach a newcomer over sockets, in a single copy.
+@Tag("integration")
 class LargeStateTest {
     private static final int ENTRIES = 16_000;
     private static final PeerId FULL = new PeerId(1, 1);

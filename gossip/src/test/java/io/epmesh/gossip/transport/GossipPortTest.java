@@ -26,6 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -229,6 +230,7 @@ class GossipPortTest {
     }
 
     /// On a busy host handshakes take too long. To begin another one at once makes it busier.
+    @Tag("integration")
     @Test
     void connection_endedBeforeItsHandshake_isNotReopenedAtOnce(@TempDir Path directory)
             throws Exception {
@@ -246,6 +248,7 @@ class GossipPortTest {
     }
 
     /// Hosts that started together gave up two of three handshakes after 5 s, and began them again.
+    @Tag("integration")
     @Test
     void handshake_afterOneTimedOut_getsMoreTime(@TempDir Path directory) throws Exception {
         Path key = directory.resolve("mesh.key");
@@ -330,6 +333,7 @@ class GossipPortTest {
         assertThat(told.next()).isEqualTo("refused");
     }
 
+    @Tag("integration")
     @Test
     void silentStrangers_anyNumber_doNotDelayAPeer() throws Exception {
         Duration enough = Duration.ofSeconds(1);

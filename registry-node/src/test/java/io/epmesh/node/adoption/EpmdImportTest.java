@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -37,6 +38,7 @@ class EpmdImportTest {
 
     @TempDir private Path directory;
 
+    @Tag("integration")
     @Test
     void run_epmdWithNodes_takesThemDownAndLeavesIt() throws Exception {
         try (ServerSocket node = new ServerSocket(0, 1, LOOPBACK)) {
@@ -67,6 +69,7 @@ class EpmdImportTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void run_takeover_endsTheEpmd() throws Exception {
         int port = freePort();
@@ -85,6 +88,7 @@ class EpmdImportTest {
         assertThat(run(freePort())).isZero();
     }
 
+    @Tag("integration")
     @Test
     void run_directoryOfARunningPeer_isRefused() throws Exception {
         int port = freePort();

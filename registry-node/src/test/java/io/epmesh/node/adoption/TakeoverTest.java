@@ -41,6 +41,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -97,6 +98,7 @@ class TakeoverTest {
         assertThat(takeover(freePort()).look()).isEqualTo(new Takeover.Found.Nothing());
     }
 
+    @Tag("integration")
     @Test
     void end_epmdWithNodes_isSignalledOnceItsNamesAreTaken() throws Exception {
         int port = freePort();
@@ -128,6 +130,7 @@ class TakeoverTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void shareSockets_servedBesideTheEpmd_noClientIsRefusedWhenItEnds() throws Exception {
         int port = freePort();
@@ -160,6 +163,7 @@ class TakeoverTest {
 
     /// The epmd ran while the peer accepted too. When it lost a connection to the peer, it exited
     /// and cut off its other clients.
+    @Tag("integration")
     @Test
     void shareSockets_leavesTheEpmdSuspended() throws Exception {
         int port = freePort();
@@ -174,6 +178,7 @@ class TakeoverTest {
     }
 
     /// An epmd with no unread bytes was killed, even if a client was about to send its request.
+    @Tag("integration")
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void end_clientHasNotSentItsWholeRequest_waitsUntilItIsAnswered(int early) throws Exception {
@@ -198,6 +203,7 @@ class TakeoverTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void end_clientStaysSilent_endsTheEpmd() throws Exception {
         int port = freePort();
@@ -259,6 +265,7 @@ class TakeoverTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void shareSockets_interrupted_leavesTheEpmdRunning() throws Exception {
         int port = freePort();
@@ -286,6 +293,7 @@ class TakeoverTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void end_epmdThatGrantsKill_endsByItself() throws Exception {
         int port = freePort();
@@ -331,6 +339,7 @@ class TakeoverTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void hasWaitingClient_countsANewConnectionButNoRegisteredNode() throws Exception {
         int port = freePort();

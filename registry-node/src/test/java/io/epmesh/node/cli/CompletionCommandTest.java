@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Types into real shells on a terminal, which zsh's module `zpty` provides.
+@Tag("integration")
 class CompletionCommandTest {
     /// `epmesh` is a function there that notes its arguments.
     private static final String TYPIST =

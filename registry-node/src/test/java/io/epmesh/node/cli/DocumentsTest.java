@@ -21,6 +21,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,6 +156,7 @@ class DocumentsTest {
         assertThat(complaint(line, true)).isNotEmpty();
     }
 
+    @Tag("integration")
     @Test
     void manualPages_areShownWithoutWarnings() throws Exception {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");

@@ -11,12 +11,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EnvCommandTest {
     private final ByteArrayOutputStream said = new ByteArrayOutputStream();
 
+    @Tag("integration")
     @Test
     void env_noPeerYet_writesAFileForTheUser_andQuotesItsPath(@TempDir Path directory)
             throws Exception {

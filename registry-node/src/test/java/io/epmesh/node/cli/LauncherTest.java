@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `bin/epmesh start` opens the EPMD port before the virtual machine starts, if it is sure that the
 /// peer would open the same. Here a script stands in for the virtual machine.
 @Timeout(60)
+@Tag("integration")
 class LauncherTest {
     private static final int EXIT_CODE = 7;
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The launchers find their files through any kind of link. A script stands in for the virtual
 /// machine, and prints its arguments.
 @Timeout(60)
+@Tag("integration")
 class LinkedLauncherTest {
     @TempDir private Path directory;
 

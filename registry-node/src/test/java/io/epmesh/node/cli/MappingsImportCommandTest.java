@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ class MappingsImportCommandTest {
         peer.close();
     }
 
+    @Tag("integration")
     @Test
     void tenThousand_exportedAndImportedIntoAnotherMesh_areEqual() throws Exception {
         List<String> forms = List.of("%d", "127.0.0.7:%d --override", "[::1]:%d", "localhost:%d");

@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Renders the chart with Helm.
+@Tag("integration")
 final class HelmChartTest {
     private static final Path HELM = Path.of("../target/otp/helm/bin/helm");
     private static final Path PACKAGING = Path.of("../packaging");

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ class SystemdUnitsTest {
                 .noneMatch(line -> line.matches("\\w+=.*network-online.*"));
     }
 
+    @Tag("integration")
     @Test
     void restrict_copiesOnlyARestrictedSocket() throws Exception {
         assertThat(dropIn()).isEmpty();

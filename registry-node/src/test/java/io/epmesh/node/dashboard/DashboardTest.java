@@ -26,10 +26,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the dashboard of a mesh of three peers in a real browser.
+@Tag("integration")
 class DashboardTest {
     private static final String HOSTILE = "<img/src=x/onerror=\"window.pwned=1\">'&amp;";
 

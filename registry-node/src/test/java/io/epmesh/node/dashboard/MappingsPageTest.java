@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Adds and removes mappings in a real browser, at a peer that wants the operator's token.
+@Tag("integration")
 class MappingsPageTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final String NODE = "<b>a/?#%@h9";

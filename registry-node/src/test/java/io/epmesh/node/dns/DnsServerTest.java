@@ -22,9 +22,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The DNS port as BIND's `dig` sees it.
+@Tag("integration")
 class DnsServerTest {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(LOOPBACK, 0);

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -243,6 +244,7 @@ class HostExaminationTest {
     }
 
     /// Happens if root creates the key on a host whose peer runs as its own user.
+    @Tag("integration")
     @Test
     void run_keyOfRootAlone_isWrong() throws Exception {
         Path file = directory.resolve("mesh.pem");

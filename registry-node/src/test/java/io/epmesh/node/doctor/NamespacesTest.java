@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ class NamespacesTest {
         assertThat(new Namespaces(proc.resolve("none")).nodesElsewhere()).isEmpty();
     }
 
+    @Tag("integration")
     @Test
     void nodesElsewhere_ofThisSystem_areFound() throws Exception {
         Path program =

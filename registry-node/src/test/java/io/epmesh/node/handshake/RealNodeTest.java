@@ -23,9 +23,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the handshake against a node of the installed Erlang/OTP, with its own epmd.
+@Tag("integration")
 final class RealNodeTest {
     // Prints the distribution port, node name and creation. After a line on standard input, waits
     // until the node has forgotten all callers, and says so. Log lines may come in between.
