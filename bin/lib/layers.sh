@@ -1,0 +1,28 @@
+# shellcheck shell=bash
+# Finds the layers of tests that did not run. Sourced by bin/verify; bash.
+
+# Each is "layer=part of a test's name". That test runs only if the machine has what the layer needs.
+layers=(
+    "unit tests=.RequestCodecTest."
+    "real Erlang nodes=.ErlangInteropTest."
+    "the dashboard in a browser=.DashboardTest."
+    "the Erlang client's unit tests=erlang-client:"
+    "the Erlang client's Common Test, dialyzer and xref=erlang-client.dialyzer"
+    "several hosts=.MeshNodesTest."
+    "hosts under faults=chaos.mixed"
+)
+layers_long=(
+    "the package on Debian=packages.onCleanDebian"
+    "the image=packages.asImage"
+    "the chart in Kubernetes=packages.inKubernetes"
+)
+
+# Prints a line for each layer whose test neither passed nor failed in the file $1, which has lines
+# like those of outcomes.awk. If $2 is not empty, it expects the layers of --long too.
+layers_missing() {
+    local layer
+    for layer in "${layers[@]}" ${2:+"${layers_long[@]}"}; do
+        awk -F '\t' -v test="${layer#*=}" '$1 != "skipped" && index($2, test) { ran = 1 }
+            END { exit !ran }' "$1" || echo "not run: ${layer%%=*}"
+    done
+}
