@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Checks the shell scripts. Sourced by bin/verify, at the top of the source tree.
+# Checks the shell scripts and GitHub's workflows. Sourced by bin/verify, at the top of the source
+# tree.
 
 # Prints the files that end in .sh, or whose first line names a shell.
 scripts_all() {
@@ -18,5 +19,16 @@ scripts_check() {
         printf 'passed\tscripts.shellcheck\t\n'
     else
         printf 'failed\tscripts.shellcheck\tsee its findings above\n'
+    fi
+}
+
+# The same for the workflows, with the actionlint that otp_fetch_conda has put into $1.
+scripts_check_workflows() {
+    if [[ ! -f $1/fetched ]]; then
+        printf 'skipped\tscripts.actionlint\tneeds actionlint, which bin/verify fetches with micromamba\n'
+    elif "$1/bin/actionlint" .github/workflows/*.yml >&2; then
+        printf 'passed\tscripts.actionlint\t\n'
+    else
+        printf 'failed\tscripts.actionlint\tsee its findings above\n'
     fi
 }

@@ -1,0 +1,43 @@
+# This workflow has never run on GitHub. Only actionlint has checked it.
+name: Nightly
+
+on:
+  schedule:
+    - cron: "23 1 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  # The number of the run selects seeds that no earlier night has tried.
+  new-seeds:
+    uses: ./.github/workflows/debian.yml
+    with:
+      name: new-seeds
+      command: |
+        first=$((GITHUB_RUN_NUMBER * 100000))
+        bin/simulate --seeds "$first..$((first + 99999))" --seconds 1800
+        bin/chaos --workload mixed --seed "$first" --time 30m
+
+  # The runs of bin/lib/chaos.sh. One after another they exceed GitHub's six hours for a job.
+  chaos:
+    strategy:
+      fail-fast: false
+      matrix:
+        workload: [cuts, distribution, lookups, mappings, mesh-host, mixed, registrations]
+        seed: [1, 2, 3]
+    uses: ./.github/workflows/debian.yml
+    with:
+      name: chaos-${{ matrix.workload }}-${{ matrix.seed }}
+      command: bin/chaos --workload ${{ matrix.workload }} --seed ${{ matrix.seed }} --time 30m
+
+  # It finds the results of those runs, and repeats only the runs that were not valid.
+  long:
+    needs: chaos
+    if: ${{ !cancelled() }}
+    uses: ./.github/workflows/debian.yml
+    with:
+      name: long
+      results: chaos-*
+      command: bin/verify --long
