@@ -6,6 +6,7 @@ import io.epmesh.node.naming.MappingRequest;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,8 @@ final class AddNodeCommand implements Command {
                 .operand(
                         "[HOST:]PORT",
                         "where the node listens; IPv6 addresses in brackets",
-                        text -> endpoint = text);
+                        text -> endpoint = text)
+                .example("epmesh add-node db@h2 10.0.0.2:9001");
     }
 
     /// Waits until the hosts file has the node's host, so that the next node to start finds it.

@@ -4,6 +4,7 @@ import io.epmesh.node.cuts.CableEntry;
 import io.epmesh.node.cuts.CableList;
 import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.http.CableJson;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -18,7 +19,9 @@ final class CablesCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Lists cables, and what is cut or slowed.");
+        return peer.usage("Lists cables, and what is cut or slowed.")
+                .note(HelpText.CABLE)
+                .example("epmesh cables");
     }
 
     @Override

@@ -41,7 +41,8 @@ final class CompletionCommand implements Command {
                 .operand(
                         "SHELL",
                         "bash or zsh",
-                        text -> shell = Usage.choice(Shell.class, "SHELL", text));
+                        text -> shell = Usage.choice(Shell.class, "SHELL", text))
+                .example("source <(epmesh completion bash)");
     }
 
     @Override

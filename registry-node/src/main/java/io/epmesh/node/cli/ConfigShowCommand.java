@@ -2,6 +2,7 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.http.MeshJson;
+
 import java.io.IOException;
 import java.util.List;
 
@@ -14,7 +15,8 @@ final class ConfigShowCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Shows the peer's configuration, and where each value comes from.");
+        return peer.usage("Shows the peer's configuration, and where each value comes from.")
+                .example("epmesh config show");
     }
 
     @Override

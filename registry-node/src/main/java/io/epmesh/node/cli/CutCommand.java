@@ -2,9 +2,11 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.Effect;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 final class CutCommand implements Command {
     private final PeerOptions peer;
@@ -25,7 +27,10 @@ final class CutCommand implements Command {
                 .flag(
                         List.of("--reset"),
                         "resets both ends, and any new cables",
-                        () -> choose(Effect.reset()));
+                        () -> choose(Effect.reset()))
+                .note(HelpText.CABLE)
+                .example("epmesh cut h1 h2 --for 2m")
+                .example("epmesh cut a@h1,b@h1 '*@h2' --reset");
     }
 
     private void choose(Effect effect) {

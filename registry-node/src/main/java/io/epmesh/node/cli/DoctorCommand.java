@@ -12,11 +12,13 @@ import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 final class DoctorCommand implements Command {
     private final PeerOptions peer;
@@ -32,7 +34,9 @@ final class DoctorCommand implements Command {
                 .optionalOperand(
                         "NODE",
                         "full name of the node that cannot be reached, or NAME.epmesh.internal",
-                        text -> node = text);
+                        text -> node = text)
+                .example("epmesh doctor")
+                .example("epmesh doctor rabbit@h2");
     }
 
     @Override

@@ -7,6 +7,9 @@ import io.epmesh.node.config.Sources;
 import io.epmesh.node.dns.Inetrc;
 import io.epmesh.node.dns.ResolverFile;
 import io.epmesh.node.http.MeshJson;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -14,7 +17,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 final class EnvCommand implements Command {
     private static final String INETRC = "ERL_INETRC";
@@ -33,7 +35,8 @@ final class EnvCommand implements Command {
                         "--extend",
                         "FILE",
                         "an application's own inetrc, to which the settings are added",
-                        text -> extended = Arguments.file("--extend", text));
+                        text -> extended = Arguments.file("--extend", text))
+                .example("eval \"$(epmesh env)\"");
     }
 
     @Override

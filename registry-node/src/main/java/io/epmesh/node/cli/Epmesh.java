@@ -1,11 +1,15 @@
 package io.epmesh.node.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import io.epmesh.node.Daemon;
 import io.epmesh.node.adoption.EpmdImport;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.log.PeerLogManager;
+
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +25,23 @@ public final class Epmesh {
     private final Terminal terminal;
 
     /// By name. A subcommand's name has two words.
-    private final Map<String, Function<Terminal, Command>> commands;
+    private final Map<String, Function<Terminal, Command>> commands = new LinkedHashMap<>();
+
+    private final List<Topic> topics = new ArrayList<>();
+
+    /// Commands that the help lists together.
+    ///
+    /// @param note explains a word that they use; may be empty
+    private record Topic(
+            String title, String note, Map<String, Function<Terminal, Command>> commands) {}
 
     /// A command, and the words after its name.
     record Call(String name, Command command, List<String> words) {}
 
     Epmesh(Terminal terminal, Starter starter) {
         this.terminal = terminal;
-        this.commands = commands(starter);
+        addCommands(starter);
+        topics.forEach(topic -> commands.putAll(topic.commands()));
     }
 
     /// Runs one command and ends the program with its exit code.
@@ -133,52 +146,78 @@ public final class Epmesh {
         return ExitCode.OK;
     }
 
-    /// Lists the commands of a group, or of the whole program.
-    private String help(String group) {
+    /// Lists the commands whose names have this prefix, by topic.
+    private String help(String prefix) {
+        Map<String, Usage> usages = usages();
         HelpText text = new HelpText();
-        usages().forEach((name, usage) -> {
-            if (name.startsWith(group)) {
-                text.row(name, usage.meaning());
+        text.line("Usage: epmesh COMMAND [OPTION]...");
+        text.line(
+                "A decentralized port registry for distributed Erlang. Each host runs a peer in"
+                        + " place of epmd. The peers gossip, so each knows the nodes of all hosts.");
+        for (Topic topic : topics) {
+            List<String> names =
+                    topic.commands().keySet().stream().filter(it -> it.startsWith(prefix)).toList();
+            if (!names.isEmpty()) {
+                text.paragraph(topic.title() + ":");
+                names.forEach(name -> text.row(name, requireNonNull(usages.get(name)).meaning()));
+                if (!topic.note().isEmpty()) {
+                    text.paragraph(topic.note());
+                }
             }
-        });
-        return """
-        Usage: epmesh COMMAND [OPTION]...
-        A decentralized port registry for distributed Erlang.
-
-        %s
-        See 'epmesh COMMAND --help' for options, 'epmesh --version' for the version.
-        """
-                .formatted(text);
+        }
+        text.paragraph("See 'epmesh COMMAND --help' for options and an example.");
+        return text.toString();
     }
 
-    private Map<String, Function<Terminal, Command>> commands(Starter starter) {
-        Map<String, Function<Terminal, Command>> commands = new LinkedHashMap<>();
+    private void addCommands(Starter starter) {
+        Map<String, Function<Terminal, Command>> commands = topic("Run a peer", "");
         commands.put("start", terminal -> StartCommand.start(terminal, starter));
         commands.put("takeover", terminal -> StartCommand.takeover(terminal, starter));
         commands.put("import", terminal -> StartCommand.importing(terminal, EpmdImport::run));
-        commands.put("env", EnvCommand::new);
         commands.put("wait", WaitCommand::new);
+        commands.put("env", EnvCommand::new);
+        commands.put("keys new", KeysNewCommand::new);
+
+        commands = topic("Find nodes", "");
         commands.put("names", NamesCommand::new);
         commands.put("lookup", LookupCommand::new);
-        commands.put("peers", PeersCommand::new);
+
+        commands =
+                topic(
+                        "Map names to addresses",
+                        "A mapping tells all peers where a node listens, without a registration.");
         commands.put("add-node", AddNodeCommand::new);
         commands.put("remove-node", RemoveNodeCommand::new);
         commands.put("mappings", MappingsCommand::new);
         commands.put("mappings import", MappingsImportCommand::new);
+
+        commands = topic("Check the mesh", "");
         commands.put("status", StatusCommand::new);
+        commands.put("peers", PeersCommand::new);
         commands.put("events", EventsCommand::new);
-        commands.put("cut", CutCommand::new);
-        commands.put("fix", FixCommand::new);
-        commands.put("slow", SlowCommand::new);
-        commands.put("cables", CablesCommand::new);
         commands.put("doctor", DoctorCommand::new);
-        commands.put("forget", ForgetCommand::new);
-        commands.put("leave", LeaveCommand::new);
         commands.put("config show", ConfigShowCommand::new);
-        commands.put("keys new", KeysNewCommand::new);
+
+        commands = topic("Test partitions", HelpText.CABLE);
+        commands.put("cut", CutCommand::new);
+        commands.put("slow", SlowCommand::new);
+        commands.put("fix", FixCommand::new);
+        commands.put("cables", CablesCommand::new);
+
+        commands = topic("Remove a peer", "");
+        commands.put("leave", LeaveCommand::new);
+        commands.put("forget", ForgetCommand::new);
+
+        commands = topic("This program", "");
         commands.put("completion", terminal -> new CompletionCommand(terminal, this::usages));
         commands.put("version", VersionCommand::new);
-        return commands;
+    }
+
+    /// Adds a topic, and returns its commands to be filled in.
+    private Map<String, Function<Terminal, Command>> topic(String title, String note) {
+        Topic topic = new Topic(title, note, new LinkedHashMap<>());
+        topics.add(topic);
+        return topic.commands();
     }
 
     /// Prints one sentence instead of the whole usage text.

@@ -2,6 +2,7 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.http.EventJson;
 import io.epmesh.node.naming.Event;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -20,7 +21,8 @@ final class EventsCommand implements Command {
                 .flag(
                         List.of("-f", "--follow"),
                         "keep printing new events until interrupted",
-                        () -> follow = true);
+                        () -> follow = true)
+                .example("epmesh events --follow");
     }
 
     @Override

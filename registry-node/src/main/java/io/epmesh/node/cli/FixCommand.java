@@ -1,6 +1,7 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.node.cuts.CutSides;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,10 @@ final class FixCommand implements Command {
                         text -> left = SideOptions.side(text))
                 .optionalOperand(
                         "C[,D...]", "the other side", text -> right = SideOptions.side(text))
-                .flag(List.of("--all"), "everything that is cut or slowed", () -> all = true);
+                .flag(List.of("--all"), "everything that is cut or slowed", () -> all = true)
+                .note(HelpText.CABLE)
+                .example("epmesh fix h1 h2")
+                .example("epmesh fix --all");
     }
 
     @Override

@@ -13,7 +13,8 @@ final class ForgetCommand implements Command {
     @Override
     public Usage usage() {
         return peer.usage("Removes a peer that is gone for good, and its names.")
-                .operand("PEER", "id, prefix of an id, or host name", text -> forgotten = text);
+                .operand("PEER", "id, prefix of an id, or host name", text -> forgotten = text)
+                .example("epmesh forget h3");
     }
 
     @Override

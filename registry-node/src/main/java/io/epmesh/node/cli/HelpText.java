@@ -3,41 +3,82 @@ package io.epmesh.node.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Help in two columns: what to type, and what it means. [#toString()] aligns them.
+/// Help of paragraphs, and of rows in two columns: what to type, and what it means. [#toString()]
+/// aligns all rows and wraps the text.
 final class HelpText {
+    /// For every help that uses the word.
+    static final String CABLE =
+            "A cable is a connection between two nodes that runs through a peer's relay. Only"
+                    + " cables can be cut or slowed. The relay is off by default; 'epmesh start"
+                    + " --relay all' turns it on.";
+
     private static final int WIDTH = 80;
     private static final int MOST_LEFT = 30;
     private static final String MARGIN = "  ";
 
-    private final List<Row> rows = new ArrayList<>();
+    private final List<Part> parts = new ArrayList<>();
+    private int widest;
 
-    private record Row(String left, String right) {}
+    private sealed interface Part {}
+
+    private record Row(String left, String right) implements Part {}
+
+    private record Line(String text) implements Part {}
 
     void row(String left, String right) {
-        rows.add(new Row(left, right));
+        parts.add(new Row(left, right));
+        widest = Math.max(widest, left.length());
+    }
+
+    void line(String text) {
+        parts.add(new Line(text));
+    }
+
+    /// Adds an empty line, and then the text.
+    void paragraph(String text) {
+        line("");
+        line(text);
+    }
+
+    /// Adds a line to type, which is never wrapped.
+    void command(String text) {
+        parts.add(new Row(text, ""));
     }
 
     @Override
     public String toString() {
-        int widest = rows.stream().mapToInt(row -> row.left().length()).max().orElse(0);
         String indent = " ".repeat(Math.min(widest, MOST_LEFT) + 2 * MARGIN.length());
         StringBuilder text = new StringBuilder();
-        for (Row row : rows) {
-            StringBuilder line = new StringBuilder(MARGIN).append(row.left());
-            if (line.length() + MARGIN.length() > indent.length()) {
-                text.append(line).append('\n');
-                line.setLength(0);
-            }
-            line.append(" ".repeat(indent.length() - line.length()));
-            for (String word : row.right().split(" ", -1)) {
-                if (line.length() > indent.length() && line.length() + 1 + word.length() > WIDTH) {
-                    text.append(line).append('\n');
-                    line = new StringBuilder(indent);
-                }
-                line.append(line.length() > indent.length() ? " " : "").append(word);
-            }
-            text.append(line).append('\n');
+        for (Part part : parts) {
+            text.append(
+                    switch (part) {
+                        case Line line -> wrapped("", line.text(), "");
+                        case Row row -> aligned(MARGIN + row.left(), row.right(), indent);
+                    });
         }
         return text.toString();
+    }
+
+    private static String aligned(String left, String right, String indent) {
+        if (right.isEmpty()) {
+            return left + "\n";
+        }
+        return left.length() + MARGIN.length() > indent.length()
+                ? left + "\n" + wrapped(indent, right, indent)
+                : wrapped(left + indent.substring(left.length()), right, indent);
+    }
+
+    /// @param start of the first line, as long as the indent of the others
+    private static String wrapped(String start, String words, String indent) {
+        StringBuilder text = new StringBuilder();
+        StringBuilder line = new StringBuilder(start);
+        for (String word : words.split(" ", -1)) {
+            if (line.length() > indent.length() && line.length() + 1 + word.length() > WIDTH) {
+                text.append(line).append('\n');
+                line = new StringBuilder(indent);
+            }
+            line.append(line.length() > indent.length() ? " " : "").append(word);
+        }
+        return text.append(line).append('\n').toString();
     }
 }

@@ -1,6 +1,7 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.gossip.transport.MeshKey;
+
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
@@ -16,7 +17,8 @@ final class KeysNewCommand implements Command {
     @Override
     public Usage usage() {
         return new Usage("Creates a key file for a mesh, to copy to each host.")
-                .operand("FILE", "file to create", text -> file = Arguments.file("FILE", text));
+                .operand("FILE", "file to create", text -> file = Arguments.file("FILE", text))
+                .example("epmesh keys new mesh.key");
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.naming.WriteResult;
 import io.epmesh.node.session.MeshClient;
+
 import java.io.IOException;
 
 final class LeaveCommand implements Command {
@@ -13,7 +14,7 @@ final class LeaveCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Makes the peer leave the mesh and exit.");
+        return peer.usage("Makes the peer leave the mesh and exit.").example("epmesh leave");
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.naming.NodeEntry;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +18,8 @@ final class LookupCommand implements Command {
     @Override
     public Usage usage() {
         return peer.usage("Shows one node.")
-                .operand(
-                        "NODE", "full name, or short name on the peer's host", text -> node = text);
+                .operand("NODE", "full name, or short name on the peer's host", text -> node = text)
+                .example("epmesh lookup rabbit@h2");
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.naming.MappingEntry;
+
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -16,7 +17,8 @@ final class MappingsCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Lists the mappings of the mesh.");
+        return peer.usage("Lists the mappings of the mesh.")
+                .example("epmesh mappings --format json > mappings.json");
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.epmesh.node.cli.MappingFile.Remark;
 import io.epmesh.node.cli.MappingFile.Row;
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.naming.MappingRequest;
+
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -42,7 +43,8 @@ final class MappingsImportCommand implements Command {
                         "FILE",
                         "output of 'mappings --format json', lines of NODE [HOST:]PORT, or CSV with"
                                 + " a header; - is standard input",
-                        text -> file = text);
+                        text -> file = text)
+                .example("epmesh mappings import mappings.json --dry-run");
     }
 
     @Override

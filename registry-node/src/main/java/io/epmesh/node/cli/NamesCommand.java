@@ -3,10 +3,12 @@ package io.epmesh.node.cli;
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 final class NamesCommand implements Command {
     private final PeerOptions peer;
@@ -29,7 +31,8 @@ final class NamesCommand implements Command {
                         "--scope",
                         "SCOPE",
                         "mesh (default), or local: only the peer's host",
-                        text -> scope = Usage.choice(Scope.class, "--scope", text));
+                        text -> scope = Usage.choice(Scope.class, "--scope", text))
+                .example("epmesh names --match 'rabbit@*'");
     }
 
     @Override

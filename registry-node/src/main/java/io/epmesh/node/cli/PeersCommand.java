@@ -3,6 +3,7 @@ package io.epmesh.node.cli;
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.naming.PeerEntry;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ final class PeersCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Lists the peers of the mesh.");
+        return peer.usage("Lists the peers of the mesh.").example("epmesh peers");
     }
 
     @Override

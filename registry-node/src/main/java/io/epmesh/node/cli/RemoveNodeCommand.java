@@ -1,6 +1,7 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.node.naming.FullName;
+
 import java.io.IOException;
 
 final class RemoveNodeCommand implements Command {
@@ -14,7 +15,8 @@ final class RemoveNodeCommand implements Command {
     @Override
     public Usage usage() {
         return peer.usage("Removes a mapping from all peers.")
-                .operand("NODE", "full name, such as b@host", text -> node = text);
+                .operand("NODE", "full name, such as b@host", text -> node = text)
+                .example("epmesh remove-node db@h2");
     }
 
     @Override

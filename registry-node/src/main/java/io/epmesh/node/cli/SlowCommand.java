@@ -2,6 +2,7 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.Effect;
+
 import java.io.IOException;
 
 final class SlowCommand implements Command {
@@ -26,7 +27,9 @@ final class SlowCommand implements Command {
                         "--jitter",
                         "TIME",
                         "random extra latency, up to this (default 0ms)",
-                        text -> jitter = text);
+                        text -> jitter = text)
+                .note(HelpText.CABLE)
+                .example("epmesh slow h1 h2 --latency 50ms --jitter 10ms");
     }
 
     @Override

@@ -9,31 +9,42 @@ import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.log.DaemonLog;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /// Runs a peer. Its options are the keys of the configuration.
 final class StartCommand implements Command {
     private final String meaning;
+    private final List<String> examples;
     private final Terminal terminal;
     private final Starter starter;
     private final Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
     private @Nullable Path config;
     private boolean imports;
 
-    private StartCommand(String meaning, Terminal terminal, Starter starter) {
+    private StartCommand(
+            String meaning, List<String> examples, Terminal terminal, Starter starter) {
         this.meaning = meaning;
+        this.examples = examples;
         this.terminal = terminal;
         this.starter = starter;
     }
 
     /// The command `start`.
     static Command start(Terminal terminal, Starter starter) {
-        return new StartCommand("Runs a peer in the foreground.", terminal, starter);
+        return new StartCommand(
+                "Runs a peer in the foreground.",
+                List.of("epmesh start", "epmesh start --join h1,h2 --key-file mesh.key"),
+                terminal,
+                starter);
     }
 
     /// The command `takeover`: a start that replaces another epmd.
@@ -42,6 +53,7 @@ final class StartCommand implements Command {
                 new StartCommand(
                         "Runs a peer in the foreground, in place of the epmd on this host, whose"
                                 + " names stay registered.",
+                        List.of("epmesh takeover --join h1,h2 --key-file mesh.key"),
                         terminal,
                         starter);
         command.flags.put(ConfigurationKey.TAKEOVER, "true");
@@ -54,6 +66,7 @@ final class StartCommand implements Command {
                 new StartCommand(
                         "Saves the names of the epmd on this host in data-dir, for the next start"
                                 + " to adopt. With --takeover, it also stops that epmd.",
+                        List.of("epmesh import --data-dir /var/lib/epmesh"),
                         terminal,
                         starter);
         command.imports = true;
@@ -63,20 +76,28 @@ final class StartCommand implements Command {
     @Override
     public Usage usage() {
         Usage usage = new Usage(meaning);
+        for (ConfigurationKey.Group group : ConfigurationKey.Group.values()) {
+            usage.heading(group.title());
+            Stream.of(ConfigurationKey.values())
+                    .filter(key -> key.group() == group)
+                    .forEach(key -> add(key, usage));
+        }
         usage.option(
                 "--config",
                 "FILE",
-                "file with key = value lines",
+                "file with key = value lines; each option above is a key",
                 text -> config = Arguments.file("--config", text));
-        for (ConfigurationKey key : ConfigurationKey.values()) {
-            String name = "--" + key.key();
-            if (key.label().equals("BOOLEAN")) {
-                usage.optional(name, key.label(), key.meaning(), text -> flags.put(key, text));
-            } else {
-                usage.option(name, key.label(), key.meaning(), text -> flags.put(key, text));
-            }
+        examples.forEach(usage::example);
+        return usage.note(HelpText.CABLE);
+    }
+
+    private void add(ConfigurationKey key, Usage usage) {
+        String name = "--" + key.key();
+        if (key.label().equals("BOOLEAN")) {
+            usage.optional(name, key.label(), key.meaning(), text -> flags.put(key, text));
+        } else {
+            usage.option(name, key.label(), key.meaning(), text -> flags.put(key, text));
         }
-        return usage;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.mesh.Status.Lag;
 import io.epmesh.node.mesh.Status.PeerRef;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,8 @@ final class StatusCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Shows whether all peers agree, what each one lacks, and their health.");
+        return peer.usage("Shows whether all peers agree, what each one lacks, and their health.")
+                .example("epmesh status");
     }
 
     @Override

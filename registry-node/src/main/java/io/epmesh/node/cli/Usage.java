@@ -1,8 +1,10 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.node.config.Spelling;
+
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +25,11 @@ final class Usage {
     private final String meaning;
     private final Map<String, Option> options = new LinkedHashMap<>();
     private final List<Operand> operands = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+    private final List<String> examples = new ArrayList<>();
+
+    /// By the number of options above each.
+    private final Map<Integer, String> headings = new HashMap<>();
 
     /// Whether an option has a value.
     private enum Value {
@@ -103,6 +110,26 @@ final class Usage {
     /// Adds an operand that may be left out.
     Usage optionalOperand(String label, String meaning, Consumer<String> taker) {
         operands.add(new Operand(label, false, meaning, taker));
+        return this;
+    }
+
+    /// Adds a heading to the help, above the option that is added next.
+    Usage heading(String text) {
+        headings.put(spellings().size(), text);
+        return this;
+    }
+
+    /// Adds a paragraph to the help, after the options.
+    Usage note(String text) {
+        notes.add(text);
+        return this;
+    }
+
+    /// Adds an example to the help. `HelpTest` checks that the program understands it.
+    ///
+    /// @param line as it is typed in a shell
+    Usage example(String line) {
+        examples.add(line);
         return this;
     }
 
@@ -194,17 +221,30 @@ final class Usage {
     String help(String command) {
         StringBuilder line = new StringBuilder("Usage: ").append(command).append(" [OPTION]...");
         HelpText text = new HelpText();
+        text.line(meaning);
+        if (!operands.isEmpty() || !headings.containsKey(0)) {
+            text.line("");
+        }
         for (Operand operand : operands) {
             line.append(operand.needed() ? " " : " [").append(operand.label());
             line.append(operand.needed() ? "" : "]");
             text.row(operand.label(), operand.meaning());
         }
-        options.values().stream()
-                .distinct()
-                .forEach(option -> text.row(option.left(), option.meaning()));
+        List<Option> all = options.values().stream().distinct().toList();
+        for (int i = 0; i < all.size(); i++) {
+            if (headings.containsKey(i)) {
+                text.paragraph(headings.get(i) + ":");
+            }
+            text.row(all.get(i).left(), all.get(i).meaning());
+        }
         text.row("-h, --help", "show this help");
         text.row("-V, --version", "show the version");
-        return line + "\n" + meaning + "\n\n" + text;
+        notes.forEach(text::paragraph);
+        if (!examples.isEmpty()) {
+            text.paragraph(examples.size() == 1 ? "Example:" : "Examples:");
+            examples.forEach(text::command);
+        }
+        return line + "\n" + text;
     }
 
     /// Reads one of an enum's values, in any case.

@@ -6,6 +6,7 @@ import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import io.epmesh.node.session.Welcome;
+
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,7 +21,8 @@ final class VersionCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Shows the version of this command, and of the peer if one answers.");
+        return peer.usage("Shows the version of this command, and of the peer if one answers.")
+                .example("epmesh version");
     }
 
     @Override

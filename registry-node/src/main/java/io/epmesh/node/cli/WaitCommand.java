@@ -28,11 +28,8 @@ final class WaitCommand implements Command {
     @Override
     public Usage usage() {
         return peer.usage("Waits until the peer has joined its mesh.")
-                .option(
-                        "--timeout",
-                        "TIME",
-                        "how long, 1s to 1h; default: 60s",
-                        it -> timeout = it);
+                .option("--timeout", "TIME", "how long, 1s to 1h; default: 60s", it -> timeout = it)
+                .example("epmesh wait --timeout 30s");
     }
 
     @Override

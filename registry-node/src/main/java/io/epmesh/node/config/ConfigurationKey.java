@@ -1,9 +1,10 @@
 package io.epmesh.node.config;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// All configuration keys; `docs/configuration.md` explains them.
 public enum ConfigurationKey {
@@ -38,7 +39,7 @@ public enum ConfigurationKey {
     OPERATOR_FILE(
             "FILE", null, "file with the operator token; none: any user of this host may write"),
     DATA_DIR("DIRECTORY", null, "identity, journal and registrations of this peer"),
-    HTTP("ADDRESS:PORT", null, "loopback address of the HTTP interface, or off"),
+    HTTP("ADDRESS:PORT", null, "loopback address of the dashboard and HTTP API, or off"),
     METRICS("ADDRESS:PORT", null, "address of metrics and health checks for other hosts, or off"),
     DNS("ADDRESS:PORT", null, "loopback address of the name server for nodes, or off"),
     STATIC_PORT("RULES", null, "port of unregistered nodes, PORT or GLOB=PORT,…"),
@@ -54,6 +55,27 @@ public enum ConfigurationKey {
     private final String label;
     private final Optional<String> alias;
     private final String meaning;
+
+    /// What keys are about. A usage text lists them in this order.
+    public enum Group {
+        MESH("Joining a mesh"),
+        ADDRESSES("Names and addresses of this host"),
+        EPMD("The EPMD port"),
+        RELAY("The relay"),
+        MONITORING("Dashboard, metrics and log"),
+        PEER("This peer");
+
+        private final String title;
+
+        Group(String title) {
+            this.title = title;
+        }
+
+        /// {@return the heading in a usage text}
+        public String title() {
+            return title;
+        }
+    }
 
     ConfigurationKey(String label, @Nullable String alias, String meaning) {
         this.label = label;
@@ -84,6 +106,29 @@ public enum ConfigurationKey {
     /// {@return one line for a usage text}
     public String meaning() {
         return meaning;
+    }
+
+    /// {@return its group in a usage text}
+    public Group group() {
+        return switch (this) {
+            case MESH_NAME, JOIN, JOIN_PASSWORD_FILE, KEY_FILE, INSECURE_GOSSIP, LEAVE_ON_STOP ->
+                    Group.MESH;
+            case HOST_NAME, ADVERTISE, GOSSIP_ADDRESS, GOSSIP_PORT, GOSSIP_ADVERTISE, DNS ->
+                    Group.ADDRESSES;
+            case EPMD_PORT,
+                    EPMD_ADDRESS,
+                    EPMD_ALLOW,
+                    REGISTER_ALLOW,
+                    PACKET_TIMEOUT,
+                    REPLY_DELAY,
+                    RELAXED_COMMAND_CHECK,
+                    TAKEOVER,
+                    STATIC_PORT ->
+                    Group.EPMD;
+            case RELAY, MESH_HOST, RELAY_PORT, CABLE_PORTS -> Group.RELAY;
+            case HTTP, METRICS, LOG_LEVEL, LOG_FILE, LOG_FORMAT -> Group.MONITORING;
+            case OPERATOR_FILE, DATA_DIR -> Group.PEER;
+        };
     }
 
     /// Finds a key by its name.

@@ -2,14 +2,42 @@ package io.epmesh.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
+import io.epmesh.node.config.ConfigurationKey;
+
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Tests the help and version texts, which need no peer.
 class HelpTest {
+    private static final int STARTED = 7;
+
+    /// The words after `epmesh` in an example, without what the shell reads.
+    private static final Pattern EXAMPLE =
+            Pattern.compile("(?m)^  (?:\\w+ \\S+\\()?epmesh (.*?)(?:\\)\"?| > \\S+)?$");
+
+    /// Their examples are not run: they wait, use files, examine this host or start programs.
+    private static final Set<String> ONLY_READ =
+            Set.of("demo", "doctor", "import", "keys new", "mappings import", "takeover", "wait");
+
+    private final Map<String, String> environment = new HashMap<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
@@ -52,6 +80,9 @@ class HelpTest {
                           -f, --follow          keep printing new events until interrupted
                           -h, --help            show this help
                           -V, --version         show the version
+
+                        Example:
+                          epmesh events --follow
                         """);
         assertThat(run("add-node", "--help")).isZero();
         assertThat(text(out))
@@ -70,6 +101,87 @@ class HelpTest {
                         """);
     }
 
+    @Test
+    void help_listsEachCommandOnce_inShortGroups() {
+        assertThat(run("--help")).isZero();
+        List<List<String>> groups = groups("(?m)^  ([a-z-]+(?: [a-z]+)?)  ");
+        assertThat(groups).allSatisfy(group -> assertThat(group).hasSizeLessThanOrEqualTo(7));
+        assertThat(groups.stream().flatMap(List::stream))
+                .containsExactlyInAnyOrderElementsOf(commands().toList());
+        assertThat(text(out).lines()).allMatch(line -> line.length() <= 80);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"start", "takeover", "import"})
+    void help_listsEachKeyOnce_inShortGroups(String command) {
+        assertThat(run(command, "--help")).isZero();
+        List<List<String>> groups = groups("(?m)^  --([a-z-]+)");
+        assertThat(groups).allSatisfy(group -> assertThat(group).hasSizeLessThanOrEqualTo(9));
+        assertThat(groups.stream().flatMap(List::stream).filter(it -> !it.equals("config")))
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(ConfigurationKey.values()).map(ConfigurationKey::key).toList());
+    }
+
+    @Test
+    void help_thatSpeaksOfCables_saysWhatTheyAre() {
+        for (String command : Stream.concat(Stream.of(""), commands()).toList()) {
+            assertThat(run((command + " --help").strip().split(" ", -1))).isZero();
+            if (text(out).contains("cable")) {
+                assertThat(text(out)).as(command).contains("A cable is a connection");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void examples_ofEachCommand_areUnderstood(String command, @TempDir Path data)
+            throws IOException {
+        assertThat(run((command + " --help").split(" ", -1))).isZero();
+        assertThat(text(out).lines()).allMatch(line -> line.length() <= 80);
+        List<String> examples =
+                EXAMPLE.matcher(text(out)).results().map(it -> it.group(1)).toList();
+        assertThat(examples).isNotEmpty();
+        for (String example : examples) {
+            String[] words = example.replace("'", "").split(" ", -1);
+            Epmesh.Call call = program().call(List.of(words)).orElseThrow();
+            assertThat(call.name()).isEqualTo(command);
+            call.command().usage().read(call.words());
+            if (!ONLY_READ.contains(command)) {
+                assertThat(runWithoutPeer(data, words))
+                        .as("%s: %s", example, text(err))
+                        .isIn(ExitCode.OK, ExitCode.NO_PEER, STARTED);
+            }
+        }
+    }
+
+    /// Commands check most values only when they run. Their peer's port is bound but closed.
+    private int runWithoutPeer(Path data, String... words) throws IOException {
+        try (Socket closed = new Socket()) {
+            closed.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+            environment.put("EPMESH_EPMD_PORT", "" + closed.getLocalPort());
+            environment.put("EPMESH_DATA_DIR", "" + data);
+            return run(words);
+        }
+    }
+
+    /// The matches in each paragraph of the output that has any.
+    private List<List<String>> groups(String row) {
+        Pattern pattern = Pattern.compile(row);
+        return Stream.of(text(out).split("\n\n", -1))
+                .map(group -> pattern.matcher(group).results().map(it -> it.group(1)).toList())
+                .filter(group -> !group.isEmpty())
+                .toList();
+    }
+
+    static Stream<String> commands() {
+        return program().usages().keySet().stream();
+    }
+
+    private static Epmesh program() {
+        PrintStream nowhere = new PrintStream(new ByteArrayOutputStream(), true);
+        return new Epmesh(new Terminal(nowhere, nowhere, Map.of()), _ -> STARTED);
+    }
+
     private int run(String... arguments) {
         out.reset();
         err.reset();
@@ -77,8 +189,8 @@ class HelpTest {
                 new Terminal(
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        Map.of()),
-                _ -> 7,
+                        environment),
+                _ -> STARTED,
                 arguments);
     }
 
