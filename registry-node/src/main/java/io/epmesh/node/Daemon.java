@@ -43,6 +43,7 @@ import io.epmesh.node.tasks.TaskThread;
 import io.netty.util.internal.PlatformDependent;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
+
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -292,7 +293,8 @@ public final class Daemon {
                                 () -> network,
                                 sessions::open,
                                 dns.orElseThrow()::statistics));
-        return new PeerHealth(epmd.port(), configuration.epmd().replyDelay(), metrics);
+        Optional<String> names = dns.flatMap(PeerDns::address).map(AddressText::text);
+        return new PeerHealth(epmd.port(), configuration.epmd().replyDelay(), metrics, names);
     }
 
     private List<JoinProblem> joinProblems() {

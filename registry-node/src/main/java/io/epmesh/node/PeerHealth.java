@@ -4,7 +4,9 @@ import io.epmesh.node.http.Health;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
+
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,16 +18,18 @@ final class PeerHealth implements Health {
     private final int epmdPort;
     private final Duration timeout;
     private final PeerMetrics metrics;
+    private final Optional<String> dns;
 
     /// Callers share the check that is under way, so they cannot use up the port's connections.
     private final AtomicReference<CompletableFuture<Boolean>> check =
             new AtomicReference<>(CompletableFuture.completedFuture(false));
 
     /// @param replyDelay how long the port waits before it reads a connection
-    PeerHealth(int epmdPort, Duration replyDelay, PeerMetrics metrics) {
+    PeerHealth(int epmdPort, Duration replyDelay, PeerMetrics metrics, Optional<String> dns) {
         this.epmdPort = epmdPort;
         this.timeout = TIMEOUT.plus(replyDelay);
         this.metrics = metrics;
+        this.dns = dns;
     }
 
     @Override
@@ -52,5 +56,10 @@ final class PeerHealth implements Health {
     @Override
     public CompletionStage<String> metrics() {
         return metrics.text();
+    }
+
+    @Override
+    public Optional<String> dns() {
+        return dns;
     }
 }

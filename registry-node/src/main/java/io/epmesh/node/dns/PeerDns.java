@@ -7,6 +7,7 @@ import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.PeerDescription;
+
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -112,7 +113,8 @@ public final class PeerDns implements AutoCloseable {
         return files.hosts().state().selection();
     }
 
-    private Optional<InetSocketAddress> address() {
+    /// {@return where the name server listens; empty if it does not run}
+    public Optional<InetSocketAddress> address() {
         return server.map(DnsServer::address);
     }
 

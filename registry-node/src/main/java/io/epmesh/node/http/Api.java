@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -94,6 +95,7 @@ final class Api {
                     "/api/v1/mappings",
                     "/api/v1/cables",
                     "/api/v1/status",
+                    "/api/v1/services",
                     EventStreams.PATH ->
                     true;
             default ->
@@ -138,6 +140,10 @@ final class Api {
                     mesh.cables()
                             .thenApplyAsync(
                                     list -> Reply.ok(out -> CableJson.cables(out, list)), WRITER);
+            case "/api/v1/services" ->
+                    done(
+                            Reply.ok(out ->
+                                    ServicesJson.write(out, mesh.history().table(), health.dns())));
             case "/api/v1/status" -> mesh.status().thenApplyAsync(this::status, WRITER);
             default ->
                     done(

@@ -1,5 +1,6 @@
 package io.epmesh.node.http;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /// The health of the peer itself. Called on the threads `http` and `metrics`; must not block.
@@ -9,4 +10,7 @@ public interface Health {
 
     /// {@return the metrics in Prometheus' text format, within about a second}
     CompletionStage<String> metrics();
+
+    /// {@return the `address:port` of the name server; empty if it does not run}
+    Optional<String> dns();
 }

@@ -1,5 +1,6 @@
 package io.epmesh.node.http;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,5 +15,10 @@ record FakeHealth(AtomicBoolean ready) implements Health {
     @Override
     public CompletionStage<String> metrics() {
         return CompletableFuture.completedFuture("up 1\n");
+    }
+
+    @Override
+    public Optional<String> dns() {
+        return Optional.of("127.0.0.1:4373");
     }
 }

@@ -8,6 +8,14 @@ import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.naming.Samples;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,12 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpInterfaceTest {
     private static final InetSocketAddress ANY_PORT =
@@ -143,6 +145,12 @@ class HttpInterfaceTest {
                         "orphaned":[{"id":"ffeeddccbbaa99887766554433221100","host":""}],\
                         "joined":true,"joinProblems":[]}\
                         """);
+    }
+
+    @Test
+    void services_haveTheirShape() throws IOException {
+        assertThat(get("/api/v1/services").body())
+                .isEqualTo("{\"relays\":[],\"dns\":\"127.0.0.1:4373\"}");
     }
 
     @Test

@@ -1,0 +1,33 @@
+package io.epmesh.node.http;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+
+import io.epmesh.node.naming.NameTable;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+
+/// Writes as JSON which optional servers run: the peers' relays, and this peer's name server.
+final class ServicesJson {
+    private ServicesJson() {}
+
+    /// Writes `{"relays":[ID,…],"dns":"ADDRESS:PORT"}`.
+    static void write(OutputStream out, NameTable table, Optional<String> dns) throws IOException {
+        List<String> relays =
+                table.descriptions().entrySet().stream()
+                        .filter(peer -> peer.getValue().relayPort() > 0)
+                        .map(peer -> peer.getKey().toString())
+                        .sorted()
+                        .toList();
+        try (JsonGenerator json = MeshJson.generator(out)) {
+            json.writeStartObject();
+            MeshJson.array(json, "relays", relays, JsonGenerator::writeString);
+            if (dns.isPresent()) {
+                json.writeStringField("dns", dns.get());
+            }
+            json.writeEndObject();
+        }
+    }
+}
