@@ -1,8 +1,9 @@
 // The panel that cuts, slows and fixes cables between two sides, and lists the orders in force.
 
+import {CONDITIONS, cablesNow} from '/conditions.js';
 import {h, show} from '/dom.js';
-import {duration, plural} from '/format.js';
-import {isCut, mesh, order} from '/mesh.js';
+import {count, duration, plural} from '/format.js';
+import {anyRelay, hasRelay, isCut, mesh, order} from '/mesh.js';
 import {ask} from '/write.js';
 
 const TIMES = [['30s', '30 seconds'], ['2m', '2 minutes'], ['10m', '10 minutes'], ['1h', '1 hour'],
@@ -16,7 +17,8 @@ export function effectOf(cut) {
   return up === down ? up : `${cut.low} sends: ${up}, ${cut.high} sends: ${down}`;
 }
 
-export function cablesPanel(sides, choose) {
+/** @param onRelay tells whether any of some hosts and nodes is on a host with a relay */
+export function cablesPanel(sides, choose, onRelay) {
   const kind = h('select', {id: 'kind', onchange: () => update(new Set(['all']))},
     h('option', {value: 'stall'}, 'cut silently'), h('option', {value: 'reset'}, 'cut by reset'),
     h('option', {value: 'slow'}, 'slow'));
@@ -37,9 +39,12 @@ export function cablesPanel(sides, choose) {
     h('div', {class: 'bar'}, give,
       h('button', {onclick: () => run('fix', body(false)), id: 'fix'}, 'Fix'),
       h('button', {class: 'plain', onclick: () => { sides.clear(); choose(null); }}, 'Clear')));
-  const element = h('aside', {class: 'panel', 'aria-label': 'Cables'},
-    h('section', {}, h('h2', {}, 'Cut or slow'), chosen, form, said),
-    h('section', {}, h('h2', {}, 'In force'), orders));
+  const useless = h('p', {class: 'alarm'}, 'Neither side has a relay, so nothing between them can be cut.');
+  const offer = h('section', {}, h('h2', {}, 'Cut or slow'), chosen, useless, form);
+  const inForce = h('section', {}, h('h2', {}, 'Cables'), orders, said);
+  const none = h('p', {class: 'empty none'}, 'No peer has a relay, so the mesh does not see connections '
+    + 'between nodes. To cut or slow them, start the peers with ', h('code', {}, '--relay all'), '.');
+  const element = [offer, inForce, none];
 
   const of = (side) => [...sides].filter(([, it]) => it === side).map(([what]) => what);
 
@@ -80,42 +85,46 @@ export function cablesPanel(sides, choose) {
   }
 
   function update(parts) {
-    if (parts.has('all')) {
+    if (parts.has('all') || parts.has('peers') || parts.has('cables')) {
+      const isChosen = of('A').length > 0 && of('B').length > 0;
+      useless.hidden = !isChosen || onRelay([...sides.keys()]);
+      give.disabled = !isChosen || !useless.hidden;
+      offer.hidden = !anyRelay();
+      inForce.hidden = offer.hidden && mesh.cables.cuts.length === 0; // orders outlive relays
+      none.hidden = !offer.hidden || !mesh.services || mesh.peers.length === 0;
+    }
+    if (parts.has('all') || offer.hidden) {
       latencyField.hidden = kind.value !== 'slow';
       give.textContent = kind.value === 'slow' ? 'Slow…' : 'Cut…';
-      const ready = of('A').length > 0 && of('B').length > 0;
-      give.disabled = !ready;
       form.hidden = sides.size === 0;
       show(chosen, sides.size === 0
         ? h('p', {class: 'empty'}, 'Select hosts or nodes on the map: once for side A, twice for '
           + 'side B.')
         : ['A', 'B'].map((side) => h('div', {class: 'side'}, h('b', {}, side),
           of(side).length ? null : h('span', {class: 'soft'}, side === 'B'
-            ? 'select the other side: click twice' : 'select one side: click once'),
+            ? 'select it twice' : 'select it once'),
           h('ul', {}, of(side).map((what) => h('li', {}, what,
             h('button', {class: 'plain', 'aria-label': `Remove ${what}`, onclick: () => {
               sides.delete(what);
               choose(null);
             }}, 'remove')))))));
     }
-    if (parts.has('all') || parts.has('cables') || parts.has('time')) showOrders();
+    if (['all', 'cables', 'peers', 'time'].some((it) => parts.has(it))) showOrders();
   }
 
   let last = '';
 
   function showOrders() {
-    const {cuts, cables, silent, at} = mesh.cables;
+    const {cuts, silent, at} = mesh.cables;
+    const cables = summary();
     const left = (cut) => (cut.remainingMs === undefined ? 'until fixed'
       : `${duration(cut.remainingMs - (Date.now() - at))} left`);
     const text = JSON.stringify([cuts.map((cut) => [cut.low, cut.high, effectOf(cut), left(cut), cut.writer]),
-      cables.length, silent]);
+      cables, silent]);
     if (text === last) return;
     last = text;
     show(orders,
-      cuts.length === 0 && h('p', {class: 'empty'}, cables.length
-        ? `Nothing: ${plural(cables.length, 'cable')}, all open.`
-        : 'Nothing. No relay carries a cable now: connections between nodes bypass the peers unless '
-          + 'the peers run with relay = module or all.'),
+      h('p', {class: 'empty'}, cables),
       cuts.length > 0 && [
         h('ul', {class: 'orders'}, cuts.map((cut) => h('li', {},
           h('span', {class: 'pair'},
@@ -132,7 +141,17 @@ export function cablesPanel(sides, choose) {
         `No cable report from ${plural(silent.length, 'peer')}: ${silent.join(', ')}`));
   }
 
-  return {element, update, close: () => {}};
+  return {element, update};
+}
+
+function summary() {
+  if (!mesh.peers.some((peer) => peer.self && hasRelay(peer))) return 'This peer has no relay, so it sees no cables.';
+  const all = cablesNow().map((cable) => cable.condition);
+  if (all.length === 0) return 'No connection runs through a relay now.';
+  const parts = CONDITIONS.filter((it) => all.includes(it)).map((condition) =>
+    `${count(all.filter((it) => it === condition).length)} ${condition}`);
+  return `${plural(all.length, 'cable')}, ${all.every((it) => it === 'open') ? 'all open' : parts.join(', ')}.`
+    + (all.includes('unknown') ? ' A cable is unknown while the peer at one end is silent.' : '');
 }
 
 function remark({kind, one, other}) {

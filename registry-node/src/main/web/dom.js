@@ -37,14 +37,19 @@ export function show(element, ...children) {
   }
 }
 
+export const SHAPES = {
+  up: '●', mapped: '◇', orphaned: '◐', left: '○', quarantined: '⊘', conflict: '◆',
+  open: '●', waiting: '◌', broken: '⊘', unknown: '?', slowed: '◒', cut: '✂',
+};
+
+export const isAlarming = (word) => !['up', 'mapped', 'open', 'waiting', 'slowed'].includes(word);
+
 /** Shows a state as a shape and a word. */
-export function state(word, alarming = word !== 'up') {
-  const shapes = {
-    up: '●', orphaned: '◐', left: '○', quarantined: '⊘', conflict: '◆', joined: '●',
-    waiting: '◌', broken: '⊘', open: '●', slow: '◒', stall: '✂', reset: '✂',
-  };
+export function state(word, alarming = isAlarming(word)) {
   return h('span', {class: 'state' + (alarming ? ' alarm' : '')},
-    h('span', {class: 'glyph', 'aria-hidden': 'true'}, shapes[word] ?? '·'), word);
+    h('span', {class: 'glyph', 'aria-hidden': 'true'}, SHAPES[word] ?? '·'), word);
 }
 
-export const nodeLink = (node) => h('a', {href: '#/node/' + encodeURIComponent(node)}, node);
+export const nodePage = (node) => '#/node/' + encodeURIComponent(node);
+
+export const nodeLink = (node) => h('a', {href: nodePage(node)}, node);

@@ -1,6 +1,7 @@
 // The changes that this peer has seen.
 
 import {h, nodeLink, s, show} from '/dom.js';
+import {fold, shortLives} from '/fold.js';
 import {address, clock, day, plural} from '/format.js';
 import {mesh} from '/mesh.js';
 
@@ -39,6 +40,8 @@ export function eventsView(moment) {
     chart, list];
   let at = moment;
   let scrolled = false;
+  /** The ids of the folds that are open. */
+  const opened = new Set();
   let later = null;
 
   /** Draws new events after a pause, because thousands may come at once. */
@@ -54,13 +57,15 @@ export function eventsView(moment) {
     const wanted = text.value.trim().toLowerCase();
     const found = mesh.events.filter((event) => (!kinds || kinds.has(event.kind))
       && (!wanted || JSON.stringify(event).toLowerCase().includes(wanted)));
+    const short = shortLives(mesh.events);
+    const lines = wanted ? found : fold(found, short);
     total.textContent = plural(found.length, 'event')
-      + (found.length > MOST ? `, newest ${MOST} shown` : '') + ', as seen by this peer';
+      + (lines.length > MOST ? `, newest ${MOST} lines shown` : '') + ', as seen by this peer';
     const held = hold();
-    show(chart, found.length > 1 && timeline(found));
-    const index = at ? found.findIndex((event) => event.id === at) : -1;
-    const end = index >= 0 ? Math.min(found.length, index + MOST / 2) : found.length;
-    show(list, found.length ? eventList(found.slice(Math.max(0, end - MOST), end), at)
+    show(chart, found.length > 1 && timeline(found, short));
+    const index = at ? lines.findIndex((it) => (it.folded ?? [it]).some((event) => event.id === at)) : -1;
+    if (index >= 0 && !scrolled) opened.add(lines[index].id);
+    show(list, found.length ? eventList(around(lines, index), {at, short, opened})
       : h('p', {class: 'empty'}, mesh.events.length ? 'No event matches.'
         : 'Nothing has changed since this peer started.'),
     at && index < 0 && mesh.events.length > 0 && h('p', {class: 'alarm'},
@@ -77,7 +82,7 @@ export function eventsView(moment) {
     const main = list.closest('main');
     const top = (line) => line.getBoundingClientRect().top;
     const read = main?.scrollTop > 0
-      && [...list.querySelectorAll('li[id]')].find((line) => top(line) >= top(main));
+      && [...list.querySelectorAll('li[id], summary')].find((line) => top(line) >= top(main));
     if (!read) return () => {};
     const before = top(read);
     return () => {
@@ -99,24 +104,58 @@ export function eventsView(moment) {
   };
 }
 
-/** Lists events, newest first, with a line for each day. */
-export function eventList(events, at) {
+/** As many items as are shown: those around an index, or the newest if it is negative. */
+function around(items, index) {
+  const end = index >= 0 ? Math.min(items.length, index + MOST / 2) : items.length;
+  return items.slice(Math.max(0, end - MOST), end);
+}
+
+/**
+ * Lists events and folds, newest first, with a line for each day.
+ * @param view {at: the id of the marked event, short: events that are never loud, opened: ids of folds}
+ */
+export function eventList(lines, view = {}) {
   let lastDay = '';
   const items = [];
-  for (const event of events.toReversed()) {
-    const today = day(event.at);
+  for (const line of lines.toReversed()) {
+    const today = day(line.at);
     if (today !== lastDay) {
       lastDay = today;
       items.push(h('li', {class: 'day'}, today));
     }
-    items.push(h('li', {id: 'e-' + event.id, class: event.id === at && 'at'},
-      h('time', {datetime: event.at, class: 'soft'}, clock(event.at)),
-      h('span', {class: LOUD.has(event.kind) && 'alarm'},
-        h('span', {class: 'glyph', 'aria-hidden': 'true'}, GLYPHS[event.kind] ?? '·'), event.kind),
-      h('span', {class: 'what'}, sentence(event)),
-      h('a', {class: 'here', id: 'l-' + event.id, href: '#/events/' + event.id, 'aria-label': 'Link to this moment'}, 'link')));
+    items.push(line.folded ? foldItem(line, view) : eventItem(line, view));
   }
   return h('ol', {class: 'events'}, items);
+}
+
+const time = (at) => h('time', {datetime: at, class: 'soft'}, clock(at));
+const glyph = (shape) => h('span', {class: 'glyph', 'aria-hidden': 'true'}, shape);
+
+const eventItem = (event, {at, short}) => h('li', {id: 'e-' + event.id, class: event.id === at && 'at'},
+  time(event.at),
+  h('span', {class: LOUD.has(event.kind) && !short?.has(event) && 'alarm'}, glyph(GLYPHS[event.kind] ?? '·'), event.kind),
+  h('span', {class: 'what'}, sentence(event)),
+  h('a', {class: 'here', id: 'l-' + event.id, href: '#/events/' + event.id, 'aria-label': 'Link to this moment'}, 'link'));
+
+/** It names the nodes, since one that crashes at each start is short-lived too. */
+function foldItem({id, at, folded}, view) {
+  const ended = folded.filter((event) => event.kind === 'lost').map((event) => event.node);
+  const names = [...new Set(ended.toReversed())];
+  const inner = h('ol', {class: 'events'});
+  const fill = () => show(inner, view.opened.has(id)
+    && around(folded, folded.findIndex((it) => it.id === view.at)).toReversed().map((it) => eventItem(it, view)));
+  const toggle = ({target}) => {
+    if (target.open === view.opened.has(id)) return;
+    if (target.open) view.opened.add(id);
+    else view.opened.delete(id);
+    fill();
+  };
+  fill();
+  return h('li', {class: 'fold'}, h('details', {open: view.opened.has(id), ontoggle: toggle},
+    h('summary', {id, class: 'soft'}, time(at), h('span', {}, glyph(''), 'came and went'),
+      h('span', {class: 'what'}, `${plural(ended.length, 'short-lived node')}: `,
+        names.slice(0, 2).join(', '), names.length > 2 && ', …')),
+    inner));
 }
 
 /** The effects on what the two sides send. */
@@ -152,7 +191,7 @@ function sentence(event) {
 const BARS = 120;
 
 /** A chart of the number of events over time. */
-function timeline(events) {
+function timeline(events, short) {
   const first = events[0].millis;
   const span = Math.max(1, events.at(-1).millis - first);
   const bars = Array.from({length: BARS}, () => ({all: 0, loud: 0, id: null}));
@@ -160,7 +199,7 @@ function timeline(events) {
     const bar = bars[Math.min(BARS - 1, Math.floor((event.millis - first) / span * BARS))];
     const weight = 1 + Number(event.more ?? 0);
     bar.all += weight;
-    if (LOUD.has(event.kind)) bar.loud += weight;
+    if (LOUD.has(event.kind) && !short.has(event)) bar.loud += weight;
     bar.id ??= event.id;
   });
   const scale = (n) => (n ? 3 + 33 * Math.log1p(n) / Math.log1p(Math.max(...bars.map((bar) => bar.all))) : 0);

@@ -1,30 +1,37 @@
-// Places hosts on the map, and routes cables between them. They run through the gaps between rows
+// Places hosts on the map, and routes links between them. They run through the gaps between rows
 // and columns, so that none seems to belong to a host that it only passes.
 
-export const BOX = 210;
-export const LINE = 20;
+export const HEAD = 44;
+export const LINE = 24;
 export const MOST = 9;
-const GAP = 84;
+const WIDEST = 220;
+const NARROWEST = 130;
+const GAP = 76;
 const MARGIN = 6;
 /** The gap that two neighbouring hosts need for a straight line with a tag. */
 const STRAIGHT = 120;
 const TAG = 20;
 
 const heightOf = (host) =>
-  44 + (Math.min(host.nodes.length, MOST) + (host.nodes.length > MOST ? 1 : 0)) * LINE;
+  HEAD + 4 + (Math.min(host.nodes.length, MOST) + (host.nodes.length > MOST ? 1 : 0)) * LINE;
 
-/** Places hosts in at most four columns, fewer for up to six hosts. Returns {rows, height}. */
+/**
+ * Places the first host on top, and the others below it in up to four columns. Two hosts are side
+ * by side even on a phone. Returns {rows, height}.
+ */
 export function place(hosts, links, width) {
-  const most = hosts.length <= 2 ? Math.max(1, hosts.length) : hosts.length <= 4 ? 2 : hosts.length <= 6 ? 3 : 4;
-  const columns = Math.min(most, Math.floor(width / BOX));
+  const others = hosts.length - 1;
+  const most = others <= 3 ? Math.max(1, others) : others === 4 ? 2 : others <= 6 ? 3 : 4;
+  const columns = Math.min(most, Math.max(width < 2 * NARROWEST ? 1 : 2, Math.floor(width / 200)));
+  const box = Math.min(WIDEST, Math.floor((width - (columns + 1) * 10) / columns));
   const rows = [];
   let top = MARGIN;
-  for (let at = 0; at < hosts.length; at += columns) {
-    const row = hosts.slice(at, at + columns);
-    const gap = (width - row.length * BOX) / (row.length + 1);
+  for (let at = 0; at < hosts.length; at += at ? columns : 1) {
+    const row = hosts.slice(at, at ? at + columns : 1);
+    const size = row.length === 1 ? Math.min(WIDEST, width - 20) : box;
+    const gap = (width - row.length * size) / (row.length + 1);
     row.forEach((host, i) => Object.assign(host, {
-      x: row.length === 1 && rows.length ? (width - BOX) / 2 : gap + i * (BOX + gap),
-      y: top, height: heightOf(host), row: rows.length, column: i, gap,
+      x: gap + i * (size + gap), y: top, width: size, height: heightOf(host), row: rows.length, column: i, gap,
     }));
     const bottom = top + Math.max(...row.map((host) => host.height));
     rows.push({top, bottom, gaps: [...row.map((host) => host.x - gap / 2), width - gap / 2]});
@@ -44,7 +51,7 @@ export function ways(links, rows) {
   return ordered.map(([a, b], i) => {
     if (isStraight(a, b)) {
       const y = a.y + Math.min(a.height, b.height) / 2;
-      return [[a.x + BOX, y], [a.x + BOX, y], [b.x, y], [b.x, y]];
+      return [[a.x + a.width, y], [a.x + a.width, y], [b.x, y], [b.x, y]];
     }
     const way = [[ports[i][0], a.y + a.height]];
     down(way, rows[a.row].bottom);
@@ -91,7 +98,7 @@ function portsOf(links) {
   const ports = links.map(() => [0, 0]);
   for (const ends of edges.values()) {
     ends.sort((one, other) => one.x - other.x);
-    ends.forEach(({i, at, host}, n) => { ports[i][at] = host.x + BOX * (n + 1) / (ends.length + 1); });
+    ends.forEach(({i, at, host}, n) => { ports[i][at] = host.x + host.width * (n + 1) / (ends.length + 1); });
   }
   return ports;
 }

@@ -10,6 +10,8 @@ export const mesh = {
   events: [],
   peers: [],
   status: null,
+  /** The ids of the peers with a relay, and this peer's name server; null until known. */
+  services: null,
   cables: {cuts: [], cables: [], silent: []},
   /** Figures of the peer that serves this page. */
   metrics: null,
@@ -127,7 +129,9 @@ async function ask(part, path, take) {
   }
 }
 
-const askPeers = () => ask('peers', '/api/v1/peers', (body) => { mesh.peers = body.peers; });
+const askPeers = () => Promise.all([
+  ask('peers', '/api/v1/peers', (body) => { mesh.peers = body.peers; }),
+  ask('peers', '/api/v1/services', (body) => { mesh.services = body; })]);
 const askCables = () => ask('cables', '/api/v1/cables', (body) => {
   mesh.cables = {...body, at: Date.now()};
 });
@@ -210,6 +214,12 @@ export const isCut = (effect) => effect.effect === 'stall' || effect.effect === 
 export const cutOrders = () =>
   mesh.cables.cuts.filter((cut) => isCut(cut.lowToHigh) || isCut(cut.highToLow));
 export const hostOf = (peer) => peer.hosts[0] ?? peer.id.slice(0, 8);
+export const hasRelay = (peer) => peer.state !== 'left' && Boolean(mesh.services?.relays.includes(peer.id));
+export const anyRelay = () => mesh.peers.some(hasRelay);
+
+/** The state of a name. The peer calls a mapping up, but does not know whether its node runs. */
+export const stateOf = (node) =>
+  (node.conflicting ? 'conflict' : node.source === 'mapping' ? 'mapped' : node.state);
 
 /** How long peers have disagreed so far, in ms; null while they agree. */
 export const differing = () => (mesh.status?.spells.differingMs === undefined ? null

@@ -2,7 +2,7 @@
 
 import {h, show, state} from '/dom.js';
 import {address, age, count, plural} from '/format.js';
-import {hostOf, mesh} from '/mesh.js';
+import {hostOf, mesh, stateOf} from '/mesh.js';
 import {rows} from '/rows.js';
 
 const peerHost = (id) => {
@@ -14,7 +14,7 @@ const COLUMNS = [
   {key: 'node', title: 'Node', look: 'node clip', of: (n) => n.node},
   {key: 'address', title: 'Address', look: 'mono clip', of: (n) => address(n.address, n.port)},
   {key: 'source', title: 'Source', of: (n) => n.source},
-  {key: 'state', title: 'State', of: (n) => (n.conflicting ? 'conflict' : n.state)},
+  {key: 'state', title: 'State', of: stateOf},
   {key: 'peer', title: 'Host', look: 'clip', of: (n) => peerHost(n.peer)},
   {key: 'type', title: 'Type', of: (n) => n.type},
   {key: 'since', title: 'Age', of: (n) => n.since},

@@ -1,10 +1,14 @@
 // One node: its facts, its cables and its history.
 
-import {h, nodeLink, show, state} from '/dom.js';
-import {address, age} from '/format.js';
+import {h, nodeLink, nodePage, show, state} from '/dom.js';
+import {address, age, count} from '/format.js';
 import {eventList} from '/events.js';
 import {effectOf} from '/cables.js';
-import {hostOf, mesh} from '/mesh.js';
+import {cablesNow} from '/conditions.js';
+import {hostOf, mesh, stateOf} from '/mesh.js';
+import {dnsName} from '/shared.js';
+
+const MOST_NAMESAKES = 20;
 
 export function nodeView(name) {
   const facts = h('section', {'aria-label': 'Node'});
@@ -16,7 +20,7 @@ export function nodeView(name) {
   function update(parts) {
     if (['all', 'names', 'peers', 'time'].some((it) => parts.has(it))) showFacts(facts, name);
     if (['all', 'names'].some((it) => parts.has(it))) askRivals();
-    if (['all', 'cables'].some((it) => parts.has(it))) showCables(cables, name);
+    if (['all', 'cables', 'peers', 'status'].some((it) => parts.has(it))) showCables(cables, name);
     if (['all', 'events'].some((it) => parts.has(it))) {
       const own = mesh.events.filter((event) => event.node === name || event.was === name);
       show(history, h('h2', {}, 'History'), own.length ? eventList(own)
@@ -42,7 +46,7 @@ export function nodeView(name) {
         h('p', {class: 'empty'}, 'Other entries have the same full name. All lookups return '
           + 'the one above; stop or rename the others:'),
         h('ul', {class: 'plain'}, others.map((it) => h('li', {}, h('code', {}, address(it.address, it.port)),
-          ` ${it.source}, ${it.state}, at ${peerName(it.peer)}`))));
+          it.source === 'mapping' ? ' a mapping' : ` ${it.source}, ${it.state}, at ${peerName(it.peer)}`))));
     } catch (error) {
       console.warn(String(error));
     }
@@ -64,29 +68,42 @@ function showFacts(element, name) {
       : 'Asking the peer…'));
     return;
   }
+  const isMapping = node.source === 'mapping';
+  const dns = dnsName(node.name);
   const facts = [
-    ['State', [state(node.conflicting ? 'conflict' : node.state),
+    ['State', [state(stateOf(node)),
+      isMapping && h('span', {class: 'soft'}, ' the mesh does not know whether this node runs; epmesh doctor with the name checks it'),
       node.state === 'orphaned' && h('span', {class: 'soft'}, ' its peer is silent; checking if the node still runs')]],
     ['Address', h('code', {}, address(node.address, node.port))],
     ['Source', node.source],
-    ['Peer', peerName(node.peer)],
-    ['Host part', node.hostIs === 'verified' ? 'confirmed by the node' : 'assumed from its peer'],
-    ['Type', node.type],
+    dns && ['In DNS', h('code', {}, dns)],
+    namesakes(node),
+    !isMapping && ['Peer', peerName(node.peer)],
+    !isMapping && ['Host part', node.hostIs === 'verified' ? 'confirmed by the node' : 'assumed from its peer'],
+    !isMapping && ['Type', node.type],
     ['Since', Date.parse(node.since) > 0 ? `${new Date(node.since).toLocaleString()} (${age(node.since)})` : '–'],
-    ['Creation', node.creation ?? '–'],
-    ['Versions', `${node.lowestVersion} to ${node.highestVersion}`],
-  ];
+    !isMapping && ['Creation', node.creation ?? '–'],
+    !isMapping && ['Versions', `${node.lowestVersion} to ${node.highestVersion}`],
+  ].filter(Boolean);
   show(element, h('h1', {class: 'name'}, name),
     h('dl', {class: 'facts'}, facts.map(([title, value]) => [h('dt', {}, title), h('dd', {}, value)])));
 }
 
+function namesakes({node, name}) {
+  const others = [...mesh.names.values()]
+    .filter((it) => it.node !== node && it.name.toLowerCase() === name.toLowerCase()).map((it) => it.node).sort();
+  return others.length > 0 && ['Same name', [
+    others.slice(0, MOST_NAMESAKES).map((it, i) => [i > 0 && ', ', h('a', {id: 'to-' + it, href: nodePage(it)}, it)]),
+    others.length > MOST_NAMESAKES && ` and ${count(others.length - MOST_NAMESAKES)} more`]];
+}
+
 function showCables(element, name) {
-  const cables = mesh.cables.cables.filter((it) => it.source === name || it.target === name);
-  const seen = new Map(cables.map((it) => [[it.source, it.target].sort().join(' '), it]));
-  show(element, seen.size > 0 && [h('h2', {}, 'Cables'), h('ul', {class: 'plain'}, [...seen.values()].map((it) => {
+  const cables = cablesNow().filter((it) => it.source === name || it.target === name);
+  show(element, cables.length > 0 && [h('h2', {}, 'Cables'), h('ul', {class: 'plain'}, cables.map((it) => {
     const other = it.source === name ? it.target : it.source;
     const effect = effectOf({low: it.source, high: it.target, lowToHigh: it.toTarget, highToLow: it.toSource});
-    return h('li', {}, h('span', {class: 'node'}, nodeLink(other)), ' ', state(it.state, it.state === 'broken'),
-      effect !== 'open' && h('span', {class: 'alarm'}, ' ✂ ' + effect));
+    return h('li', {}, h('span', {class: 'node'}, nodeLink(other)), ' ', state(it.condition),
+      it.condition === 'unknown' && h('span', {class: 'soft'}, ' the peer at one end is silent'),
+      effect !== 'open' && effect !== it.condition && h('span', {class: 'soft'}, ' ' + effect));
   }))]);
 }

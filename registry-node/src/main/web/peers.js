@@ -2,22 +2,25 @@
 
 import {h, show, state} from '/dom.js';
 import {bytes, count, duration, plural} from '/format.js';
+import {joining} from '/joining.js';
 import {differing, hostOf, mesh} from '/mesh.js';
 
 export function peersView() {
+  const join = joining();
   const table = h('section', {'aria-label': 'Peers'});
   const agreement = h('section', {'aria-label': 'Convergence'});
   const own = h('section', {'aria-label': 'This peer'});
 
   function update(parts) {
     if (['all', 'peers', 'status'].some((it) => parts.has(it))) {
+      join.update();
       show(table, h('div', {class: 'bar'}, h('h1', {}, 'Peers')), peers());
     }
     if (['all', 'status', 'time'].some((it) => parts.has(it))) showAgreement(agreement);
     if (['all', 'metrics'].some((it) => parts.has(it)) && mesh.metrics) show(own, figures());
   }
 
-  return {element: [table, agreement, own], update};
+  return {element: [join.element, table, agreement, own], update};
 }
 
 /** Each peer's latest answer, with the digest of its group. */
@@ -84,7 +87,8 @@ function peers() {
     h('tbody', {}, mesh.peers.map((peer) => {
       const its = told.get(peer.id) ?? {};
       return h('tr', {}, COLUMNS.map((column) =>
-        h('td', {class: column.mono && 'mono', title: column.tip?.(peer, its)}, column.of(peer, its) || '–')));
+        h('td', {class: column.mono && 'mono', title: column.tip?.(peer, its), 'data-title': column.title},
+          column.of(peer, its) || '–')));
     }))));
 }
 
@@ -100,14 +104,15 @@ function showAgreement(element) {
   since && Math.floor(since / 1000)]);
   if (text === lastAgreement && element.childNodes.length) return;
   lastAgreement = text;
-  if (!status) {
-    show(element, h('h2', {}, 'Convergence'), h('p', {class: 'empty'}, 'Asking all peers…'));
+  if (!status?.joined) {
+    show(element, h('h2', {}, 'Convergence'),
+      h('p', {class: 'empty'}, status ? 'Unknown until this peer has joined.' : 'Asking all peers…'));
     return;
   }
   show(element,
     h('h2', {}, 'Convergence'),
     h('p', {class: 'empty'}, (status.converged
-      ? `All ${plural(status.groups[0]?.peers.length ?? 0, 'peer')} agree.`
+      ? agreed(status)
       : `Peers disagree${since === null ? '' : `, for ${duration(since)} now`}. After a`
         + ' partition has healed, they agree again within seconds.') + ' ' + spells(status.spells)),
     status.groups.map((group, i) => h('div', {class: 'group'},
@@ -118,7 +123,16 @@ function showAgreement(element) {
     status.silent.length > 0 && h('div', {class: 'group'},
       h('span', {class: 'alarm'}, '◐ silent'),
       h('span', {}, status.silent.map(nameOf).join(', '),
-        h('span', {class: 'soft'}, ' did not answer within 0.6 s'))));
+        h('span', {class: 'soft'}, ' did not answer within 0.6 s'))),
+    status.orphaned.length > 0 && h('div', {class: 'group'},
+      h('span', {class: 'alarm'}, '◐ orphaned'),
+      h('span', {}, status.orphaned.map(nameOf).join(', '), h('span', {class: 'soft'}, ' not asked'))));
+}
+
+function agreed({groups, orphaned}) {
+  const peers = groups[0]?.peers.length ?? 0;
+  if (peers < 2) return 'This peer hears no other.';
+  return orphaned.length ? `The ${count(peers)} peers that are up agree.` : `All ${count(peers)} peers agree.`;
 }
 
 /** How long disagreements lasted, as far as this peer checked. */

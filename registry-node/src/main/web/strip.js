@@ -2,7 +2,7 @@
 
 import {h, show} from '/dom.js';
 import {age, count, duration, plural, rate} from '/format.js';
-import {cutOrders, differing, mesh} from '/mesh.js';
+import {anyRelay, cutOrders, differing, mesh} from '/mesh.js';
 
 let last = '';
 let conflicts = 0;
@@ -12,12 +12,12 @@ export function strip(element, parts) {
     conflicts = 0;
     for (const node of mesh.names.values()) if (node.conflicting) conflicts++;
   }
-  const figures = [hosts(), names(), converged(), cuts(), lookups(), change()];
+  const figures = [hosts(), names(), converged(), cuts(), lookups(), change()].filter(Boolean);
   const text = JSON.stringify(figures);
   if (text === last) return;
   last = text;
-  show(element, figures.map(({title, value, note, wrong, alarm, tip}) =>
-    h('dl', {title: tip},
+  show(element, figures.map(({title, value, note, wrong, alarm, tip, isMinor}) =>
+    h('dl', {title: tip, class: isMinor && 'minor'},
       h('dt', {}, title),
       h('dd', {class: alarm && 'alarm'}, value, note && h('small', {}, ' ' + note),
         wrong && h('small', {class: 'alarm'}, ' ' + wrong)))));
@@ -41,8 +41,11 @@ function names() {
 
 function converged() {
   if (!mesh.status) return {title: 'Converged', value: '–'};
-  const {groups, silent} = mesh.status;
-  if (mesh.status.converged) return {title: 'Converged', value: 'yes'};
+  const {groups, silent, joined, orphaned} = mesh.status;
+  if (!joined) return {title: 'Converged', value: '◐ not joined', alarm: true};
+  if (mesh.status.converged) {
+    return {title: 'Converged', value: 'yes', wrong: orphaned.length ? `without ${orphaned.length} orphaned` : ''};
+  }
   const why = groups.length > 1 ? plural(groups.length, 'group') : `${silent.length} silent`;
   const since = differing();
   return {title: 'Converged', value: '◐ no', alarm: true,
@@ -50,6 +53,7 @@ function converged() {
 }
 
 function cuts() {
+  if (!anyRelay() && mesh.cables.cuts.length === 0) return null;
   const cut = cutOrders().length;
   const slowed = mesh.cables.cuts.length - cut;
   return {
@@ -60,7 +64,7 @@ function cuts() {
 
 function lookups() {
   return {title: 'Lookups', value: mesh.lookups === null ? '–' : rate(mesh.lookups),
-    note: mesh.lookups === null ? '' : 'per second on this peer',
+    note: mesh.lookups === null ? '' : 'per second here', isMinor: true,
     tip: 'Lookups on the EPMD port of the peer that serves this page'};
 }
 

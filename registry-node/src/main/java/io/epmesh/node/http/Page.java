@@ -2,6 +2,7 @@ package io.epmesh.node.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -29,6 +30,12 @@ final class Page {
                     Map.entry("/mesh.js", SCRIPT),
                     Map.entry("/strip.js", SCRIPT),
                     Map.entry("/map.js", SCRIPT),
+                    Map.entry("/hosts.js", SCRIPT),
+                    Map.entry("/box.js", SCRIPT),
+                    Map.entry("/shared.js", SCRIPT),
+                    Map.entry("/conditions.js", SCRIPT),
+                    Map.entry("/joining.js", SCRIPT),
+                    Map.entry("/fold.js", SCRIPT),
                     Map.entry("/layout.js", SCRIPT),
                     Map.entry("/cables.js", SCRIPT),
                     Map.entry("/names.js", SCRIPT),

@@ -1,6 +1,9 @@
 package io.epmesh.node.dashboard;
 
 import io.epmesh.node.Await;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,7 +22,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// A headless Chromium with one page, controlled over its DevTools protocol.
 final class Browser implements AutoCloseable {
@@ -136,6 +138,34 @@ final class Browser implements AutoCloseable {
                         throw new AssertionError(script, e);
                     }
                 });
+    }
+
+    /// Waits, because rows are painted a frame after the texts above them.
+    void awaitTexts(String selector, String expected) {
+        until(
+                "[...document.querySelectorAll(%s)].map(e => e.textContent).join('|') === %s"
+                        .formatted(Json.quote(selector), Json.quote(expected)));
+    }
+
+    void awaitText(String selector, String expected) {
+        until(
+                "[...document.querySelectorAll(%s)].some(e => e.textContent.includes(%s))"
+                        .formatted(Json.quote(selector), Json.quote(expected)));
+    }
+
+    void click(String selector) throws Exception {
+        until("document.querySelector(%s)".formatted(Json.quote(selector)));
+        eval(
+                "document.querySelector(%s).dispatchEvent(new MouseEvent('click', {bubbles: true}))"
+                        .formatted(Json.quote(selector)));
+    }
+
+    /// The texts of all elements that match, separated by `|`.
+    String texts(String selector) throws Exception {
+        return String.valueOf(
+                eval(
+                        "[...document.querySelectorAll(%s)].map(e => e.textContent).join('|')"
+                                .formatted(Json.quote(selector))));
     }
 
     void press(String key) throws Exception {

@@ -14,6 +14,15 @@ import io.epmesh.node.cuts.CutSides;
 import io.epmesh.node.cuts.Effect;
 import io.epmesh.node.naming.WriteResult;
 import io.epmesh.node.session.MeshClient;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,13 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the dashboard of a mesh of three peers in a real browser.
 @Tag("integration")
@@ -84,34 +86,14 @@ class DashboardTest {
         browser.until("document.querySelector('#strip dl')");
     }
 
-    /// Waits, because rows are painted a frame after the texts above them.
-    private static void awaitTexts(String selector, String expected) {
-        browser.until(
-                "[...document.querySelectorAll(%s)].map(e => e.textContent).join('|') === %s"
-                        .formatted(Json.quote(selector), Json.quote(expected)));
-    }
-
-    private static void awaitText(String selector, String expected) {
-        browser.until(
-                "[...document.querySelectorAll(%s)].some(e => e.textContent.includes(%s))"
-                        .formatted(Json.quote(selector), Json.quote(expected)));
-    }
-
-    private static void click(String selector) throws Exception {
-        browser.until("document.querySelector(%s)".formatted(Json.quote(selector)));
-        browser.eval(
-                "document.querySelector(%s).dispatchEvent(new MouseEvent('click', {bubbles: true}))"
-                        .formatted(Json.quote(selector)));
-    }
-
     @Test
     void overview_showsAMeshOfThree_atRest() throws Exception {
-        awaitText("#strip dl", "Hosts3 up");
-        awaitText("#strip dl", "Convergedyes");
+        browser.awaitText("#strip dl", "Hosts3 up");
+        browser.awaitText("#strip dl", "Convergedyes");
         browser.until(
                 "[...document.querySelectorAll('.map .label')].map(e => e.textContent).join('')"
                         + ".includes('f')");
-        awaitTexts(".map .title", "h1|h2|h3");
+        browser.awaitTexts(".map .title", "h1|h2|h3");
         assertThat(browser.eval("document.querySelectorAll('#strip .alarm').length"))
                 .isEqualTo(0.0);
     }
@@ -119,29 +101,30 @@ class DashboardTest {
     @Test
     void names_comeAndGo_withoutReload() throws Exception {
         show("/names");
-        awaitText("td.node", "a@h1");
+        browser.awaitText("td.node", "a@h1");
         EpmdResult.OfAlive alive =
                 mesh.peer(1).epmd().alive(new NodeName("fresh"), PortInfo.ofErlangNode(9_100));
         AliveConnection fresh = ((EpmdResult.Registered) alive).connection();
-        awaitText("td.node", "fresh@h2");
+        browser.awaitText("td.node", "fresh@h2");
         fresh.close();
         browser.until(
                 "![...document.querySelectorAll('tr:not([hidden]) td.node')]"
                         + ".some(e => e.textContent === 'fresh@h2')");
         show("/events");
-        awaitText("ol.events li", "registeredfresh@h2");
-        awaitText("ol.events li", "lostfresh@h2");
+        browser.click("ol.events summary");
+        browser.awaitText("ol.events li", "registeredfresh@h2");
+        browser.awaitText("ol.events li", "lostfresh@h2");
     }
 
     @Test
     void search_byKey_filters_andSortsByHeader() throws Exception {
-        awaitText("#strip dl", "Converged");
+        browser.awaitText("#strip dl", "Converged");
         browser.eval("document.activeElement.blur()");
         browser.press("/");
         browser.type("@h2");
-        awaitText("h1", "Names");
-        awaitText(".bar [role=status]", "2 of ");
-        awaitTexts("tr:not([hidden]) td.node", "b@h2|e@h2");
+        browser.awaitText("h1", "Names");
+        browser.awaitText(".bar [role=status]", "2 of ");
+        browser.awaitTexts("tr:not([hidden]) td.node", "b@h2|e@h2");
         browser.eval("[...document.querySelectorAll('th button')][0].click()");
         browser.until("document.querySelector('td.node').textContent === 'e@h2'");
         assertThat(browser.eval("document.querySelector('th').getAttribute('aria-sort')"))
@@ -161,7 +144,7 @@ class DashboardTest {
                   && row.cells[7].textContent === 'none' && / MiB$/.test(row.cells[9].textContent)
                   && row.cells[10].textContent === 'same').length === 2
                 """);
-        awaitText("section[aria-label=Convergence] p", "All 3 peers agree.");
+        browser.awaitText("section[aria-label=Convergence] p", "All 3 peers agree.");
     }
 
     @Test
@@ -170,7 +153,7 @@ class DashboardTest {
         try {
             for (String view : List.of("/", "/names", "/peers", "/events", "/node/a@h1")) {
                 show(view);
-                awaitText("#strip dl", "Converged");
+                browser.awaitText("#strip dl", "Converged");
                 assertThat((Double) browser.eval("document.documentElement.scrollWidth"))
                         .as(view)
                         .isLessThanOrEqualTo(390);
@@ -193,15 +176,15 @@ class DashboardTest {
             String node = HOSTILE + "@h1";
             session.addMapping(node, Optional.of("127.0.0.1"), 8_001);
             show("/names");
-            awaitText("td.node", HOSTILE);
+            browser.awaitText("td.node", HOSTILE);
             show("/");
-            awaitText(".map title", "<img");
+            browser.awaitText(".map title", "<img");
             show("/events");
-            awaitText("ol.events .what", HOSTILE);
+            browser.awaitText("ol.events .what", HOSTILE);
             browser.eval(
                     "location.hash = '#/node/' + encodeURIComponent(%s)"
                             .formatted(Json.quote(node)));
-            awaitText("h1.name", HOSTILE);
+            browser.awaitText("h1.name", HOSTILE);
             assertThat(browser.eval("document.querySelectorAll('img').length")).isEqualTo(0.0);
             assertThat(browser.eval("window.pwned ?? 'no'")).isEqualTo("no");
             session.removeMapping(node);
@@ -214,8 +197,8 @@ class DashboardTest {
             cutAndHeal(cable);
         }
         show("/events");
-        awaitText("ol.events li", "cut*@h1 — *@h3");
-        awaitText("ol.events li", "fixed*@h1 — *@h3");
+        browser.awaitText("ol.events li", "cut*@h1 — *@h3");
+        browser.awaitText("ol.events li", "fixed*@h1 — *@h3");
     }
 
     @Test
@@ -228,24 +211,51 @@ class DashboardTest {
     /// @param cable the only one, between h1 and h3
     private static void cutAndHeal(MeshOfThree.Connection cable) throws Exception {
         assertThat(cable.carries()).isTrue();
-        awaitText(".map .tagtext", "1 cable");
-        click("#pick-h1");
-        click("#pick-h3");
-        click("#pick-h3");
-        awaitText(".side", "h3");
-        click("#give");
-        awaitText("dialog p", "Cut traffic between h1 and h3, for 2 minutes");
-        click("#yes");
-        awaitText("#said", "Cut.");
+        browser.awaitText(".map .tagtext", "1 cable");
+        browser.click("#pick-h1");
+        browser.click("#pick-h3");
+        browser.click("#pick-h3");
+        browser.awaitText(".side", "h3");
+        browser.click("#give");
+        browser.awaitText("dialog p", "Cut traffic between h1 and h3, for 2 minutes");
+        browser.click("#yes");
+        browser.awaitText("#said", "Cut.");
         assertThat(cable.isSilent()).isTrue();
-        awaitText(".map .tagtext", "✂ cut 1 of 1");
-        awaitText("#strip dd.alarm", "✂ 1");
-        awaitText(".orders small", "left, by h1");
+        browser.awaitText(".map .tagtext", "✂ cut 1 of 1");
+        browser.awaitText("#strip dd.alarm", "✂ 1");
+        browser.awaitText(".orders small", "left, by h1");
 
-        click("#fixall");
-        awaitText("#said", "Fixed.");
+        browser.click("#fixall");
+        browser.awaitText("#said", "Fixed.");
         assertThat(cable.carries()).isTrue();
         browser.until("!document.querySelector('.map .tagtext.cut')");
+    }
+
+    @Test
+    void cable_thatTwoRelaysList_countsOnce() throws Exception {
+        try (MeshOfThree.Connection _ = mesh.connect("a@h1", "b@h2")) {
+            browser.awaitText(".panel", "1 cable, all open");
+            assertThat(browser.texts(".panel")).doesNotContain("epmesh.internal"); // dns is off
+        }
+    }
+
+    /// The relay of h1 still has the cable, as it would after h6 was unplugged.
+    @Test
+    void cable_toASilentHost_isNotShownAsOpen() throws Exception {
+        try (MeshOfThree.Connection _ = mesh.dial("x@h6", "a@h1")) {
+            try (RunningPeer _ = mesh.another("h6", Map.of())) {
+                browser.awaitTexts(".map .tagtext:not(.of-gossip)", "1 cable");
+            }
+            browser.awaitText("#strip", "1 orphaned");
+            browser.awaitText(".map .tagtext", "1 cable unknown");
+            browser.awaitText(".panel", "1 unknown");
+            assertThat(browser.texts(".panel")).doesNotContain("open");
+            browser.awaitText("#strip dl", "Convergedyes without 1 orphaned");
+            show("/node/a@h1");
+            browser.awaitText("section[aria-label=Cables] li", "x@h6 ?unknown");
+        } finally {
+            session(it -> it.forget("h6"));
+        }
     }
 
     /// A cable between two hosts with a third in between once ran behind that one, with its tag,
@@ -257,7 +267,7 @@ class DashboardTest {
             for (String other : others) {
                 session(it -> it.addMapping(other, Optional.of("192.0.2.1"), 8_001));
             }
-            awaitText(".map .title", "far4");
+            browser.awaitText(".map .title", "far4");
             String cuts =
                     """
                     import('/mesh.js').then(({mesh}) => {
@@ -273,7 +283,7 @@ class DashboardTest {
             assertThat(browser.eval(cuts)).isEqualTo(21.0);
             for (int width : List.of(1280, 390)) {
                 browser.size(width, 800);
-                click("#pick-h1"); // redraws the map
+                browser.click("#pick-h1"); // redraws the map
                 browser.until("document.querySelectorAll('.map .cable.cut').length === 21");
                 assertThat(browser.eval(Scripts.BEHIND))
                         .as("%d pixels".formatted(width))
@@ -298,20 +308,20 @@ class DashboardTest {
 
     @Test
     void orderThatIsRefused_saysWhy() throws Exception {
-        awaitText(".map .title", "h3");
-        click("#pick-h1");
-        click("[id='pick-a@h1']");
-        click("[id='pick-a@h1']");
-        click("#give");
-        click("#yes");
-        awaitText("#said", "Error: ");
+        browser.awaitText(".map .title", "h3");
+        browser.click("#pick-h1");
+        browser.click("[id='pick-a@h1']");
+        browser.click("[id='pick-a@h1']");
+        browser.click("#give");
+        browser.click("#yes");
+        browser.awaitText("#said", "Error: ");
         browser.forgive(); // the browser logs the answer 409
     }
 
     @Test
     void events_thatComeIn_doNotMoveWhatIsRead() throws Exception {
         show("/events");
-        awaitText("ol.events li", "started");
+        browser.awaitText("ol.events li", "started");
         String more =
                 """
                 import('/mesh.js').then(({mesh}) => {
@@ -358,7 +368,7 @@ class DashboardTest {
     @Test
     void tenThousandNames_areAFewRows() throws Exception {
         show("/names");
-        awaitText("td.node", "a@h1");
+        browser.awaitText("td.node", "a@h1");
         Object names =
                 browser.eval(
                         """
@@ -376,7 +386,7 @@ class DashboardTest {
         browser.eval("document.querySelector('th button').click()");
         browser.until("document.querySelector('.scroll').scrollHeight > 250000");
         browser.eval("document.querySelector('.scroll').scrollTop = 1e9");
-        awaitText("tr:not([hidden]) td.node", "n09999@h9");
+        browser.awaitText("tr:not([hidden]) td.node", "n09999@h9");
         assertThat((Double) browser.eval("document.querySelectorAll('tbody tr').length"))
                 .isLessThan(100);
     }
@@ -388,24 +398,24 @@ class DashboardTest {
         RunningPeer guarded =
                 mesh.another("h5", Map.of(ConfigurationKey.OPERATOR_FILE, file.toString()));
         browser.open("http://127.0.0.1:%d/".formatted(guarded.httpPort()));
-        awaitText(".map .title", "h3");
-        click("#pick-h1");
-        click("#pick-h2");
-        click("#pick-h2");
-        click("#give");
-        click("#yes");
+        browser.awaitText(".map .title", "h3");
+        browser.click("#pick-h1");
+        browser.click("#pick-h2");
+        browser.click("#pick-h2");
+        browser.click("#give");
+        browser.click("#yes");
         browser.until("document.activeElement.id === 'token'");
         browser.type("wrong-wrong-wrong-1");
-        click("#yes");
-        awaitText("#said", "Error: not authorized");
-        click("#give");
-        click("#yes");
+        browser.click("#yes");
+        browser.awaitText("#said", "Error: not authorized");
+        browser.click("#give");
+        browser.click("#yes");
         browser.until("document.activeElement.id === 'token'");
         browser.type("0123456789abcdef");
-        click("#yes");
-        awaitText("#said", "Cut.");
-        click("#fixall");
-        awaitText("#said", "Fixed.");
+        browser.click("#yes");
+        browser.awaitText("#said", "Cut.");
+        browser.click("#fixall");
+        browser.awaitText("#said", "Fixed.");
         browser.open("about:blank");
         browser.forgive(); // the browser logs the answers 403
         try (MeshClient session =
@@ -428,7 +438,7 @@ class DashboardTest {
     void landmarksAndNames_areThere() throws Exception {
         for (String view : List.of("/", "/names", "/peers", "/events", "/node/a@h1")) {
             show(view);
-            awaitText("#strip dl", "Converged");
+            browser.awaitText("#strip dl", "Converged");
             assertThat(
                             browser.eval(
                                     "['header', 'nav[aria-label]', 'main', 'section[aria-label]']"
@@ -450,12 +460,12 @@ class DashboardTest {
         RunningPeer fourth = mesh.another("h4", Map.of());
         int port = fourth.httpPort();
         browser.open("http://127.0.0.1:%d/".formatted(port));
-        awaitText("#strip dl", "Hosts4 up");
+        browser.awaitText("#strip dl", "Hosts4 up");
         fourth.close();
-        awaitText("#link", "no answer for");
+        browser.awaitText("#link", "no answer for");
         RunningPeer again = mesh.another("h4", Map.of(ConfigurationKey.HTTP, "127.0.0.1:" + port));
         browser.until("document.getElementById('link').textContent === ''");
-        awaitText("#strip dl", "Hosts4 up");
+        browser.awaitText("#strip dl", "Hosts4 up");
         browser.open("about:blank");
         browser.forgive(); // the browser logs that the peer is away
         try (MeshClient session = MeshClient.connect("127.0.0.1", again.epmdPort(), TIMEOUT)) {

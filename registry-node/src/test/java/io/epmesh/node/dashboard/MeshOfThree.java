@@ -8,9 +8,11 @@ import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.session.RegisteringClient;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -27,7 +29,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Peers on the hosts h1, h2 and h3, with relays, and nodes that listen but say nothing.
+/// Peers on the hosts h1, h2 and h3, and nodes that listen but say nothing.
 final class MeshOfThree implements AutoCloseable {
     private static final Pattern GOSSIP =
             Pattern.compile("\"gossipAddress\":\"([^\"]+:[1-9]\\d*)\"");
@@ -38,11 +40,24 @@ final class MeshOfThree implements AutoCloseable {
     private static final int PATIENCE_MILLIS = 60_000;
 
     private final Path directory;
+    private final Map<ConfigurationKey, String> common;
     private final List<RunningPeer> peers = new ArrayList<>();
     private final List<AliveConnection> nodes = new ArrayList<>();
     private final Map<String, ServerSocket> listeners = new HashMap<>();
+    private final Socket closed = new Socket();
 
+    /// Peers with relays.
     MeshOfThree(Path directory) throws Exception {
+        this(directory, Map.of(ConfigurationKey.RELAY, "all"));
+    }
+
+    /// Peers without relays, and with name servers. These probe what is mapped: map only loopback.
+    static MeshOfThree plain(Path directory) throws Exception {
+        return new MeshOfThree(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0"));
+    }
+
+    private MeshOfThree(Path directory, Map<ConfigurationKey, String> common) throws Exception {
+        this.common = common;
         this.directory = directory;
         for (String host : List.of("h1", "h2", "h3")) {
             peers.add(another(host, Map.of()));
@@ -56,9 +71,8 @@ final class MeshOfThree implements AutoCloseable {
 
     /// Starts a peer that joins the mesh. The caller must stop it.
     RunningPeer another(String host, Map<ConfigurationKey, String> settings) throws Exception {
-        Map<ConfigurationKey, String> all = new HashMap<>();
+        Map<ConfigurationKey, String> all = new HashMap<>(common);
         all.put(ConfigurationKey.HOST_NAME, host);
-        all.put(ConfigurationKey.RELAY, "all");
         all.put(ConfigurationKey.GOSSIP_ADDRESS, "127.0.0.1");
         all.put(ConfigurationKey.JOIN, peers.isEmpty() ? "none" : gossipAddress(peers.getFirst()));
         all.putAll(settings);
@@ -92,6 +106,14 @@ final class MeshOfThree implements AutoCloseable {
                                 new NodeName(parts[0]),
                                 PortInfo.ofErlangNode(listener.getLocalPort()));
         nodes.add(((EpmdResult.Registered) alive).connection());
+    }
+
+    /// A port on loopback that refuses connections, and that no other program can take.
+    int closedPort() throws IOException {
+        if (!closed.isBound()) {
+            closed.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+        }
+        return closed.getLocalPort();
     }
 
     private RunningPeer peerOf(String node) {
@@ -199,6 +221,7 @@ final class MeshOfThree implements AutoCloseable {
         for (ServerSocket listener : listeners.values()) {
             listener.close();
         }
+        closed.close();
         for (RunningPeer peer : peers) {
             peer.close();
         }

@@ -6,6 +6,7 @@ import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.session.MeshClient;
+
 import java.awt.image.BufferedImage;
 import java.awt.image.DataBuffer;
 import java.awt.image.IndexColorModel;
@@ -21,9 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+
 import javax.imageio.ImageIO;
 
-/// Takes the pictures of the dashboard in `docs`, from a mesh of three peers with a cut.
+/// Takes the pictures of the dashboard in `docs`, from two meshes of three peers: one without
+/// relays, and one with a cut.
 public final class Screenshots {
     private static final int COLOURS = 64;
 
@@ -48,6 +51,7 @@ public final class Screenshots {
     public static void main(String[] arguments) throws Exception {
         Path to = Files.createDirectories(Path.of(arguments[0]));
         Path temp = Files.createTempDirectory("screenshots");
+        plain(to, Files.createDirectory(temp.resolve("plain")));
         List<MeshOfThree.Connection> cables = new ArrayList<>();
         try (MeshOfThree mesh = new MeshOfThree(temp);
                 ServerSocket batch = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
@@ -63,10 +67,10 @@ public final class Screenshots {
             cables.add(mesh.connect("rabbit@h2", "rabbit@h3"));
             cables.add(mesh.connect("ejabberd@h1", "ejabberd@h2"));
             cables.add(mesh.connect("billing@h2", "billing@h3"));
-            browser.size(1280, 640);
+            browser.size(1100, 620);
             browser.theme("light");
             browser.open("http://127.0.0.1:%d/".formatted(mesh.peer(0).httpPort()));
-            browser.until("document.querySelectorAll('.map .tagtext').length >= 3");
+            browser.until("document.querySelectorAll('.map .cable').length >= 3");
             mark(browser, "h1");
             mark(browser, "h3");
             mark(browser, "h3");
@@ -75,6 +79,7 @@ public final class Screenshots {
             browser.until("document.querySelector('.tagtext.cut')");
             browser.until("document.getElementById('said').textContent.startsWith('Cut')");
             shoot(browser, to.resolve("dashboard-map.png"));
+            runTools(mesh, browser, batch.getLocalPort());
             spoil(mesh, batch.getLocalPort());
             browser.until("document.querySelector('#strip').textContent.includes('orphaned')");
             browser.eval("location.hash = '#/events'");
@@ -85,6 +90,41 @@ public final class Screenshots {
             for (MeshOfThree.Connection cable : cables) {
                 cable.close();
             }
+        }
+    }
+
+    /// Takes the pictures of a healthy mesh without relays: on a desktop, and on a phone.
+    private static void plain(Path to, Path temp) throws Exception {
+        try (MeshOfThree mesh = MeshOfThree.plain(temp);
+                Browser browser =
+                        new Browser(
+                                Browser.find().orElseThrow(),
+                                Files.createDirectory(temp.resolve("chromium")));
+                MeshClient session =
+                        MeshClient.connect(
+                                "127.0.0.1", mesh.peer(0).epmdPort(), Duration.ofSeconds(20))) {
+            for (String node : List.of("rabbit@h1", "rabbit@h2", "rabbit@h3", "web@h1", "web@h2")) {
+                mesh.register(node);
+            }
+            session.addMapping("billing@h3", Optional.of("127.0.0.1"), mesh.closedPort());
+            browser.size(920, 440);
+            browser.theme("light");
+            browser.open("http://127.0.0.1:%d/".formatted(mesh.peer(0).httpPort()));
+            browser.until("document.querySelectorAll('.map .gossip.agree').length === 2");
+            shoot(browser, to.resolve("dashboard-mesh.png"));
+            browser.size(390, 740);
+            shoot(browser, to.resolve("dashboard-phone.png"));
+        }
+    }
+
+    /// Starts and ends nodes as `rabbitmqctl` does.
+    private static void runTools(MeshOfThree mesh, Browser browser, int port) throws Exception {
+        for (int i = 1; i <= 4; i++) {
+            NodeName tool = new NodeName("rabbitmqcli-%d-rabbit".formatted(210 * i));
+            EpmdResult.OfAlive alive = mesh.peer(0).epmd().alive(tool, PortInfo.ofErlangNode(port));
+            browser.awaitText("#strip dl", "Names" + (NODES.size() + 1));
+            ((EpmdResult.Registered) alive).connection().close();
+            browser.awaitText("#strip dl", "Names" + NODES.size());
         }
     }
 

@@ -13,7 +13,7 @@ final class Scripts {
               });
               const inside = (x, y) => boxes.find((box) => x > box.x + 1 && x < box.x + box.width - 1
                 && y > box.y + 1 && y < box.y + box.height - 1);
-              const cables = [...document.querySelectorAll('.map .cable')].flatMap((cable) =>
+              const cables = [...document.querySelectorAll('.map :is(.cable, .gossip)')].flatMap((cable) =>
                 Array.from({length: 201}, (_, i) => {
                   const {x, y} = cable.getPointAtLength(cable.getTotalLength() * i / 200);
                   return inside(x, y) && cable.textContent + ' behind ' + inside(x, y).name;
@@ -25,6 +25,20 @@ final class Scripts {
               });
               return [...new Set([...cables, ...tags])].filter(Boolean).join(', ');
             })()
+            """;
+
+    /// Texts of the map that are smaller than 11 pixels, leave their host, or overlap.
+    static final String UNREADABLE =
+            """
+            [...document.querySelectorAll('.map text')].filter((text, i, all) => {
+              const own = text.getBoundingClientRect();
+              const box = (text.closest('.host')?.querySelector('.box') ?? text.ownerSVGElement)
+                .getBoundingClientRect();
+              return parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a < 10.9
+                || own.left < box.left || own.right > box.right
+                || all.slice(0, i).map((it) => it.getBoundingClientRect()).some((it) =>
+                  Math.abs(it.top - own.top) < 8 && it.left < own.right && own.left < it.right);
+            }).map((text) => text.textContent).join('|')
             """;
 
     /// The lowest contrast of the text colours with the backgrounds, as WCAG defines it.

@@ -1,0 +1,42 @@
+// The cables of the mesh, and the condition of each as far as this peer knows it.
+
+import {isCut, mesh} from '/mesh.js';
+
+/** The worst first. */
+export const CONDITIONS = ['cut', 'unknown', 'broken', 'waiting', 'slowed', 'open'];
+
+export const worst = (conditions) => CONDITIONS.find((it) => conditions.includes(it));
+
+/** One cable for each pair of nodes, although the relays of both hosts list it. */
+export function cablesNow() {
+  const isSilent = silence();
+  const byPair = new Map();
+  for (const cable of mesh.cables.cables) {
+    const pair = [cable.source, cable.target].sort().join(' ');
+    const condition = conditionOf(cable, isSilent);
+    if (worst([condition, byPair.get(pair)?.condition]) === condition) byPair.set(pair, {...cable, condition});
+  }
+  return [...byPair.values()];
+}
+
+/** A relay keeps a cable to an unplugged host until TCP gives up, so its word is not enough. */
+function conditionOf({source, target, state, toTarget, toSource}, isSilent) {
+  if (isCut(toTarget) || isCut(toSource)) return 'cut';
+  if (isSilent(source) || isSilent(target)) return 'unknown';
+  if (state !== 'joined') return state;
+  return toTarget.effect === 'slow' || toSource.effect === 'slow' ? 'slowed' : 'open';
+}
+
+/** Returns a test of whether a node's host has peers, none of which answers. */
+function silence() {
+  const answers = (peer) => peer.state !== 'orphaned'
+    && !mesh.status?.silent.some((it) => it.id === peer.id)
+    && !mesh.cables.silent.some((it) => it.includes(peer.id));
+  const peers = mesh.peers.filter((peer) => peer.state !== 'left');
+  const keys = (some) => new Set(some.flatMap((peer) => [peer.id, ...peer.hosts]));
+  const [known, heard] = [keys(peers), keys(peers.filter(answers))];
+  return (node) => {
+    const key = mesh.names.get(node)?.peer ?? node.slice(node.lastIndexOf('@') + 1);
+    return known.has(key) && !heard.has(key);
+  };
+}

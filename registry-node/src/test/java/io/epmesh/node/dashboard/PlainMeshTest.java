@@ -1,0 +1,206 @@
+package io.epmesh.node.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.epmesh.epmd.EpmdResult;
+import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.PortInfo;
+import io.epmesh.node.RunningPeer;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.session.MeshClient;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Tests the dashboard of a mesh without relays in a real browser.
+@Tag("integration")
+class PlainMeshTest {
+    private static final String LONG =
+            "a_node_with_a_very_long_name@a-host-with-a-long-name.example";
+
+    @TempDir private static Path temp;
+
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static MeshOfThree mesh;
+
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static Browser browser;
+
+    @BeforeAll
+    static void start() throws Exception {
+        Optional<Path> program = Browser.find();
+        assumeTrue(program.isPresent(), "chromium is not installed");
+        mesh = MeshOfThree.plain(temp);
+        for (String node : List.of("rabbit@h1", "rabbit@h2", "rabbit@h3", "web@h2")) {
+            mesh.register(node);
+        }
+        try (MeshClient session = session(mesh.peer(0))) {
+            session.addMapping("db@h3", Optional.of("127.0.0.1"), mesh.closedPort());
+            session.addMapping(LONG, Optional.of("127.0.0.1"), mesh.closedPort());
+        }
+        browser = new Browser(program.get(), Files.createDirectory(temp.resolve("chromium")));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (browser != null) {
+            browser.close();
+        }
+        if (mesh != null) {
+            mesh.close();
+        }
+    }
+
+    @AfterEach
+    void nothingWasComplainedOf() {
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    private static MeshClient session(RunningPeer peer) throws Exception {
+        return MeshClient.connect("127.0.0.1", peer.epmdPort(), Duration.ofMinutes(1));
+    }
+
+    private static void show(RunningPeer peer, String hash) throws Exception {
+        browser.open("about:blank");
+        browser.open("http://127.0.0.1:%d/#%s".formatted(peer.httpPort(), hash));
+        browser.until("/Converged[^–]/.test(document.querySelector('#strip')?.textContent)");
+    }
+
+    @Test
+    void map_showsGossipOfThisPeerOnly_andSharedNames() throws Exception {
+        show(mesh.peer(1), "/");
+        browser.awaitTexts(
+                ".map .gossip title", "h2 and h1: gossip, in sync|h2 and h3: gossip, in sync");
+        browser.awaitText(".shared li", "rabbit.epmesh.internal");
+        browser.awaitText(".shared li", "h1, h2, h3");
+        browser.eval("document.querySelector('.shared li').dispatchEvent(new Event('mouseenter'))");
+        browser.awaitTexts(".map .lit .name", "rabbit|rabbit|rabbit");
+        assertThat(browser.texts(".map .cable")).isEmpty();
+        show(mesh.peer(1), "/node/rabbit@h1");
+        browser.awaitText(".facts", "rabbit.epmesh.internal");
+        browser.awaitText(".facts", "rabbit@h2, rabbit@h3");
+    }
+
+    @Test
+    void cuts_areOfferedOnlyWhereThereIsARelay() throws Exception {
+        show(mesh.peer(0), "/");
+        browser.awaitText(".panel", "No peer has a relay");
+        assertThat(browser.texts(".map [role=button]")).isEmpty();
+        assertThat(browser.eval("document.body.innerText"))
+                .asString()
+                .doesNotContain("Cut\n", "Select");
+        RunningPeer fourth = mesh.another("h4", Map.of(ConfigurationKey.RELAY, "all"));
+        try (MeshClient session = session(fourth)) {
+            browser.click("#pick-h1");
+            browser.click("#pick-h2");
+            browser.click("#pick-h2");
+            browser.awaitText(".panel", "Neither side has a relay");
+            assertThat(browser.eval("document.getElementById('give').disabled")).isEqualTo(true);
+            browser.click("#pick-h4");
+            browser.until("!document.getElementById('give').disabled");
+            browser.awaitText(".panel", "This peer has no relay, so it sees no cables");
+            session.leave();
+        }
+        fourth.awaitEnd();
+        browser.until("!document.querySelector('.map [role=button], .map .picked')");
+    }
+
+    @Test
+    void mapping_isNeverCalledUp() throws Exception {
+        show(mesh.peer(0), "/");
+        browser.awaitText(".map title", "db@h3: mapped to 127.0.0.1:");
+        browser.awaitText(".map .note", "1 node, 1 mapping");
+        show(mesh.peer(0), "/names");
+        browser.awaitTexts("tr:not([hidden]) .state", "◇mapped|◇mapped|●up|●up|●up|●up");
+        show(mesh.peer(0), "/node/db@h3");
+        browser.awaitTexts(".facts .state", "◇mapped");
+        assertThat(browser.texts(".facts dt")).doesNotContain("Versions", "Type", "Host part");
+    }
+
+    @Test
+    void phone_showsTheMapInFullSize_andPeersWithoutScrolling() throws Exception {
+        try {
+            for (int width : List.of(1280, 390, 320)) {
+                browser.size(width, 800);
+                show(mesh.peer(0), "/");
+                browser.awaitText(".map title", LONG);
+                assertThat(browser.eval(Scripts.UNREADABLE)).as("%d pixels", width).isEqualTo("");
+                assertThat(browser.eval(Scripts.BEHIND)).as("%d pixels", width).isEqualTo("");
+            }
+            show(mesh.peer(0), "/peers");
+            browser.awaitText("tbody", "h3");
+            assertThat(
+                            browser.eval(
+                                    "[...document.querySelectorAll('html, main, .wide')]"
+                                            + ".some(e => e.scrollWidth > e.clientWidth)"))
+                    .isEqualTo(false);
+        } finally {
+            browser.size(1280, 800);
+        }
+    }
+
+    @Test
+    void shortLivedNodes_areOneQuietLine_thatOpens() throws Exception {
+        show(mesh.peer(0), "/events");
+        for (int i = 1; i <= 3; i++) {
+            NodeName tool = new NodeName("cli" + i);
+            EpmdResult.OfAlive alive =
+                    mesh.peer(0).epmd().alive(tool, PortInfo.ofErlangNode(mesh.closedPort()));
+            browser.awaitText("ol.events li", "registeredcli" + i);
+            ((EpmdResult.Registered) alive).connection().close();
+            browser.awaitText("ol.events summary", i + " short-lived node");
+        }
+        assertThat(browser.texts("ol.events .alarm")).doesNotContain("lost");
+        assertThat(browser.texts("ol.events li[id]"))
+                .contains("registeredweb@h2")
+                .doesNotContain("cli");
+        browser.click("ol.events summary");
+        browser.until("document.querySelectorAll('details li[id]').length === 6");
+        Object link = browser.eval("document.querySelector('details .here').hash.slice(1)");
+        show(mesh.peer(0), String.valueOf(link));
+        browser.awaitText("details[open] li.at", "lostcli3@h1");
+    }
+
+    /// A node counts as short-lived only if this peer saw it start, and saw it end soon after.
+    @Test
+    void otherNodes_areNotFolded() throws Exception {
+        show(mesh.peer(0), "/events");
+        String script =
+                """
+                import('/fold.js').then(({shortLives}) => [
+                  'registered:5 named:6 lost:7', 'registered:5 lost:40', 'adopted:5 lost:7',
+                  'peer-up:5 registered:5 lost:7', 'registered:5 peer-left:7 lost:7',
+                  'registered:5 orphaned:6 lost:7',
+                ].map((story) => shortLives(story.split(' ').map((it) => it.split(':')).map(
+                  ([kind, second]) => ({kind, millis: second * 1000, peer: 'p',
+                    node: kind.startsWith('peer-') ? undefined : 'a@h1'}))).size).join())
+                """;
+        assertThat(browser.eval(script)).isEqualTo("3,0,0,0,0,0");
+    }
+
+    @Test
+    void peerThatHasNotJoined_isNotCalledConverged() throws Exception {
+        String nobody = "127.0.0.1:" + mesh.closedPort();
+        try (RunningPeer alone = mesh.another("h9", Map.of(ConfigurationKey.JOIN, nobody))) {
+            show(alone, "/");
+            assertThat(browser.texts("#strip")).contains("not joined").doesNotContain("yes");
+            browser.awaitText("main .joining", nobody);
+            show(alone, "/peers");
+            browser.awaitText("main .joining", nobody);
+            assertThat(browser.texts("main")).doesNotContain("agree");
+            browser.open("about:blank");
+        }
+    }
+}
