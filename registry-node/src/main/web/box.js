@@ -11,10 +11,11 @@ import {HEAD, LINE, MOST} from '/layout.js';
 export function box(host, inside, choice) {
   const {width} = host;
   const isWell = host.state === 'up' || host.state === 'elsewhere';
-  const role = !isWell ? `◐ ${host.state}` : host.self ? 'this peer' : host.id ? '' : 'no peer';
+  const role = !isWell ? `◐ ${host.state}` : host.self ? 'this peer' : '';
   const isTroubled = inside && inside.kind !== 'cable open';
   const cables = inside && `${inside.words} inside`;
-  const note = isTroubled ? cables : [contents(host), cables ?? (host.relay && 'relay')].filter(Boolean).join(' · ');
+  const note = isTroubled ? cables
+    : [contents(host), cables ?? (host.relay && 'relay'), !host.id && 'no peer'].filter(Boolean).join(' · ');
   const side = choice?.sides.get(host.name);
   const room = width - 24 - (side ? 18 : role.length * 6.6);
   const about = [host.name, role, note].filter(Boolean).join(', ');

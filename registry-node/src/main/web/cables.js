@@ -85,13 +85,13 @@ export function cablesPanel(sides, choose, onRelay) {
   }
 
   function update(parts) {
-    if (parts.has('all') || parts.has('peers') || parts.has('cables')) {
+    if (['all', 'peers', 'cables', 'status'].some((it) => parts.has(it))) {
       const isChosen = of('A').length > 0 && of('B').length > 0;
       useless.hidden = !isChosen || onRelay([...sides.keys()]);
       give.disabled = !isChosen || !useless.hidden;
       offer.hidden = !anyRelay();
       inForce.hidden = offer.hidden && mesh.cables.cuts.length === 0; // orders outlive relays
-      none.hidden = !offer.hidden || !mesh.services || mesh.peers.length === 0;
+      none.hidden = !offer.hidden || !mesh.services || mesh.peers.length === 0 || !mesh.status?.joined;
     }
     if (parts.has('all') || offer.hidden) {
       latencyField.hidden = kind.value !== 'slow';

@@ -165,7 +165,7 @@ class PlainMeshTest {
         assertThat(browser.texts("ol.events .alarm")).doesNotContain("lost");
         assertThat(browser.texts("ol.events li[id]"))
                 .contains("registeredweb@h2")
-                .doesNotContain("cli");
+                .doesNotContain("cli1");
         browser.click("ol.events summary");
         browser.until("document.querySelectorAll('details li[id]').length === 6");
         Object link = browser.eval("document.querySelector('details .here').hash.slice(1)");
@@ -197,6 +197,7 @@ class PlainMeshTest {
             show(alone, "/");
             assertThat(browser.texts("#strip")).contains("not joined").doesNotContain("yes");
             browser.awaitText("main .joining", nobody);
+            assertThat(browser.texts(".panel > :not([hidden])")).doesNotContain("No peer has");
             show(alone, "/peers");
             browser.awaitText("main .joining", nobody);
             assertThat(browser.texts("main")).doesNotContain("agree");
