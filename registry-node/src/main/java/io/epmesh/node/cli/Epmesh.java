@@ -153,7 +153,7 @@ public final class Epmesh {
         text.line("Usage: epmesh COMMAND [OPTION]...");
         text.line(
                 "A decentralized port registry for distributed Erlang. Each host runs a peer in"
-                        + " place of epmd. The peers gossip, so each knows the nodes of all hosts.");
+                        + " place of epmd. The peers gossip, so each knows all nodes.");
         for (Topic topic : topics) {
             List<String> names =
                     topic.commands().keySet().stream().filter(it -> it.startsWith(prefix)).toList();

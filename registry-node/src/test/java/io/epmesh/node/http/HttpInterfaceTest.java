@@ -8,14 +8,6 @@ import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.naming.Samples;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpInterfaceTest {
     private static final InetSocketAddress ANY_PORT =
@@ -145,12 +143,6 @@ class HttpInterfaceTest {
                         "orphaned":[{"id":"ffeeddccbbaa99887766554433221100","host":""}],\
                         "joined":true,"joinProblems":[]}\
                         """);
-    }
-
-    @Test
-    void services_haveTheirShape() throws IOException {
-        assertThat(get("/api/v1/services").body())
-                .isEqualTo("{\"relays\":[],\"dns\":\"127.0.0.1:4373\"}");
     }
 
     @Test

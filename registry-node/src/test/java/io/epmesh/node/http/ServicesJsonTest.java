@@ -1,0 +1,28 @@
+package io.epmesh.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.epmesh.node.mesh.FakeMesh;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Optional;
+
+class ServicesJsonTest {
+    @Test
+    void dns_isThereOnlyIfItRuns() throws IOException {
+        assertThat(json(Optional.empty())).isEqualTo("{\"relays\":[]}");
+        assertThat(json(Optional.of("127.0.0.1:4373")))
+                .isEqualTo("{\"relays\":[],\"dns\":\"127.0.0.1:4373\"}");
+    }
+
+    private static String json(Optional<String> dns) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ServicesJson.write(out, new FakeMesh().history().table(), dns);
+        return out.toString(UTF_8);
+    }
+}
