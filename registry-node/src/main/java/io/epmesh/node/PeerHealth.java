@@ -4,7 +4,6 @@ import io.epmesh.node.http.Health;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
-
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -6,7 +6,6 @@ import io.epmesh.node.naming.MappingRequest;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

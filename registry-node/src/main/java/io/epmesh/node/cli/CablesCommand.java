@@ -4,7 +4,6 @@ import io.epmesh.node.cuts.CableEntry;
 import io.epmesh.node.cuts.CableList;
 import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.http.CableJson;
-
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;

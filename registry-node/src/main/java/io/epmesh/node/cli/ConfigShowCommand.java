@@ -2,7 +2,6 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.http.MeshJson;
-
 import java.io.IOException;
 import java.util.List;
 

@@ -2,11 +2,9 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.Effect;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 final class CutCommand implements Command {
     private final PeerOptions peer;

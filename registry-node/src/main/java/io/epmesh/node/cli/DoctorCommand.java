@@ -12,13 +12,11 @@ import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 final class DoctorCommand implements Command {
     private final PeerOptions peer;

@@ -7,9 +7,6 @@ import io.epmesh.node.config.Sources;
 import io.epmesh.node.dns.Inetrc;
 import io.epmesh.node.dns.ResolverFile;
 import io.epmesh.node.http.MeshJson;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -17,6 +14,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 final class EnvCommand implements Command {
     private static final String INETRC = "ERL_INETRC";

@@ -2,7 +2,6 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.http.EventJson;
 import io.epmesh.node.naming.Event;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

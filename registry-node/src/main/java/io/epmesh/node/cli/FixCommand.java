@@ -1,7 +1,6 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.node.cuts.CutSides;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.gossip.transport.MeshKey;
-
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.naming.WriteResult;
 import io.epmesh.node.session.MeshClient;
-
 import java.io.IOException;
 
 final class LeaveCommand implements Command {

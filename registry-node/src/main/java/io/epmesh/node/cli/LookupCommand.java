@@ -2,7 +2,6 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.naming.NodeEntry;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

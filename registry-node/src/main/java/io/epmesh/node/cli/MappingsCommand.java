@@ -2,7 +2,6 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.naming.MappingEntry;
-
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

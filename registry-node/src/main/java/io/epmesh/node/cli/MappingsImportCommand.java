@@ -6,7 +6,6 @@ import io.epmesh.node.cli.MappingFile.Remark;
 import io.epmesh.node.cli.MappingFile.Row;
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.naming.MappingRequest;
-
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;

@@ -3,12 +3,10 @@ package io.epmesh.node.cli;
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 final class NamesCommand implements Command {
     private final PeerOptions peer;

@@ -3,7 +3,6 @@ package io.epmesh.node.cli;
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.naming.PeerEntry;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

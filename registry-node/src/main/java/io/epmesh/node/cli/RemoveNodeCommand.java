@@ -1,7 +1,6 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.node.naming.FullName;
-
 import java.io.IOException;
 
 final class RemoveNodeCommand implements Command {

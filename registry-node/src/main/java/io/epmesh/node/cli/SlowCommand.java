@@ -2,7 +2,6 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.Effect;
-
 import java.io.IOException;
 
 final class SlowCommand implements Command {

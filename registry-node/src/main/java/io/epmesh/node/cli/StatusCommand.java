@@ -6,7 +6,6 @@ import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.mesh.Status.Lag;
 import io.epmesh.node.mesh.Status.PeerRef;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

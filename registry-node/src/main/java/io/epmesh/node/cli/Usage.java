@@ -1,7 +1,6 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.node.config.Spelling;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -6,7 +6,6 @@ import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import io.epmesh.node.session.Welcome;
-
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

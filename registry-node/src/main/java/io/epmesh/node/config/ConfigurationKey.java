@@ -1,10 +1,9 @@
 package io.epmesh.node.config;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// All configuration keys; `docs/configuration.md` explains them.
 public enum ConfigurationKey {

@@ -7,7 +7,6 @@ import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.PeerDescription;
-
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;

@@ -1,9 +1,6 @@
 package io.epmesh.node.dashboard;
 
 import io.epmesh.node.Await;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A headless Chromium with one page, controlled over its DevTools protocol.
 final class Browser implements AutoCloseable {

@@ -8,7 +8,6 @@ import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.session.RegisteringClient;
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

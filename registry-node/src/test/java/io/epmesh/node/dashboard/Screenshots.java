@@ -6,7 +6,6 @@ import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.session.MeshClient;
-
 import java.awt.image.BufferedImage;
 import java.awt.image.DataBuffer;
 import java.awt.image.IndexColorModel;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-
 import javax.imageio.ImageIO;
 
 /// Takes the pictures of the dashboard in `docs`, from two meshes of three peers: one without

@@ -1,16 +1,13 @@
 package io.epmesh.node.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.epmesh.node.mesh.FakeMesh;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 class ServicesJsonTest {
     @Test
