@@ -29,6 +29,8 @@ launch() {
         launch_archive=$launch_archives/peer.jsa
         set -- "@$launch_lib/peer.options" "$@"
         ;;
+    # It starts its peers and commands with this function.
+    demo) set -- "-Depmesh.lib=$launch_lib" "-Depmesh.archives=$launch_archives" "$@" ;;
     esac
     [ ! -r "$launch_archive" ] || set -- "-XX:SharedArchiveFile=$launch_archive" "$@"
     set -- "$launch_java" "@$launch_lib/java.options" "$@"

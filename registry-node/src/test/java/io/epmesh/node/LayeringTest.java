@@ -8,9 +8,11 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.HashSet;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 
 class LayeringTest {
     private static final String ROOT = "io.epmesh.node";
@@ -67,6 +69,7 @@ class LayeringTest {
         mayKnow("adoption", "config", "handshake", "kernel", "local", "mesh", "session", "tasks");
         mayKnow("session", "cables", "config", "cuts", "mesh", "naming");
         mayKnow("http", "config", "cuts", "mesh", "metrics", "naming", "session");
+        mayKnow("demo", "dns", "local");
         mayKnow("log", "config", "http", "naming");
         mayKnow(
                 "doctor",

@@ -6,6 +6,7 @@ import io.epmesh.node.Daemon;
 import io.epmesh.node.adoption.EpmdImport;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.log.PeerLogManager;
+
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -170,6 +171,7 @@ public final class Epmesh {
 
     private void addCommands(Starter starter) {
         Map<String, Function<Terminal, Command>> commands = topic("Run a peer", "");
+        commands.put("demo", DemoCommand::new);
         commands.put("start", terminal -> StartCommand.start(terminal, starter));
         commands.put("takeover", terminal -> StartCommand.takeover(terminal, starter));
         commands.put("import", terminal -> StartCommand.importing(terminal, EpmdImport::run));

@@ -1,0 +1,118 @@
+package io.epmesh.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// `bin/epmesh demo` as a user without rights, whose variables lead to the host's epmd.
+final class DemoTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    @Test
+    void once_withErlangNextToAnEpmd_showsTheTourAndLeavesNothing(@TempDir Path directory)
+            throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            host.run("epmd", "-daemon").orFail();
+
+            Finished demo = Commands.run(demo(host, directory, "", "--once")).orFail();
+
+            assertThat(demo.out().lines().map(String::strip).filter(it -> it.matches("p[ao]ng")))
+                    .containsExactly("pang", "pong", "pong", "pong", "pang", "pong");
+            assertThat(demo.err()).isEmpty();
+            assertThat(host.epmdOf("127.0.0.1").names()).isEmpty();
+            checkNothingLeft(directory);
+        }
+    }
+
+    @Test
+    void once_withoutErlang_speaksEpmdAndSaysSo(@TempDir Path directory) throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            host.run("epmd", "-daemon").orFail();
+
+            Finished demo =
+                    Commands.run(demo(host, directory, "PATH=$PWD/path", "--once")).orFail();
+
+            assertThat(demo.out())
+                    .containsSubsequence(
+                            "no erl", "failed", "add-node", "connected", "epmesh cut", "failed")
+                    .endsWith("connected\n")
+                    .doesNotContain("pong");
+            checkNothingLeft(directory);
+        }
+    }
+
+    @Test
+    void signal_whilePeersStart_leavesNothing(@TempDir Path directory) throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            for (String signal : List.of("TERM", "KILL")) {
+                Path own = Files.createDirectory(directory.resolve(signal));
+                Commands.run("chmod", "a+x", directory.toString()).orFail();
+                Path out = directory.resolve(signal + ".out");
+                Process demo =
+                        demo(host, own, "", "")
+                                .redirectErrorStream(true)
+                                .redirectOutput(out.toFile())
+                                .start();
+                Await.within(PATIENCE, () -> assertThat(out).content().contains("h3$"));
+
+                host.signal(signal, demo);
+
+                Await.within(PATIENCE, () -> checkNothingLeft(own));
+                assertThat(out).content().doesNotContain("failed");
+            }
+        }
+    }
+
+    @Test
+    void step_fails_exitsWithOneAndSaysWhy(@TempDir Path directory) throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            String brokenErl = "echo 'echo no version; exit 9' >path/erl; chmod 755 path/erl;";
+
+            Finished demo =
+                    Commands.run(demo(hosts.host(1), directory, brokenErl + "PATH=$PWD/path", ""));
+
+            assertThat(demo.exit()).isEqualTo(1);
+            assertThat(demo.err()).contains("erl does not start", "no version");
+            checkNothingLeft(directory);
+        }
+    }
+
+    /// The user may not be able to read the source tree, so it gets a copy of the program.
+    private static ProcessBuilder demo(Host host, Path directory, String setup, String options) {
+        String script =
+                """
+                mkdir home tmp path
+                cp -RL "$0/bin" bin
+                cp -RL "$1" app
+                for it in sh env sed locale perl rm sleep; do ln -s "$(command -v $it)" path; done
+                chmod -R a+rX .
+                chown 65534 home tmp
+                setpriv=$(command -v setpriv)
+                export HOME=$PWD/home TMPDIR=$PWD/tmp EPMESH_APP=$PWD/app
+                export EPMESH_PEER=127.0.0.1 ERL_EPMD_PORT=4369 ERL_AFLAGS='-sname mine'
+                %s
+                exec "$setpriv" --reuid=65534 --regid=65534 --clear-groups bin/epmesh demo %s
+                """
+                        .formatted(setup, options);
+        return Peer.withApp(host.process("sh", "-ec", script, "" + Peer.ROOT, "" + Peer.APP))
+                .directory(directory.toFile());
+    }
+
+    /// Every process of the demo has inherited its `TMPDIR`.
+    private static void checkNothingLeft(Path directory) {
+        String find = "grep -lsF \"TMPDIR=$0/tmp\" /proc/[0-9]*/environ";
+        assertThat(Commands.run("sh", "-c", find, directory.toString()).out()).isEmpty();
+        assertThat(directory.resolve("tmp")).isEmptyDirectory();
+        assertThat(directory.resolve("home")).isEmptyDirectory();
+    }
+}

@@ -1,0 +1,55 @@
+package io.epmesh.node.demo;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// A peer or a node that runs during the tour.
+///
+/// @param name for messages
+/// @param log has all its output
+record Background(String name, Process process, Path log) {
+    private static final int SHOWN_LINES = 15;
+
+    static Background start(Sandbox sandbox, String name, ProcessBuilder builder, Path log)
+            throws IOException {
+        return new Background(name, sandbox.start(builder.redirectOutput(log.toFile())), log);
+    }
+
+    /// Waits for a whole line with a text, and returns what follows the text there.
+    ///
+    /// @param verb what the process does by printing it, for the message
+    String awaitLine(String text, String verb)
+            throws IOException, InterruptedException, DemoException {
+        Deadline deadline = new Deadline();
+        do {
+            checkAlive();
+            Optional<String> line = lines().stream().filter(it -> it.contains(text)).findFirst();
+            if (line.isPresent()) {
+                return line.get().substring(line.get().indexOf(text) + text.length());
+            }
+        } while (deadline.pause());
+        throw failure("did not %s within %d s".formatted(verb, Sandbox.PATIENCE.toSeconds()));
+    }
+
+    void checkAlive() throws IOException, DemoException {
+        if (!process.isAlive()) {
+            throw failure("ended with exit code " + process.exitValue());
+        }
+    }
+
+    private DemoException failure(String predicate) throws IOException {
+        List<String> lines = Sandbox.read(log).lines().toList();
+        List<String> last = lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size());
+        return new DemoException(name + " " + predicate, String.join("\n", last));
+    }
+
+    private List<String> lines() throws IOException {
+        String text = new String(Files.readAllBytes(log), UTF_8);
+        return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+    }
+}

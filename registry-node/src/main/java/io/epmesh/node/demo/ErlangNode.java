@@ -1,0 +1,92 @@
+package io.epmesh.node.demo;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// A real node. It evaluates the lines of its input, and halts at their end. For one thread.
+final class ErlangNode implements Node {
+    /// Log messages share the output, so each answer has its number.
+    private static final String SHELL =
+            """
+            (fun Shell(Number, Value) ->
+                io:format("~n=~b=~p~n", [Number, Value]),
+                case io:parse_erl_exprs('') of
+                    {ok, Exprs, _} -> Shell(Number + 1, element(2, erl_eval:exprs(Exprs, [])));
+                    _ -> halt()
+                end
+            end)(0, started).
+            """
+                    .replace('\n', ' ');
+
+    private static final int NOT_FOUND = 127;
+
+    private final String name;
+    private final Background process;
+    private final Writer input;
+    private int questions;
+
+    private ErlangNode(String name, Background process) {
+        this.name = name;
+        this.process = process;
+        input = process.process().outputWriter(UTF_8);
+    }
+
+    /// Finds the real `erl`, if the `PATH` has one. The one there may be a shim, as of asdf or
+    /// mise, that works only with the user's home and directory.
+    static Optional<Path> findErl(Sandbox sandbox)
+            throws IOException, InterruptedException, DemoException {
+        String ask =
+                """
+                command -v erl >/dev/null || exit 127
+                ERL_CRASH_DUMP_SECONDS=0 erl +Bi -noshell -boot no_dot_erlang \
+                -eval 'io:format("~n~s", [code:root_dir()]), halt().' || exit 1
+                """;
+        Sandbox.Finished asked = sandbox.run("erl", sandbox.process(List.of("/bin/sh", "-c", ask)));
+        if (asked.exit() == NOT_FOUND) {
+            return Optional.empty();
+        }
+        if (asked.exit() != 0) {
+            throw new DemoException(
+                    "erl does not start. Repair it, or take it off the PATH", asked.output());
+        }
+        String root = asked.output().substring(asked.output().lastIndexOf('\n') + 1);
+        return Optional.of(Path.of(root, "bin", "erl"));
+    }
+
+    /// Returns when the node runs.
+    ///
+    /// @param line the command, which gives it its name
+    static ErlangNode start(Sandbox sandbox, Host host, String name, String line)
+            throws IOException, InterruptedException, DemoException {
+        ProcessBuilder erl = host.process(sandbox, line, "+Bi", "-noshell", "-eval", SHELL);
+        ErlangNode node =
+                new ErlangNode(name, Background.start(sandbox, name, erl, host.file("node.log")));
+        var _ = node.answer();
+        return node;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public Ping ping(Node other) throws IOException, InterruptedException, DemoException {
+        String question = "net_adm:ping(%s).".formatted(other.name());
+        process.checkAlive();
+        input.write(question + "\n");
+        input.flush();
+        questions++;
+        String answer = answer();
+        return new Ping(question, answer, answer.equals("pong"));
+    }
+
+    private String answer() throws IOException, InterruptedException, DemoException {
+        return process.awaitLine("=" + questions + "=", "answer");
+    }
+}

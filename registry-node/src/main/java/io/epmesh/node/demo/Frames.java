@@ -1,0 +1,24 @@
+package io.epmesh.node.demo;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+
+/// Messages after a 16-bit length, as in EPMD requests and in the distribution handshake.
+final class Frames {
+    private Frames() {}
+
+    static byte[] read(Socket socket) throws IOException {
+        socket.setSoTimeout((int) Sandbox.PATIENCE.toMillis());
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        byte[] message = new byte[in.readUnsignedShort()];
+        in.readFully(message);
+        return message;
+    }
+
+    static void write(Socket socket, byte[] message) throws IOException {
+        ByteBuffer frame = ByteBuffer.allocate(2 + message.length);
+        socket.getOutputStream().write(frame.putShort((short) message.length).put(message).array());
+    }
+}

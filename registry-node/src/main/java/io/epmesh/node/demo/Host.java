@@ -1,0 +1,37 @@
+package io.epmesh.node.demo;
+
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A host of the demo: a loopback address, and a script that runs a command with its variables.
+///
+/// @param port the EPMD port for its nodes
+/// @param home the demo's directory
+record Host(String name, InetAddress address, int port, Path home) {
+    Path script() {
+        return home.resolve(name);
+    }
+
+    /// One of its files.
+    Path file(String suffix) {
+        return home.resolve(name + "." + suffix);
+    }
+
+    /// Prepares a command on this host.
+    ///
+    /// @param line words with one space between them
+    ProcessBuilder process(Sandbox sandbox, String line, String... moreWords) {
+        List<String> command = new ArrayList<>(List.of("/bin/sh", script().toString()));
+        command.addAll(List.of(line.split(" ", -1)));
+        command.addAll(List.of(moreWords));
+        return sandbox.process(command).directory(home.toFile());
+    }
+
+    /// A path as one word of the shell.
+    static String quoted(Path path) {
+        String text = path.toString();
+        return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+}

@@ -1,0 +1,66 @@
+package io.epmesh.node.demo;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+
+/// A port that serves each connection on its own virtual thread.
+final class Listener implements Closeable {
+    private static final System.Logger LOG = System.getLogger(Listener.class.getName());
+
+    private final ServerSocket server;
+
+    /// Serves one connection, which is closed afterwards.
+    interface Dialogue {
+        void hold(Socket client) throws IOException;
+    }
+
+    /// @param port 0 takes any free one
+    Listener(InetAddress address, int port) throws IOException {
+        try {
+            server = new ServerSocket(port, 0, address);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot listen at %s:%d: %s"
+                            .formatted(address.getHostAddress(), port, e.getMessage()),
+                    e);
+        }
+    }
+
+    int port() {
+        return server.getLocalPort();
+    }
+
+    void serve(Dialogue dialogue) {
+        Thread.ofVirtual().name("demo-accept").start(() -> accept(dialogue));
+    }
+
+    private void accept(Dialogue dialogue) {
+        try {
+            while (true) {
+                Socket client = server.accept();
+                Thread.ofVirtual().name("demo-client").start(() -> hold(dialogue, client));
+            }
+        } catch (IOException e) {
+            if (!server.isClosed()) {
+                LOG.log(Level.WARNING, "demo: port {0} failed: {1}", "" + port(), e);
+            }
+        }
+    }
+
+    private static void hold(Dialogue dialogue, Socket client) {
+        try (client) {
+            dialogue.hold(client);
+        } catch (IOException _) {
+            // A killed peer or a cut does this. The client sees its connection end, and reports it.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+    }
+}

@@ -1,0 +1,160 @@
+package io.epmesh.node.demo;
+
+import io.epmesh.node.dns.Inetrc;
+import io.epmesh.node.local.HostAliases;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Makes one machine look like the hosts h1 to h4, at 127.0.0.11 to 127.0.0.14. For one thread.
+///
+/// Real hosts all have the same EPMD port. These cannot, since Erlang registers at 127.0.0.1. But a
+/// node asks other hosts at its own port number, so that number is forwarded there to the real one.
+///
+/// Neither peers nor nodes ask the system's resolver, which may know a real h1.
+final class Network implements Closeable {
+    /// The hosts up to this number have a peer. The next one has only a node.
+    static final int PEERS = 3;
+
+    private final List<Host> hosts = new ArrayList<>();
+    private final List<Listener> forwards = new ArrayList<>();
+    private int dashboardPort;
+
+    /// Chooses the ports, writes the hosts' files, and starts to forward.
+    void open(Path home, Launcher launcher, Optional<Path> erl) throws IOException {
+        List<Integer> ports = freePorts(PEERS + 4);
+        for (int number = 1; number <= PEERS + 1; number++) {
+            InetAddress address = InetAddress.ofLiteral("127.0.0.1" + number);
+            hosts.add(new Host("h" + number, address, ports.removeLast(), home));
+        }
+        int gossipPort = ports.removeLast();
+        int dnsPort = ports.removeLast();
+        dashboardPort = ports.removeLast();
+        for (Host host : hosts) {
+            Files.writeString(host.file("inetrc"), inetrc(host, dnsPort));
+            Files.writeString(
+                    host.script(), variables(host, gossipPort, dnsPort) + commands(launcher, erl));
+        }
+        for (Host asked : withPeers()) {
+            for (Host asking : withPeers()) {
+                if (!asking.equals(asked)) {
+                    Listener forward = new Listener(asked.address(), asking.port());
+                    forwards.add(forward);
+                    forward.serve(client -> forward(client, asked));
+                }
+            }
+        }
+    }
+
+    /// Passes on one EPMD request, which starts with its length, and the answer.
+    private static void forward(Socket client, Host asked) throws IOException {
+        try (Socket peer = new Socket(asked.address(), asked.port())) {
+            Frames.write(peer, Frames.read(client));
+            peer.getInputStream().transferTo(client.getOutputStream());
+        }
+    }
+
+    /// @param number 1 for h1
+    Host host(int number) {
+        return hosts.get(number - 1);
+    }
+
+    List<Host> withPeers() {
+        return hosts.subList(0, PEERS);
+    }
+
+    String dashboard(Host host) {
+        return "http://%s:%d/".formatted(host.address().getHostAddress(), dashboardPort);
+    }
+
+    private String variables(Host host, int gossipPort, int dnsPort) {
+        String ofNodes =
+                """
+                # Runs a command on the host %s of the demo.
+                unset $(env | sed -nE 's/^((EPMESH|ERL)_[A-Za-z0-9_]*)=.*/\\1/p') XDG_CONFIG_HOME
+                export HOME=%s XDG_CACHE_HOME=
+                export ERL_EPMD_PORT=%d ERL_INETRC=%s ERL_CRASH_DUMP_SECONDS=0
+                export ERL_FLAGS='-start_epmd false -connect_all false \
+                -kernel inet_dist_use_interface %s'
+                """
+                        .formatted(
+                                host.name(),
+                                Host.quoted(host.home()),
+                                host.port(),
+                                Host.quoted(host.file("inetrc")),
+                                tuple(host.address()));
+        // A real peer listens on all addresses, and so at the alias of a host without epmd.
+        InetAddress alias = new HostAliases().of(hosts.getLast().name());
+        String ofPeer =
+                """
+                export EPMESH_HOST_NAME=%1$s EPMESH_DATA_DIR=%2$s
+                export EPMESH_EPMD_ADDRESS=%3$s,%4$s
+                export EPMESH_GOSSIP_ADDRESS=%3$s EPMESH_GOSSIP_PORT=%5$d
+                export EPMESH_DNS=%3$s:%6$d EPMESH_HTTP=%3$s:%7$d EPMESH_RELAY_PORT=0
+                export EPMESH_JAVA_OPTIONS=-Djdk.net.hosts.file=/dev/null
+                """
+                        .formatted(
+                                host.name(),
+                                Host.quoted(host.file("data")),
+                                host.address().getHostAddress(),
+                                alias.getHostAddress(),
+                                gossipPort,
+                                dnsPort,
+                                dashboardPort);
+        return withPeers().contains(host) ? ofNodes + ofPeer : ofNodes;
+    }
+
+    private static String commands(Launcher launcher, Optional<Path> erl) {
+        return "case ${1:-} in\n"
+                + "epmesh) shift; %s ;;\n".formatted(launcher.commands())
+                + erl.map(it -> "erl) shift; exec %s \"$@\" ;;\n".formatted(Host.quoted(it)))
+                        .orElse("")
+                + "*) exec \"$@\" ;;\nesac\n";
+    }
+
+    /// What `epmesh env --extend` makes of a file that knows only this host.
+    private String inetrc(Host host, int dnsPort) {
+        String own =
+                """
+                {host, {127,0,0,1}, ["localhost"]}.
+                {host, %s, ["%s"]}.
+                {hosts_file, ""}.
+                {lookup, [file]}.
+                """
+                        .formatted(tuple(host.address()), host.name());
+        InetSocketAddress dns = new InetSocketAddress(host.address(), dnsPort);
+        return withPeers().contains(host) ? new Inetrc(dns, host.file("data")).after(own) : own;
+    }
+
+    private static String tuple(InetAddress address) {
+        return "{" + address.getHostAddress().replace('.', ',') + "}";
+    }
+
+    /// Different ports, each free on all addresses. The sockets never listen.
+    private static List<Integer> freePorts(int count) throws IOException {
+        if (count == 0) {
+            return new ArrayList<>();
+        }
+        try (Socket socket = new Socket()) {
+            socket.bind(new InetSocketAddress(0));
+            List<Integer> ports = freePorts(count - 1);
+            ports.add(socket.getLocalPort());
+            return ports;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Listener forward : forwards) {
+            forward.close();
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.epmesh.node.demo;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/// The demo's processes and its temporary directory. The object's lock guards the list of
+/// processes, since the thread of a signal closes it too.
+///
+/// A shell removes the directory when its input ends, and first kills the processes of the last
+/// line that it has read. So nothing is left even after `kill -9` of the demo.
+final class Sandbox implements AutoCloseable {
+    /// How long any step may take. Only a very busy machine needs more than seconds.
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static final String SWEEPER =
+            """
+            trap '' HUP INT QUIT TERM
+            pids=
+            while read -r line; do pids=$line; done
+            if [ -n "$pids" ]; then kill -9 $pids 2>/dev/null; sleep 1; fi
+            rm -rf -- "$0"
+            """;
+
+    /// The terminal signals the whole process group, but only the demo should react.
+    private static final List<String> DEAF =
+            List.of("/bin/sh", "-c", "trap '' HUP INT; exec \"$@\"", "sh");
+
+    private final Path directory;
+    private final Map<String, String> environment;
+    private final Process sweeper;
+    private final PrintStream toSweeper;
+    private final List<Process> processes = new ArrayList<>();
+    private boolean closed;
+
+    /// A program that ran to its end.
+    ///
+    /// @param output standard output and error
+    record Finished(int exit, String output) {}
+
+    private Sandbox(Path directory, Map<String, String> environment) throws IOException {
+        this.directory = directory;
+        this.environment = environment;
+        sweeper =
+                new ProcessBuilder("/bin/sh", "-c", SWEEPER, directory.toString())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+        toSweeper = new PrintStream(sweeper.getOutputStream(), true, UTF_8);
+    }
+
+    /// @param environment the user's variables; `TMPDIR` says where the directory goes
+    static Sandbox create(Map<String, String> environment) throws DemoException {
+        String named = environment.getOrDefault("TMPDIR", "");
+        Path parent = Path.of(named.isEmpty() ? "/tmp" : named).toAbsolutePath();
+        try {
+            Sandbox sandbox = new Sandbox(newDirectory(parent), environment);
+            Runtime.getRuntime().addShutdownHook(new Thread(sandbox::sweep, "demo-end"));
+            return sandbox;
+        } catch (IOException e) {
+            throw new DemoException(
+                    "cannot make a directory in %s: %s. Set TMPDIR to another place"
+                            .formatted(parent, e));
+        }
+    }
+
+    /// Its name is short, since the user sees it in commands.
+    private static Path newDirectory(Path parent) throws IOException {
+        String name = "epmesh-demo-%06x".formatted(new SecureRandom().nextInt(1 << 24));
+        return Files.createDirectory(
+                parent.resolve(name),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /// Only this user can enter it.
+    Path directory() {
+        return directory;
+    }
+
+    /// Prepares a process, without the variables that would lead it to a real peer or cluster.
+    ProcessBuilder process(List<String> command) {
+        List<String> words = new ArrayList<>(DEAF);
+        words.addAll(command);
+        ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        builder.environment().keySet().removeIf(it -> it.matches("(EPMESH|ERL)_.*"));
+        return builder;
+    }
+
+    synchronized Process start(ProcessBuilder builder) throws IOException {
+        if (closed) {
+            throw new IOException("the demo has ended");
+        }
+        Process process = builder.start();
+        processes.add(process);
+        tellSweeper();
+        var _ = process.onExit().thenRun(this::tellSweeper);
+        return process;
+    }
+
+    /// Runs a process to its end.
+    ///
+    /// @param what names it in a message
+    Finished run(String what, ProcessBuilder builder)
+            throws IOException, InterruptedException, DemoException {
+        Path output = directory.resolve("output");
+        Process process = start(builder.redirectOutput(output.toFile()));
+        process.getOutputStream().close();
+        if (!process.waitFor(PATIENCE)) {
+            throw new DemoException(
+                    "'%s' did not end within %d s".formatted(what, PATIENCE.toSeconds()),
+                    read(output));
+        }
+        return new Finished(process.exitValue(), read(output));
+    }
+
+    static String read(Path file) throws IOException {
+        return new String(Files.readAllBytes(file), UTF_8).stripTrailing();
+    }
+
+    /// The id of an ended process may be given to another, so the sweeper has to forget it.
+    private synchronized void tellSweeper() {
+        processes.removeIf(it -> !it.isAlive());
+        toSweeper.println(
+                processes.stream().map(it -> "" + it.pid()).collect(Collectors.joining(" ")));
+    }
+
+    /// Never returns if a signal is ending the program. Steps fail then, but that is no news.
+    void yieldToSignal() {
+        while (isClosed()) {
+            LockSupport.park();
+        }
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
+    }
+
+    @Override
+    public void close() throws DemoException {
+        sweep();
+        if (Files.exists(directory)) {
+            throw new DemoException("cannot remove " + directory);
+        }
+    }
+
+    private void sweep() {
+        List<Process> running;
+        synchronized (this) {
+            closed = true;
+            running = List.copyOf(processes);
+        }
+        for (Process process : running) {
+            List<ProcessHandle> children = process.descendants().toList();
+            process.destroyForcibly();
+            children.forEach(ProcessHandle::destroyForcibly);
+        }
+        running.forEach(Sandbox::awaitEnd);
+        tellSweeper();
+        toSweeper.close();
+        awaitEnd(sweeper);
+    }
+
+    private static void awaitEnd(Process process) {
+        try {
+            process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the sweeper finishes alone
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.epmesh.node.demo;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.epmesh.epmd.AliveConnection;
+import io.epmesh.epmd.EpmdClient;
+import io.epmesh.epmd.EpmdResult;
+import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.PortInfo;
+import io.epmesh.node.dns.Inetrc;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Takes a node's place where Erlang is missing, until the program ends. It finds others as a node
+/// does, by its peer's hosts file and EPMD. The handshake ends when both have said their names.
+///
+/// ```
+/// send_name        'N' flags:64 creation:32 nameLength:16 name
+/// send_status      "sok"
+/// send_challenge   'N' flags:64 challenge:32 creation:32 nameLength:16 name
+/// ```
+///
+/// @param registration kept, since the name is registered while it is open
+/// @param connections kept open like a node's, so that there is something to cut
+record StandIn(
+        String name, Host host, Optional<AliveConnection> registration, List<Socket> connections)
+        implements Node {
+    private static final int FLAGS_BYTES = 8;
+    private static final int CHALLENGE_BYTES = 4;
+
+    /// Listens at any port, and registers it with the host's peer.
+    static StandIn registered(String name, Host host) throws IOException, DemoException {
+        Listener listener = new Listener(host.address(), 0);
+        EpmdResult.OfAlive result =
+                epmd(InetAddress.ofLiteral("127.0.0.1"), host)
+                        .alive(shortName(name), PortInfo.ofErlangNode(listener.port()));
+        if (!(result instanceof EpmdResult.Registered(AliveConnection connection))) {
+            throw new DemoException("%s cannot register: %s".formatted(name, result));
+        }
+        StandIn node = new StandIn(name, host, Optional.of(connection), new ArrayList<>());
+        listener.serve(node::answer);
+        return node;
+    }
+
+    /// Listens at the host's port, and tells nobody.
+    static StandIn unregistered(String name, Host host) throws IOException {
+        StandIn node = new StandIn(name, host, Optional.empty(), new ArrayList<>());
+        new Listener(host.address(), host.port()).serve(node::answer);
+        return node;
+    }
+
+    @Override
+    public Ping ping(Node other) throws IOException {
+        String question = "connect " + other.name();
+        Optional<InetAddress> address =
+                resolve(other.name().substring(other.name().indexOf('@') + 1));
+        if (address.isEmpty()) {
+            return new Ping(question, "failed: unknown host", false);
+        }
+        EpmdResult.OfLookup result = epmd(address.get(), host).lookup(shortName(other.name()));
+        if (!(result instanceof EpmdResult.Found found)) {
+            return new Ping(question, "failed: EPMD gave no port: " + result, false);
+        }
+        try {
+            Socket socket = new Socket(address.get(), found.info().port());
+            connections.add(socket);
+            Frames.write(socket, introduction(FLAGS_BYTES));
+            var _ = Frames.read(socket);
+            boolean isOther = new String(Frames.read(socket), UTF_8).endsWith(other.name());
+            return new Ping(question, isOther ? "connected" : "failed: another node", isOther);
+        } catch (EOFException | SocketException _) {
+            return new Ping(question, "failed: connection refused or reset", false);
+        }
+    }
+
+    private void answer(Socket client) throws IOException {
+        var _ = Frames.read(client);
+        Frames.write(client, "sok".getBytes(UTF_8));
+        Frames.write(client, introduction(FLAGS_BYTES + CHALLENGE_BYTES));
+        client.setSoTimeout(0);
+        client.getInputStream().transferTo(OutputStream.nullOutputStream());
+    }
+
+    /// @param zeros how many bytes come before the creation
+    private byte[] introduction(int zeros) {
+        byte[] bytes = name.getBytes(UTF_8);
+        return ByteBuffer.allocate(1 + zeros + 4 + 2 + bytes.length)
+                .put((byte) 'N')
+                .put(new byte[zeros])
+                .putInt(registration.map(it -> (int) it.creation()).orElse(0))
+                .putShort((short) bytes.length)
+                .put(bytes)
+                .array();
+    }
+
+    private Optional<InetAddress> resolve(String other) throws IOException {
+        return Files.readAllLines(host.file("data").resolve(Inetrc.HOSTS_FILE_NAME)).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> List.of(line.split("\\s+")))
+                .filter(words -> words.contains(other))
+                .map(words -> InetAddress.ofLiteral(words.getFirst()))
+                .findFirst();
+    }
+
+    private static EpmdClient epmd(InetAddress address, Host asking) {
+        return new EpmdClient(new InetSocketAddress(address, asking.port()), Sandbox.PATIENCE);
+    }
+
+    private static NodeName shortName(String name) {
+        return new NodeName(name.substring(0, name.indexOf('@')));
+    }
+}

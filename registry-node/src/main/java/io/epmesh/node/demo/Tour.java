@@ -1,0 +1,212 @@
+package io.epmesh.node.demo;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/// The steps of the demo, for one thread. Each command that it shows is run, and its output
+/// checked. A question is repeated until the mesh has caught up; only the last answer is shown.
+final class Tour {
+    private static final String START = "epmesh start --key-file mesh.pem --relay all";
+
+    private final Sandbox sandbox;
+    private final Network network;
+    private final Transcript transcript;
+    private final boolean hasErlang;
+    private final Map<Host, Background> peers = new LinkedHashMap<>();
+    private final Host h1;
+    private final Host h2;
+    private final Host h3;
+    private final Host h4;
+
+    Tour(Sandbox sandbox, Network network, Transcript transcript, boolean hasErlang) {
+        this.sandbox = sandbox;
+        this.network = network;
+        this.transcript = transcript;
+        this.hasErlang = hasErlang;
+        h1 = network.host(1);
+        h2 = network.host(2);
+        h3 = network.host(3);
+        h4 = network.host(4);
+    }
+
+    void run() throws IOException, InterruptedException, DemoException {
+        transcript.line("The hosts h1 to h4 are loopback addresses of this machine. Their shells");
+        transcript.line("have variables for free ports, and those of 'epmesh env'.");
+        if (!hasErlang) {
+            transcript.line("There is no erl on the PATH, so the demo's own nodes speak EPMD.");
+        }
+
+        transcript.heading("1. Three peers share a key and form a mesh.");
+        transcript.command("h1$", "epmesh keys new mesh.pem");
+        transcript.output(succeed(h1, "epmesh keys new mesh.pem"));
+        startPeers(network.withPeers());
+
+        transcript.heading("2. A node registers on its host, and every peer knows it.");
+        Node a = startNode("a@h1", h1);
+        Node b = startNode("b@h2", h2);
+        ask(h3, "epmesh names", "a@h1 .* live", "b@h2 .* live");
+
+        transcript.heading("3. h4 has no peer, no epmd and no DNS name. One add-node serves all.");
+        Node c = startLoneNode("c@h4", h4);
+        expectPang(a, c);
+        order(h3, "epmesh add-node c@h4 %s:%d".formatted(h4.address().getHostAddress(), h4.port()));
+        expectPong(a, c);
+        expectPong(b, c);
+
+        transcript.heading("4. A peer is killed, and comes back with its names.");
+        killPeer(h2);
+        startPeers(List.of(h2));
+        ask(h2, "epmesh names", "a@h1 .* live", "b@h2 .* (live|adopted)", "c@h4 .* mapping");
+
+        transcript.heading("5. Any host can cut a connection, and fix it.");
+        expectPong(a, b);
+        order(h3, "epmesh cut a@h1 b@h2 --reset");
+        expectPang(a, b);
+        order(h3, "epmesh fix a@h1 b@h2");
+        expectPong(a, b);
+    }
+
+    private void startPeers(List<Host> hosts)
+            throws IOException, InterruptedException, DemoException {
+        for (Host host : hosts) {
+            String line =
+                    host.equals(h1) ? START : START + " --join " + h1.address().getHostAddress();
+            transcript.command(host.name() + "$", line + " &");
+            String name = "the peer of " + host.name();
+            peers.put(
+                    host,
+                    Background.start(sandbox, name, host.process(sandbox, line), host.file("log")));
+        }
+        for (Background peer : peers.values()) {
+            var _ = peer.awaitLine(" is up", "start");
+        }
+        for (Host host : hosts) {
+            var _ = succeed(host, "epmesh wait --timeout 50s");
+        }
+    }
+
+    private void killPeer(Host host) throws InterruptedException {
+        Process peer = Objects.requireNonNull(peers.remove(host)).process();
+        transcript.command(host.name() + "$", "kill -9 " + peer.pid());
+        peer.destroyForcibly().waitFor();
+    }
+
+    private Node startNode(String name, Host host)
+            throws IOException, InterruptedException, DemoException {
+        if (hasErlang) {
+            return startErlang(name, host, "erl -sname " + name);
+        }
+        transcript.remark(name + " registers with its peer");
+        return StandIn.registered(name, host);
+    }
+
+    /// Starts a node that registers nowhere: its host has nothing at 127.0.0.1.
+    private Node startLoneNode(String name, Host host)
+            throws IOException, InterruptedException, DemoException {
+        if (hasErlang) {
+            String line = "erl -sname " + name + " -start_epmd false -erl_epmd_port " + host.port();
+            return startErlang(name, host, line);
+        }
+        transcript.remark("%s listens at port %d".formatted(name, host.port()));
+        return StandIn.unregistered(name, host);
+    }
+
+    private Node startErlang(String name, Host host, String line)
+            throws IOException, InterruptedException, DemoException {
+        transcript.command(host.name() + "$", line);
+        return ErlangNode.start(sandbox, host, name, line);
+    }
+
+    /// Shows a command that changes the mesh.
+    private void order(Host host, String line)
+            throws IOException, InterruptedException, DemoException {
+        transcript.command(host.name() + "$", line);
+        transcript.output(succeed(host, line));
+    }
+
+    /// Shows a command whose output must come to have these patterns.
+    private void ask(Host host, String line, String... patterns)
+            throws IOException, InterruptedException, DemoException {
+        transcript.command(host.name() + "$", line);
+        Deadline deadline = new Deadline();
+        while (true) {
+            String output = succeed(host, line);
+            List<String> missing = new ArrayList<>(List.of(patterns));
+            missing.removeIf(it -> Pattern.compile(it).matcher(output).find());
+            if (missing.isEmpty()) {
+                transcript.output(output);
+                return;
+            }
+            if (!deadline.pause()) {
+                throw new DemoException(
+                        "'%s' on %s has no line '%s' after %d s"
+                                .formatted(
+                                        line,
+                                        host.name(),
+                                        missing.getFirst(),
+                                        deadline.elapsed().toSeconds()),
+                        output);
+            }
+        }
+    }
+
+    private void expectPong(Node from, Node to)
+            throws IOException, InterruptedException, DemoException {
+        show(from, to, Node.Ping::reached);
+    }
+
+    private void expectPang(Node from, Node to)
+            throws IOException, InterruptedException, DemoException {
+        show(from, to, ping -> !ping.reached());
+    }
+
+    private void show(Node from, Node to, Predicate<Node.Ping> expected)
+            throws IOException, InterruptedException, DemoException {
+        Deadline deadline = new Deadline();
+        Node.Ping ping = from.ping(to);
+        transcript.command(
+                from.name().substring(0, from.name().indexOf('@')) + ">", ping.question());
+        long waited = 0;
+        while (!expected.test(ping)) {
+            checkPeers();
+            if (!deadline.pause()) {
+                throw new DemoException(
+                        "%s still answers '%s' with '%s' after %d s"
+                                .formatted(from.name(), ping.question(), ping.answer(), waited));
+            }
+            ping = from.ping(to);
+            waited = deadline.elapsed().toSeconds();
+        }
+        if (waited > 0) {
+            transcript.remark("repeated for %d s".formatted(waited));
+        }
+        transcript.output(ping.answer());
+    }
+
+    /// Runs a command, and returns its output.
+    private String succeed(Host host, String line)
+            throws IOException, InterruptedException, DemoException {
+        Sandbox.Finished finished = sandbox.run(line, host.process(sandbox, line));
+        checkPeers();
+        if (finished.exit() != 0) {
+            throw new DemoException(
+                    "'%s' on %s ended with exit code %d"
+                            .formatted(line, host.name(), finished.exit()),
+                    finished.output());
+        }
+        return finished.output();
+    }
+
+    /// The end of a peer explains a failure better than its consequences do.
+    private void checkPeers() throws IOException, DemoException {
+        for (Background peer : peers.values()) {
+            peer.checkAlive();
+        }
+    }
+}
