@@ -52,9 +52,9 @@ final class PagesTest {
     }
 
     @Test
-    void readme() throws Exception {
+    void tutorial() throws Exception {
         hosts.forgetNames();
-        follow(Recipe.read("README.md"));
+        follow(Recipe.read("docs/tutorial.md"));
     }
 
     @Test

@@ -26,6 +26,13 @@ final class RecipeRun {
     /// How a program makes its headings bold.
     private static final String STYLE = "\u001b\\[[0-9;]*m";
 
+    private static final Pattern ENDPOINT = Pattern.compile("([0-9.]+):([0-9]+)");
+
+    /// A port that the system has chosen.
+    private static final String CHOSEN_PORT = "[3-6][0-9]{4}";
+
+    private static final String TIME = "[0-9-]{10}T[0-9:]{8}Z";
+
     /// Runs in the foreground, as in its own terminal.
     private static final Pattern PEER = Pattern.compile("(.* )?(bin/)?epmesh (start|takeover).*");
 
@@ -93,8 +100,23 @@ final class RecipeRun {
 
     private static String words(String text) {
         return Arrays.stream(text.split("\\s+", -1))
-                .map(word -> word.isEmpty() ? "" : Pattern.quote(word))
+                .map(RecipeRun::word)
                 .collect(Collectors.joining("\\s+"));
+    }
+
+    /// Pages show output as users see it, with the values of one run.
+    private static String word(String word) {
+        Matcher endpoint = ENDPOINT.matcher(word);
+        if (endpoint.matches()) {
+            String host = endpoint.group(1).replace("10.0.0.", "10.213.77.");
+            return Pattern.quote(host + ":") + word(endpoint.group(2));
+        }
+        for (String varying : List.of(CHOSEN_PORT, TIME)) {
+            if (word.matches(varying)) {
+                return varying;
+            }
+        }
+        return word.isEmpty() ? "" : Pattern.quote(word);
     }
 
     private void write(Recipe.Step step) throws Exception {
