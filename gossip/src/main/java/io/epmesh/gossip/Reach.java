@@ -2,7 +2,7 @@ package io.epmesh.gossip;
 
 /// Whom a question about everybody's state goes to.
 public enum Reach {
-    /// Peers that this one is in touch with anyway. In a large mesh these are six at most. If all
+    /// Peers that this one is in touch with anyway. In a large mesh these are about six. If all
     /// peers agree with their neighbours, the whole mesh agrees.
     NEIGHBOURS,
     /// All living peers. Most of them need a new connection.
