@@ -123,7 +123,7 @@ final class ScriptedNameServer implements AutoCloseable {
         ByteBuffer out = ByteBuffer.allocate(end + (data.length > 0 ? 12 + data.length : 0));
         out.putShort(query.getShort(0)).putShort((short) (0x8180 | code)).putShort((short) 1);
         out.putShort((short) (data.length > 0 ? 1 : 0)).putInt(0);
-        out.put(query.array(), HEADER_BYTES, end - HEADER_BYTES);
+        out.put(query.slice(HEADER_BYTES, end - HEADER_BYTES));
         if (data.length > 0) {
             out.putShort((short) (0xc000 | HEADER_BYTES)).putShort((short) type);
             out.putShort((short) 1).putInt(0).putShort((short) data.length).put(data);

@@ -2,7 +2,6 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.demo.Demo;
 import io.epmesh.node.demo.DemoException;
-
 import java.util.List;
 
 final class DemoCommand implements Command {

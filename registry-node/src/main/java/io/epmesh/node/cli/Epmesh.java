@@ -6,7 +6,6 @@ import io.epmesh.node.Daemon;
 import io.epmesh.node.adoption.EpmdImport;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.log.PeerLogManager;
-
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

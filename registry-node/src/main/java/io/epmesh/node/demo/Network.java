@@ -2,7 +2,6 @@ package io.epmesh.node.demo;
 
 import io.epmesh.node.dns.Inetrc;
 import io.epmesh.node.local.HostAliases;
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

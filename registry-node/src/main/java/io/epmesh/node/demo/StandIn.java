@@ -8,7 +8,6 @@ import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.dns.Inetrc;
-
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;

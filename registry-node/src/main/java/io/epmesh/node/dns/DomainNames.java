@@ -2,7 +2,6 @@ package io.epmesh.node.dns;
 
 import io.epmesh.node.naming.FullName;
 import io.netty.util.NetUtil;
-
 import java.net.InetAddress;
 import java.util.Locale;
 import java.util.Optional;

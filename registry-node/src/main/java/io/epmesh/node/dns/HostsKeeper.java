@@ -6,11 +6,6 @@ import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.NameTable;
 import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.node.tasks.TaskThread;
-
-import org.jspecify.annotations.Nullable;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
-
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
@@ -24,6 +19,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
 
 /// Keeps the hosts file in step with the mesh and with the system's resolver. The thread
 /// `resolver-files` owns the mutable fields; any thread may call [#changed] and read [#state].
