@@ -17,7 +17,7 @@ final class KeysNewCommand implements Command {
     public Usage usage() {
         return new Usage("Creates a key file for a mesh, to copy to each host.")
                 .operand("FILE", "file to create", text -> file = Arguments.file("FILE", text))
-                .example("epmesh keys new mesh.key");
+                .example("epmesh keys new mesh.pem");
     }
 
     @Override

@@ -40,7 +40,7 @@ final class StartCommand implements Command {
     static Command start(Terminal terminal, Starter starter) {
         return new StartCommand(
                 "Runs a peer in the foreground.",
-                List.of("epmesh start", "epmesh start --join h1,h2 --key-file mesh.key"),
+                List.of("epmesh start", "epmesh start --join h1,h2 --key-file mesh.pem"),
                 terminal,
                 starter);
     }
@@ -51,7 +51,7 @@ final class StartCommand implements Command {
                 new StartCommand(
                         "Runs a peer in the foreground, in place of the epmd on this host, whose"
                                 + " names stay registered.",
-                        List.of("epmesh takeover --join h1,h2 --key-file mesh.key"),
+                        List.of("epmesh takeover --join h1,h2 --key-file mesh.pem"),
                         terminal,
                         starter);
         command.flags.put(ConfigurationKey.TAKEOVER, "true");
