@@ -86,13 +86,14 @@ final class DemoTest {
         }
     }
 
-    /// The user may not be able to read the source tree, so it gets a copy of the program.
+    /// The user may not be able to read the source tree, so it gets a copy of the program. The
+    /// class archives are valid only while the jars keep their times.
     private static ProcessBuilder demo(Host host, Path directory, String setup, String options) {
         String script =
                 """
                 mkdir home tmp path
                 cp -RL "$0/bin" bin
-                cp -RL "$1" app
+                cp -RL --preserve=timestamps "$1" app
                 for it in sh env sed locale perl rm sleep; do ln -s "$(command -v $it)" path; done
                 chmod -R a+rX .
                 chown 65534 home tmp

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that the plot of `docs/performance.md` shows the figures of that page.
+@Tag("integration")
 final class PlotTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
