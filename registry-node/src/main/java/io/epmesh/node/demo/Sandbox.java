@@ -34,9 +34,10 @@ final class Sandbox implements AutoCloseable {
             rm -rf -- "$0"
             """;
 
-    /// The terminal signals the whole process group, but only the demo should react.
-    private static final List<String> DEAF =
-            List.of("/bin/sh", "-c", "trap '' HUP INT; exec \"$@\"", "sh");
+    /// Ignores the terminal's signals, to which only the demo should react. Runs the command after
+    /// a line of input, so none runs before the sweeper knows its process.
+    private static final List<String> WRAPPER =
+            List.of("/bin/sh", "-c", "trap '' HUP INT; read -r go && exec \"$@\"", "sh");
 
     private final Path directory;
     private final Map<String, String> environment;
@@ -90,7 +91,7 @@ final class Sandbox implements AutoCloseable {
 
     /// Prepares a process, without the variables that would lead it to a real peer or cluster.
     ProcessBuilder process(List<String> command) {
-        List<String> words = new ArrayList<>(DEAF);
+        List<String> words = new ArrayList<>(WRAPPER);
         words.addAll(command);
         ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
         builder.environment().clear();
@@ -107,6 +108,8 @@ final class Sandbox implements AutoCloseable {
         processes.add(process);
         tellSweeper();
         var _ = process.onExit().thenRun(this::tellSweeper);
+        process.getOutputStream().write('\n');
+        process.getOutputStream().flush();
         return process;
     }
 
