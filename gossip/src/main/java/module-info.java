@@ -10,13 +10,16 @@ module io.epmesh.gossip {
     requires io.netty.transport.classes.epoll;
     requires java.logging;
     requires java.naming;
-    requires java.sql;
+    requires transitive java.sql; // in the signature of Transactions
     requires org.jgroups;
     requires transitive org.pcollections; // snapshots hand out persistent maps
 
     exports io.epmesh.gossip;
+    exports io.epmesh.gossip.discovery;
     exports io.epmesh.gossip.jgroups;
     exports io.epmesh.gossip.journal;
     exports io.epmesh.gossip.runtime;
+    exports io.epmesh.gossip.survey;
+    exports io.epmesh.gossip.text;
     exports io.epmesh.gossip.transport;
 }

@@ -2,6 +2,7 @@ package io.epmesh.gossip;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -21,15 +22,18 @@ class LayeringTest {
 
     @ParameterizedTest
     @CsvSource({
-        "runtime, replica mappings wire journal entries membership",
-        "replica, entries mappings membership wire",
+        "runtime, replica mappings wire journal entries membership survey",
+        "replica, entries mappings membership wire survey",
         "entries, membership wire",
-        "mappings, wire",
+        "mappings, wire survey",
         "membership, wire",
-        "jgroups, transport",
-        "transport, ''",
-        "wire, ''",
-        "journal, ''"
+        "jgroups, discovery transport",
+        "discovery, transport",
+        "transport, text",
+        "wire, survey",
+        "journal, ''",
+        "survey, ''",
+        "text, ''"
     })
     void package_usesOnlyThoseBelowIt(String name, String below) {
         String[] allowed =
@@ -47,13 +51,59 @@ class LayeringTest {
     }
 
     @Test
-    void core_ofJGroupsAndNetty_knowsNothing() {
+    void root_usesNoSubpackageAndDoesNoIo() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.epmesh.gossip.jgroups", "io.epmesh.gossip.transport")
+                .resideInAPackage("io.epmesh.gossip")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("org.jgroups..", "io.netty..")
+                .resideInAnyPackage(
+                        "io.epmesh.gossip.*",
+                        "java.io..",
+                        "java.net..",
+                        "java.nio.file..",
+                        "java.nio.channels..",
+                        "java.sql..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void jgroups_outsideItsPackage_isNotUsed() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.epmesh.gossip.jgroups")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.jgroups..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void jgroups_inEachClassOfItsPackage_isUsed() {
+        classes()
+                .that()
+                .resideInAPackage("io.epmesh.gossip.jgroups")
+                .and()
+                .areTopLevelClasses()
+                .and()
+                .doNotHaveSimpleName("package-info")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.jgroups..")
+                .check(CLASSES);
+    }
+
+    @Test
+    void netty_inTheCore_isNotUsed() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        "io.epmesh.gossip.discovery",
+                        "io.epmesh.gossip.jgroups",
+                        "io.epmesh.gossip.transport")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.netty..")
                 .check(CLASSES);
     }
 

@@ -2,10 +2,10 @@ package io.epmesh.node;
 
 import io.epmesh.epmd.Directory;
 import io.epmesh.epmd.EpmdServer;
-import io.epmesh.gossip.JoinProblem;
 import io.epmesh.gossip.Network;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
-import io.epmesh.gossip.jgroups.JGroupsSettings;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.adoption.RestartRecovery;
@@ -347,12 +347,12 @@ public final class Daemon {
         Configuration.Gossip gossip = configuration.gossip();
         JGroupsNetwork made =
                 new JGroupsNetwork(
-                        new JGroupsSettings(
+                        new NetworkSettings(
                                 gossip.meshName(),
                                 identity.peer(),
                                 identity.incarnation(),
                                 this::place,
-                                new JGroupsSettings.Join(
+                                new NetworkSettings.Join(
                                         gossip.join(),
                                         Optional.of(configuration.dataDir().resolve("peers"))),
                                 gossip.keyFile()),
@@ -362,9 +362,9 @@ public final class Daemon {
         return made;
     }
 
-    private JGroupsSettings.Place place() {
+    private NetworkSettings.Place place() {
         Configuration.Gossip gossip = configuration.gossip();
-        return new JGroupsSettings.Place(
+        return new NetworkSettings.Place(
                 gossip.follows() ? reachable.find() : gossip.address(),
                 gossip.port(),
                 gossip.advertised());

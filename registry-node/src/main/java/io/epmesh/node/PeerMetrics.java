@@ -1,8 +1,8 @@
 package io.epmesh.node;
 
 import io.epmesh.epmd.EpmdStatistics;
-import io.epmesh.gossip.GossipStatistics;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
+import io.epmesh.gossip.runtime.GossipStatistics;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.cuts.CableEntry;

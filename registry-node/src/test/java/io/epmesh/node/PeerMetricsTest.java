@@ -3,7 +3,7 @@ package io.epmesh.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.EpmdStatistics;
-import io.epmesh.gossip.GossipStatistics;
+import io.epmesh.gossip.runtime.GossipStatistics;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.dns.DnsStatistics;
 import io.epmesh.node.mesh.FakeMesh;

@@ -1,10 +1,10 @@
 package io.epmesh.simulator;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Publication;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.gossip.entries.Publication;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;

@@ -4,10 +4,10 @@ import static io.epmesh.simulator.VirtualTime.SECOND;
 import static java.util.Objects.requireNonNull;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Publication;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.gossip.jgroups.AddressBook;
+import io.epmesh.gossip.discovery.AddressBook;
+import io.epmesh.gossip.entries.Publication;
 import io.epmesh.gossip.wire.Packet;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

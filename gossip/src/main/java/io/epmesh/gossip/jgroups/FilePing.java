@@ -3,6 +3,7 @@ package io.epmesh.gossip.jgroups;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.Source;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,10 @@
 package io.epmesh.gossip.jgroups;
 
-import io.epmesh.gossip.JoinTarget;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.discovery.Poller;
+import io.epmesh.gossip.discovery.Seeds;
+import io.epmesh.gossip.discovery.Source;
 import io.epmesh.gossip.transport.Destination;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +32,7 @@ final class GossipChannel implements AutoCloseable {
     private final List<Poller> pollers = new ArrayList<>();
 
     GossipChannel(
-            JGroupsSettings settings, NettyTransport bottom, MembershipProtocol top, Seeds seeds)
+            NetworkSettings settings, NettyTransport bottom, MembershipProtocol top, Seeds seeds)
             throws Exception {
         this.top = top;
         Map<JoinTarget, Source> sources = new LinkedHashMap<>();
@@ -59,7 +63,7 @@ final class GossipChannel implements AutoCloseable {
     }
 
     /// The protocol of a target. A peer without such a target loads neither driver nor resolver.
-    private static Optional<Source> discovery(JoinTarget target, JGroupsSettings settings) {
+    private static Optional<Source> discovery(JoinTarget target, NetworkSettings settings) {
         return switch (target) {
             case JoinTarget.Service(String name) -> Optional.of(new SrvPing(name));
             case JoinTarget.Directory(Path path) ->

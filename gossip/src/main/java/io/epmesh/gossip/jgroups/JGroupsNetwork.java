@@ -1,9 +1,18 @@
 package io.epmesh.gossip.jgroups;
 
-import io.epmesh.gossip.JoinProblem;
-import io.epmesh.gossip.JoinTarget;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.AddressBook;
+import io.epmesh.gossip.discovery.Beacon;
+import io.epmesh.gossip.discovery.Beacons;
+import io.epmesh.gossip.discovery.FirstSearch;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.JoinProblems;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.discovery.JoinWarnings;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.discovery.RememberedPeers;
+import io.epmesh.gossip.discovery.Seeds;
 import io.epmesh.gossip.transport.GossipPort;
 import io.epmesh.gossip.transport.Hello;
 import io.epmesh.gossip.transport.KeyFile;
@@ -48,7 +57,7 @@ public final class JGroupsNetwork implements Network {
     /// A peer that is alone for this long logs why. Hosts that start together need a moment.
     private static final long SOLITUDE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final JGroupsSettings settings;
+    private final NetworkSettings settings;
     private final Consumer<InetSocketAddress> bound;
     private final Consumer<MeshKey> keyed;
     private final AddressBook book;
@@ -79,7 +88,7 @@ public final class JGroupsNetwork implements Network {
     /// @param keyed called on the thread `gossip-join` with each key that is used, if there is a
     ///   key file
     public JGroupsNetwork(
-            JGroupsSettings settings, Consumer<InetSocketAddress> bound, Consumer<MeshKey> keyed) {
+            NetworkSettings settings, Consumer<InetSocketAddress> bound, Consumer<MeshKey> keyed) {
         this.settings = settings;
         this.bound = bound;
         this.keyed = keyed;
@@ -240,7 +249,7 @@ public final class JGroupsNetwork implements Network {
     /// Returns whether this peer was a member. It has left by then.
     private boolean attempt(Listener listener, Optional<RememberedPeers> memory)
             throws InterruptedException {
-        JGroupsSettings.Place place = settings.place().get();
+        NetworkSettings.Place place = settings.place().get();
         try (NettyTransport bottom = bind(place, listener);
                 Beacons beacons = beacons(bottom.port())) {
             transport = bottom;
@@ -267,7 +276,7 @@ public final class JGroupsNetwork implements Network {
         }
     }
 
-    private NettyTransport bind(JGroupsSettings.Place place, Listener listener) throws IOException {
+    private NettyTransport bind(NetworkSettings.Place place, Listener listener) throws IOException {
         keyFile = settings.keyFile().isPresent() ? KeyFile.open(settings.keyFile().get()) : null;
         if (keyFile != null) {
             keyed.accept(keyFile.key());
@@ -318,7 +327,7 @@ public final class JGroupsNetwork implements Network {
     /// Applies new keys and views while this peer is a member. Returns on [#close], or when its
     /// address has changed.
     private void stay(
-            JGroupsSettings.Place place,
+            NetworkSettings.Place place,
             GossipChannel channel,
             GossipPort port,
             @Nullable Beacons beacons,

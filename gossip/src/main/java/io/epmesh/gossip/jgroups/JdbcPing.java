@@ -1,6 +1,9 @@
 package io.epmesh.gossip.jgroups;
 
-import io.epmesh.gossip.JoinTarget;
+import io.epmesh.gossip.discovery.DatabaseAdvice;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.discovery.Source;
+import io.epmesh.gossip.discovery.Transactions;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

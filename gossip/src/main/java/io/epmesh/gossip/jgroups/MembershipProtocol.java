@@ -1,6 +1,7 @@
 package io.epmesh.gossip.jgroups;
 
 import io.epmesh.gossip.Network;
+import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.transport.Destination;
 import java.util.Arrays;
 import java.util.stream.Stream;

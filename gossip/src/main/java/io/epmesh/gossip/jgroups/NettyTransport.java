@@ -2,6 +2,8 @@ package io.epmesh.gossip.jgroups;
 
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.JoinProblems;
+import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.transport.Destination;
 import io.epmesh.gossip.transport.DialFailure;
 import io.epmesh.gossip.transport.GossipPort;
@@ -49,7 +51,7 @@ final class NettyTransport extends TP implements AutoCloseable {
     /// @param problems receives the outcome of each attempt to connect
     NettyTransport(
             Hello hello,
-            JGroupsSettings.Place place,
+            NetworkSettings.Place place,
             Optional<MeshKey> key,
             Network.Listener listener,
             JoinProblems problems)

@@ -1,5 +1,7 @@
 package io.epmesh.gossip.jgroups;
 
+import io.epmesh.gossip.discovery.AddressBook;
+import io.epmesh.gossip.discovery.Source;
 import io.epmesh.gossip.transport.Destination;
 import java.io.IOException;
 import java.net.InetSocketAddress;

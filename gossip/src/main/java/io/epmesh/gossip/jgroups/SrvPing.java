@@ -1,5 +1,8 @@
 package io.epmesh.gossip.jgroups;
 
+import io.epmesh.gossip.discovery.AddressBook;
+import io.epmesh.gossip.discovery.NameServers;
+import io.epmesh.gossip.discovery.Source;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.epmesh.gossip.mappings;
 
-import io.epmesh.gossip.Difference;
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.Mapping.Candidate;
 import io.epmesh.gossip.WriterId;
+import io.epmesh.gossip.survey.Difference;
 import io.epmesh.gossip.wire.Fingerprint;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message.LiveWrite;

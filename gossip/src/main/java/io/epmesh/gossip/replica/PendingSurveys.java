@@ -1,9 +1,9 @@
 package io.epmesh.gossip.replica;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Reach;
-import io.epmesh.gossip.Standing;
 import io.epmesh.gossip.UnavailableException;
+import io.epmesh.gossip.survey.Reach;
+import io.epmesh.gossip.survey.Standing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.epmesh.gossip.replica;
 
 import io.epmesh.gossip.Bytes;
-import io.epmesh.gossip.Publication;
+import io.epmesh.gossip.entries.Publication;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.wire.Packet;
 import java.util.List;

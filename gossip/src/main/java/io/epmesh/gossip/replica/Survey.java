@@ -1,17 +1,17 @@
 package io.epmesh.gossip.replica;
 
-import io.epmesh.gossip.Difference;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Reach;
 import io.epmesh.gossip.Stamp;
-import io.epmesh.gossip.Standing;
-import io.epmesh.gossip.Vitals;
 import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.mappings.MappingReplica;
 import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.membership.Neighbours;
+import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.Reach;
+import io.epmesh.gossip.survey.Standing;
+import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.gossip.wire.Message.MappingsPull;
 import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.OwnerLine;

@@ -1,6 +1,5 @@
 package io.epmesh.gossip.runtime;
 
-import io.epmesh.gossip.GossipStatistics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

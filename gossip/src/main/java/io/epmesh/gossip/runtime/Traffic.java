@@ -1,6 +1,5 @@
 package io.epmesh.gossip.runtime;
 
-import io.epmesh.gossip.GossipStatistics;
 import io.epmesh.gossip.wire.MessageCodec;
 import java.util.ArrayList;
 import java.util.List;

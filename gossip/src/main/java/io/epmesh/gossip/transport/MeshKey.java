@@ -2,7 +2,7 @@ package io.epmesh.gossip.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.epmesh.gossip.TextFile;
+import io.epmesh.gossip.text.TextFile;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;

@@ -1,7 +1,7 @@
 package io.epmesh.gossip.wire;
 
 import io.epmesh.gossip.Digest;
-import io.epmesh.gossip.Vitals;
+import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.gossip.wire.Message.Probe;
 import io.epmesh.gossip.wire.Message.Summary;
 import java.util.HashMap;

@@ -2,8 +2,10 @@ package io.epmesh.gossip.jgroups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.JoinTarget;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.JoinProblems;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.transport.Warnings;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -40,12 +42,12 @@ class FailingSourcesTest {
                             new JoinTarget.Peer("localhost", one.address().getPort()));
             try (TestPeer two =
                     TestPeer.start(
-                            new JGroupsSettings(
+                            new NetworkSettings(
                                     "test",
                                     new PeerId(2, 2),
                                     1,
-                                    () -> new JGroupsSettings.Place(LOOPBACK, 0, Optional.empty()),
-                                    new JGroupsSettings.Join(join, Optional.empty()),
+                                    () -> new NetworkSettings.Place(LOOPBACK, 0, Optional.empty()),
+                                    new NetworkSettings.Join(join, Optional.empty()),
                                     Optional.empty()))) {
                 two.awaitMembers(2);
                 two.awaitProblem("no such directory");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.JoinWarnings;
+import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.transport.Moment;
 import io.epmesh.gossip.transport.Warnings;
 import java.net.InetAddress;
@@ -138,12 +140,12 @@ class JGroupsNetworkTest {
             one.awaitMembers(2);
             child.kill();
             InetSocketAddress seed = one.address();
-            JGroupsSettings again =
-                    new JGroupsSettings(
+            NetworkSettings again =
+                    new NetworkSettings(
                             "test",
                             new PeerId(2, 2),
                             2,
-                            () -> new JGroupsSettings.Place(loopback, 0, Optional.empty()),
+                            () -> new NetworkSettings.Place(loopback, 0, Optional.empty()),
                             TestPeer.seeds(List.of(seed)),
                             Optional.empty());
             try (TestPeer two = TestPeer.start(again)) {
@@ -161,12 +163,12 @@ class JGroupsNetworkTest {
         try (TestPeer one = TestPeer.start(1);
                 TestPeer two =
                         TestPeer.start(
-                                new JGroupsSettings(
+                                new NetworkSettings(
                                         "test",
                                         new PeerId(2, 2),
                                         1,
                                         () ->
-                                                new JGroupsSettings.Place(
+                                                new NetworkSettings.Place(
                                                         address.get(), 0, Optional.empty()),
                                         TestPeer.seeds(List.of(one.address())),
                                         Optional.empty()))) {

@@ -3,6 +3,7 @@ package io.epmesh.gossip.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.transport.KeyFile;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.gossip.transport.PeerWarnings;
@@ -213,7 +214,7 @@ class MeshKeyTest {
         return TestPeer.start(settings(number, Optional.of(key), seeds));
     }
 
-    private static JGroupsSettings settings(
+    private static NetworkSettings settings(
             int number, Optional<Path> key, InetSocketAddress... seeds) {
         return TestPeer.settings(
                 "test", number, InetAddress.getLoopbackAddress(), 0, List.of(seeds), key);

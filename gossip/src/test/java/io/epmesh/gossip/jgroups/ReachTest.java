@@ -3,6 +3,7 @@ package io.epmesh.gossip.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.JoinProblems;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.gossip.transport.Warnings;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.epmesh.gossip.jgroups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.Source;
 import io.epmesh.gossip.transport.Destination;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,8 +3,11 @@ package io.epmesh.gossip.jgroups;
 import static io.epmesh.gossip.jgroups.TestPeer.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.JoinTarget;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.Beacon;
+import io.epmesh.gossip.discovery.Beacons;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.transport.Hello;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -38,14 +41,14 @@ class SeedsTest {
         return new InetSocketAddress(LOOPBACK, port);
     }
 
-    private static JGroupsSettings found(
+    private static NetworkSettings found(
             int number, InetAddress bind, int port, OptionalInt beacons, Optional<Path> file) {
-        return new JGroupsSettings(
+        return new NetworkSettings(
                 "test",
                 new PeerId(number, number),
                 1,
-                () -> new JGroupsSettings.Place(bind, port, Optional.empty()),
-                new JGroupsSettings.Join(
+                () -> new NetworkSettings.Place(bind, port, Optional.empty()),
+                new NetworkSettings.Join(
                         beacons.stream().<JoinTarget>mapToObj(JoinTarget.Multicast::new).toList(),
                         file),
                 Optional.empty());
@@ -111,13 +114,13 @@ class SeedsTest {
         Path file = directory.resolve("peers");
         int port = freePort();
         try (TestPeer one = TestPeer.start(settings("test", 1, LOOPBACK, port))) {
-            JGroupsSettings joining =
-                    new JGroupsSettings(
+            NetworkSettings joining =
+                    new NetworkSettings(
                             "test",
                             new PeerId(2, 2),
                             1,
-                            () -> new JGroupsSettings.Place(LOOPBACK, 0, Optional.empty()),
-                            new JGroupsSettings.Join(
+                            () -> new NetworkSettings.Place(LOOPBACK, 0, Optional.empty()),
+                            new NetworkSettings.Join(
                                     TestPeer.seeds(List.of(loopback(port))).targets(),
                                     Optional.of(file)),
                             Optional.empty());
@@ -160,12 +163,12 @@ class SeedsTest {
         try (PortForward forward = PortForward.to(loopback(bound));
                 TestPeer hidden =
                         TestPeer.start(
-                                new JGroupsSettings(
+                                new NetworkSettings(
                                         "test",
                                         new PeerId(1, 1),
                                         1,
                                         () ->
-                                                new JGroupsSettings.Place(
+                                                new NetworkSettings.Place(
                                                         LOOPBACK,
                                                         bound,
                                                         Optional.of(forward.address())),

@@ -1,8 +1,9 @@
 package io.epmesh.gossip.jgroups;
 
-import io.epmesh.gossip.JoinTarget;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.discovery.NetworkSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +42,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     private final List<String> events = new ArrayList<>();
     private final Map<PeerId, Met> met = new HashMap<>();
     private final Set<PeerId> known = new HashSet<>();
-    private final JGroupsSettings settings;
+    private final NetworkSettings settings;
     private final ScheduledExecutorService talker =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("test-peer").factory());
@@ -53,7 +54,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     /// Another peer, as passed on to others: `ID INCARNATION ADDRESS PORT`.
     private record Met(String line, long at) {}
 
-    private TestPeer(JGroupsSettings settings) {
+    private TestPeer(NetworkSettings settings) {
         this.settings = settings;
         id = settings.self();
         network = new JGroupsNetwork(settings, _ -> {}, _ -> {});
@@ -112,7 +113,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         }
     }
 
-    static TestPeer start(JGroupsSettings settings) {
+    static TestPeer start(NetworkSettings settings) {
         return new TestPeer(settings);
     }
 
@@ -120,25 +121,25 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         return start(settings("test", number, InetAddress.getLoopbackAddress(), 0, seeds));
     }
 
-    static JGroupsSettings settings(
+    static NetworkSettings settings(
             String mesh, int number, InetAddress bind, int port, InetSocketAddress... seeds) {
         return settings(mesh, number, bind, port, List.of(seeds), Optional.empty());
     }
 
-    static JGroupsSettings settings(
+    static NetworkSettings settings(
             String mesh,
             int number,
             InetAddress bind,
             int port,
             List<InetSocketAddress> seeds,
             Optional<Path> key) {
-        var place = new JGroupsSettings.Place(bind, port, Optional.empty());
-        return new JGroupsSettings(
+        var place = new NetworkSettings.Place(bind, port, Optional.empty());
+        return new NetworkSettings(
                 mesh, new PeerId(number, number), 1, () -> place, seeds(seeds), key);
     }
 
-    static JGroupsSettings.Join seeds(List<InetSocketAddress> seeds) {
-        return new JGroupsSettings.Join(
+    static NetworkSettings.Join seeds(List<InetSocketAddress> seeds) {
+        return new NetworkSettings.Join(
                 seeds.stream()
                         .<JoinTarget>map(it ->
                                 new JoinTarget.Peer(it.getAddress().getHostAddress(), it.getPort()))
@@ -153,10 +154,10 @@ final class TestPeer implements Network.Listener, AutoCloseable {
             Optional<Path> key,
             InetSocketAddress... seeds) {
         var place =
-                new JGroupsSettings.Place(
+                new NetworkSettings.Place(
                         InetAddress.getLoopbackAddress(), 0, Optional.of(advertised));
         return start(
-                new JGroupsSettings(
+                new NetworkSettings(
                         "test",
                         new PeerId(number, number),
                         1,

@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Changes;
-import io.epmesh.gossip.GossipStatistics;
-import io.epmesh.gossip.JoinTarget;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
-import io.epmesh.gossip.Vitals;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
-import io.epmesh.gossip.jgroups.JGroupsSettings;
 import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.survey.Vitals;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -67,15 +66,15 @@ class LargeStateTest {
             CompletableFuture<InetSocketAddress> bound,
             CompletableFuture<Void> shown)
             throws IOException {
-        JGroupsSettings settings =
-                new JGroupsSettings(
+        NetworkSettings settings =
+                new NetworkSettings(
                         "test",
                         id,
                         1,
                         () ->
-                                new JGroupsSettings.Place(
+                                new NetworkSettings.Place(
                                         InetAddress.getLoopbackAddress(), 0, Optional.empty()),
-                        new JGroupsSettings.Join(seeds, Optional.empty()),
+                        new NetworkSettings.Join(seeds, Optional.empty()),
                         Optional.empty());
         return Gossip.of(
                 new Identity(id, 1, false),

@@ -3,7 +3,6 @@ package io.epmesh.gossip.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.Beat;
-import io.epmesh.gossip.GossipStatistics;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.MessageCodec;

@@ -1,6 +1,6 @@
 package io.epmesh.node.cli;
 
-import io.epmesh.gossip.TextFile;
+import io.epmesh.gossip.text.TextFile;
 import io.epmesh.node.cli.ImportPlan.Action;
 import io.epmesh.node.cli.MappingFile.Remark;
 import io.epmesh.node.cli.MappingFile.Row;

@@ -1,6 +1,6 @@
 package io.epmesh.node.config;
 
-import io.epmesh.gossip.JoinTarget;
+import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.relay.PortRange;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;

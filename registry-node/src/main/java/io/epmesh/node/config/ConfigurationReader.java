@@ -2,7 +2,7 @@ package io.epmesh.node.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.epmesh.gossip.JoinTarget;
+import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.kernel.OwnAddresses;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.epmesh.node.config;
 
-import io.epmesh.gossip.TextFile;
+import io.epmesh.gossip.text.TextFile;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.epmesh.node.config;
 
-import io.epmesh.gossip.JoinTarget;
+import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.Glob;
 import io.epmesh.relay.PortRange;

@@ -1,7 +1,7 @@
 package io.epmesh.node.doctor;
 
-import io.epmesh.gossip.JoinProblem;
-import io.epmesh.gossip.JoinTarget;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.doctor.Surroundings.KeyCheck;
 import io.epmesh.node.mesh.Status;

@@ -1,7 +1,7 @@
 package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.epmesh.gossip.JoinProblem;
+import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Status;
 import java.io.IOException;

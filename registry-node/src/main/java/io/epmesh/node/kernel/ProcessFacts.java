@@ -2,7 +2,7 @@ package io.epmesh.node.kernel;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.epmesh.gossip.Vitals;
+import io.epmesh.gossip.survey.Vitals;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

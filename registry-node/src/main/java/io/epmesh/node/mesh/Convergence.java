@@ -1,11 +1,11 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.gossip.Difference;
-import io.epmesh.gossip.JoinProblem;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Reach;
-import io.epmesh.gossip.Standing;
+import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.runtime.Gossip;
+import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.Reach;
+import io.epmesh.gossip.survey.Standing;
 import io.epmesh.node.mesh.Status.Lag;
 import io.epmesh.node.mesh.Status.PeerRef;
 import io.epmesh.node.mesh.Status.Told;

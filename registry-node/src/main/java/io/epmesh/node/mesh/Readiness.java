@@ -1,6 +1,6 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.gossip.JoinProblem;
+import io.epmesh.gossip.discovery.JoinProblem;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -1,6 +1,6 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.gossip.JoinProblem;
+import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.node.naming.PeerEntry;
 import java.time.Duration;
 import java.util.ArrayList;

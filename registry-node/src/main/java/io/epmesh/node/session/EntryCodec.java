@@ -1,6 +1,6 @@
 package io.epmesh.node.session;
 
-import io.epmesh.gossip.JoinProblem;
+import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Readiness;

@@ -3,7 +3,7 @@ package io.epmesh.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.epmesh.gossip.JoinTarget;
+import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.relay.PortRange;
 import java.lang.System.Logger.Level;

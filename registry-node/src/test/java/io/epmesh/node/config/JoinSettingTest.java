@@ -3,7 +3,7 @@ package io.epmesh.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.epmesh.gossip.JoinTarget;
+import io.epmesh.gossip.discovery.JoinTarget;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

@@ -2,11 +2,11 @@ package io.epmesh.node.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Difference;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.Standing;
-import io.epmesh.gossip.Vitals;
+import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.Standing;
+import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.node.mesh.Status.Lag;
 import io.epmesh.node.mesh.Status.PeerRef;
 import io.epmesh.node.naming.MeshState;

@@ -1,6 +1,6 @@
 package io.epmesh.node.naming;
 
-import io.epmesh.gossip.JoinProblem;
+import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.node.cuts.CableEntry;
 import io.epmesh.node.cuts.CableList;
 import io.epmesh.node.cuts.CutEntry;

@@ -1,0 +1,302 @@
+package io.epmesh.gossip.discovery;
+
+import io.epmesh.gossip.Limits;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.Destination;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Knows where peers listen, and decides at which addresses to look for more. It does no I/O, so
+/// the simulator runs it too. Guarded by itself.
+///
+/// An address is *vacant* while no living member listens there, whichever peers did before. Vacant
+/// addresses are tried again and again: that joins a mesh, heals a partition of any length, and
+/// finds a host that was installed again. Each source has its own turn, so that one full of dead
+/// entries holds up no other.
+public final class AddressBook {
+    public static final int MAX_PER_SOURCE = 256;
+    static final int MAX_MET = 1_024;
+
+    /// The addresses of the members that were lost last are tried like those of a source, forever.
+    /// Others are tried rarely, and for a week, since a fleet of containers leaves thousands
+    /// behind.
+    static final int LASTING = 6;
+
+    private static final long FORGOTTEN = TimeUnit.DAYS.toNanos(7);
+    private static final long LEAST_PAUSE = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long LONGEST_PAUSE = TimeUnit.SECONDS.toNanos(6);
+    private static final long RARE_PAUSE = TimeUnit.SECONDS.toNanos(60);
+
+    /// A pause is at most the time that the address has been vacant, divided by this.
+    private static final int PAUSE_SHARE = 8;
+
+    /// A whole mesh tries the address of a lost member about as often as this many peers would.
+    private static final int SEARCHERS = 8;
+
+    /// A source gets one attempt a turn, and one more for every so many retries that are due.
+    private static final int DUE_PER_ATTEMPT = 3;
+
+    private static final int MAX_ATTEMPTS = 3;
+
+    private static final class Vacancy {
+        final InetSocketAddress address;
+        final long since;
+        long due;
+        boolean tried;
+
+        Vacancy(InetSocketAddress address, long since, long due) {
+            this.address = address;
+            this.since = since;
+            this.due = due;
+        }
+    }
+
+    /// The newest run is current, unless it is silent while an older one speaks: a clone may have
+    /// ended before its original heard of it.
+    ///
+    /// @param other the run besides the current one that was heard of last
+    private record Runs(Destination current, long heardAt, Destination other) {
+        Runs and(Destination run, long now) {
+            if (run.incarnation() == current.incarnation()) {
+                return new Runs(run, now, other);
+            }
+            return run.incarnation() > current.incarnation() || now - heardAt > LONGEST_PAUSE
+                    ? new Runs(run, now, current)
+                    : new Runs(current, heardAt, run);
+        }
+    }
+
+    private final PeerId self;
+    private final LongSupplier nanoTime;
+    private final RandomGenerator random;
+    private final Map<PeerId, Runs> peers = new LinkedHashMap<>(); // oldest first
+    private final Map<String, List<InetSocketAddress>> sources = new LinkedHashMap<>();
+    private final Set<InetSocketAddress> met = new LinkedHashSet<>(); // oldest first
+    private Map<InetSocketAddress, Vacancy> vacancies = new HashMap<>();
+    private Set<PeerId> living = Set.of();
+    private @Nullable InetSocketAddress own;
+
+    /// An empty book.
+    ///
+    /// @param self this peer
+    /// @param nanoTime a monotonic clock
+    /// @param random varies the pauses, or two peers behind a round-robin load balancer could each
+    ///   reach only itself
+    public AddressBook(PeerId self, LongSupplier nanoTime, RandomGenerator random) {
+        this.self = self;
+        this.nanoTime = nanoTime;
+        this.random = random;
+    }
+
+    /// Sets this peer's own address, which is never tried.
+    ///
+    /// @param address that others dial
+    public synchronized void listens(InetSocketAddress address) {
+        own = address;
+    }
+
+    /// Records where a peer listens. A full book drops the oldest peer that is not living.
+    ///
+    /// @param peer any peer
+    /// @param incarnation of the run that was heard of
+    /// @param listens where it is dialled, resolved
+    public synchronized void learn(PeerId peer, long incarnation, InetSocketAddress listens) {
+        if (peer.equals(self)) {
+            return;
+        }
+        Destination run = new Destination(peer, incarnation, listens);
+        long now = nanoTime.getAsLong();
+        peers.merge(peer, new Runs(run, now, run), (known, _) -> known.and(run, now));
+        if (peers.size() > Limits.OWNERS) {
+            peers.keySet().stream()
+                    .filter(it -> !living.contains(it))
+                    .findFirst()
+                    .ifPresent(peers::remove);
+        }
+        meet(listens);
+    }
+
+    /// {@return where a peer's current run listens; empty if unknown}
+    ///
+    /// @param peer any peer
+    public synchronized Optional<Destination> find(PeerId peer) {
+        return Optional.ofNullable(peers.get(peer)).map(Runs::current);
+    }
+
+    /// {@return where one run of a peer listens; empty if unknown}
+    ///
+    /// @param peer any peer
+    /// @param incarnation its current one, or one that has just spoken
+    public synchronized Optional<Destination> find(PeerId peer, long incarnation) {
+        return Optional.ofNullable(peers.get(peer)).stream()
+                .flatMap(runs -> Stream.of(runs.current(), runs.other()))
+                .filter(run -> run.incarnation() == incarnation)
+                .findFirst();
+    }
+
+    /// Sets the members that count as running.
+    ///
+    /// @param members without this peer
+    public synchronized void view(Set<PeerId> members) {
+        living = Set.copyOf(members);
+    }
+
+    /// The other members that count as running.
+    public synchronized Set<PeerId> living() {
+        return living;
+    }
+
+    /// Replaces the addresses of a source.
+    ///
+    /// @param source any name
+    /// @param addresses the most promising first; only the first 256 vacant ones are tried
+    public synchronized void offer(String source, List<InetSocketAddress> addresses) {
+        sources.put(source, List.copyOf(addresses));
+    }
+
+    /// Adds addresses where peers were met in an earlier run.
+    ///
+    /// @param addresses from [#met]
+    public synchronized void remember(Collection<InetSocketAddress> addresses) {
+        addresses.forEach(this::meet);
+    }
+
+    /// {@return the addresses where peers were met, to be stored for the next start}
+    public synchronized Set<InetSocketAddress> met() {
+        return new LinkedHashSet<>(met);
+    }
+
+    /// {@return the addresses to try now: a few of each source at most, usually none}
+    public synchronized List<InetSocketAddress> strangers() {
+        long now = nanoTime.getAsLong();
+        Set<InetSocketAddress> occupied = occupied();
+        Map<InetSocketAddress, Vacancy> before = vacancies;
+        vacancies = new HashMap<>();
+        List<InetSocketAddress> chosen = new ArrayList<>();
+        for (List<InetSocketAddress> source : sources.values()) {
+            List<Vacancy> vacant =
+                    source.stream()
+                            .filter(it -> !occupied.contains(it))
+                            .limit(MAX_PER_SOURCE)
+                            .map(it -> vacancy(it, before, now, leastPause(it) - LEAST_PAUSE))
+                            .toList();
+            chosen.addAll(choose(vacant, MAX_ATTEMPTS, it -> seedPause(it, now), now));
+        }
+        occupied.addAll(vacancies.keySet());
+        chosen.addAll(formerMembers(occupied, before, now));
+        return chosen;
+    }
+
+    private long seedPause(Vacancy vacancy, long now) {
+        return Math.max(leastPause(vacancy.address), pause(vacancy, LONGEST_PAUSE, now));
+    }
+
+    /// All peers lose a seed at the same moment. If each hurried, all would be connected to it when
+    /// it restarts. The longest pause holds in any mesh: perhaps only this peer can reach the seed.
+    private long leastPause(InetSocketAddress seed) {
+        return met.contains(seed) ? Math.min(share() * LEAST_PAUSE, LONGEST_PAUSE) : LEAST_PAUSE;
+    }
+
+    /// How many peers share the work of one searcher.
+    private int share() {
+        return Math.max(1, living.size() / SEARCHERS);
+    }
+
+    private List<InetSocketAddress> formerMembers(
+            Set<InetSocketAddress> except, Map<InetSocketAddress, Vacancy> before, long now) {
+        int share = share();
+        List<Vacancy> vacant =
+                met.stream()
+                        .filter(it -> !except.contains(it))
+                        .map(it -> vacancy(it, before, now, (share - 1) * LEAST_PAUSE))
+                        .sorted(Comparator.comparingLong(it -> it.since - now))
+                        .toList()
+                        .reversed();
+        List<Vacancy> lasting = vacant.subList(0, Math.min(LASTING, vacant.size()));
+        List<Vacancy> older = vacant.subList(lasting.size(), vacant.size());
+        older.stream()
+                .filter(it -> now - it.since > FORGOTTEN)
+                .forEach(it -> met.remove(it.address));
+        return Stream.concat(
+                        choose(
+                                lasting,
+                                MAX_ATTEMPTS,
+                                it -> share * pause(it, LONGEST_PAUSE, now),
+                                now)
+                                .stream(),
+                        choose(older, 1, it -> share * pause(it, RARE_PAUSE, now), now).stream())
+                .toList();
+    }
+
+    /// Takes new addresses first, in their order, then those that have waited longest.
+    private List<InetSocketAddress> choose(
+            List<Vacancy> vacant, int most, ToLongFunction<Vacancy> longestPause, long now) {
+        List<Vacancy> due =
+                vacant.stream()
+                        .filter(it -> now - it.due >= 0)
+                        .distinct()
+                        .sorted(
+                                Comparator.comparingLong(
+                                        it -> it.tried ? it.due - now : Long.MIN_VALUE))
+                        .toList();
+        long retries = due.stream().filter(it -> it.tried).count();
+        List<Vacancy> chosen =
+                due.stream().limit(Math.min(1 + retries / DUE_PER_ATTEMPT, most)).toList();
+        for (Vacancy each : chosen) {
+            long pause = longestPause.applyAsLong(each);
+            each.due = now + random.nextLong(pause / 2, pause);
+            each.tried = true;
+        }
+        return chosen.stream().map(it -> it.address).toList();
+    }
+
+    /// Carries a vacancy over from the last turn, or starts one that is due within `delay`.
+    private Vacancy vacancy(
+            InetSocketAddress address,
+            Map<InetSocketAddress, Vacancy> before,
+            long now,
+            long delay) {
+        Vacancy vacancy =
+                before.computeIfAbsent(
+                        address, _ -> new Vacancy(address, now, now + random.nextLong(delay + 1)));
+        vacancies.put(address, vacancy);
+        return vacancy;
+    }
+
+    private static long pause(Vacancy vacancy, long longest, long now) {
+        return Math.clamp((now - vacancy.since) / PAUSE_SHARE, LEAST_PAUSE, longest);
+    }
+
+    private Set<InetSocketAddress> occupied() {
+        Set<InetSocketAddress> occupied = new HashSet<>();
+        living.forEach(peer -> find(peer).ifPresent(it -> occupied.add(it.listens())));
+        Optional.ofNullable(own).ifPresent(occupied::add);
+        return occupied;
+    }
+
+    private void meet(InetSocketAddress address) {
+        if (met.add(address) && met.size() > MAX_MET) {
+            met.remove(
+                    met.stream()
+                            .filter(vacancies::containsKey)
+                            .findFirst()
+                            .orElse(met.iterator().next()));
+        }
+    }
+}

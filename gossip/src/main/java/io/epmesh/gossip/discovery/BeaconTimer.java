@@ -1,0 +1,55 @@
+package io.epmesh.gossip.discovery;
+
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/// Decides when a peer sends a beacon. One member speaks for its whole mesh: each waits a random
+/// time, and starts over when it hears another, as in Trickle (RFC 6206). So the number of beacons
+/// does not grow with the mesh, and islands still hear each other. For one thread.
+final class BeaconTimer {
+    /// The first beacons ask for an answer. There are several, since a datagram may be lost.
+    private static final int QUESTIONS = 4;
+
+    private static final long QUESTION_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+    private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    /// The longest delay of an answer, and the shortest time between two of one mesh.
+    private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final RandomGenerator random;
+    private int questions = QUESTIONS;
+    private long due;
+    private long spokenAt;
+
+    BeaconTimer(RandomGenerator random, long now) {
+        this.random = random;
+        this.due = now;
+        this.spokenAt = now;
+    }
+
+    /// The time until the next beacon; 0 or less if it is due.
+    long dueIn(long now) {
+        return due - now;
+    }
+
+    /// Whether the next beacon asks for an answer.
+    boolean asks() {
+        return questions > 0;
+    }
+
+    /// This peer or another member of its mesh has sent a beacon.
+    void spoken(long now) {
+        questions = Math.max(0, questions - 1);
+        spokenAt = now;
+        long pause = asks() ? QUESTION_NANOS : REST_NANOS;
+        due = now + pause + random.nextLong(pause);
+    }
+
+    /// Another peer has asked.
+    void asked(long now) {
+        long wait = Math.max(0, spokenAt + ANSWER_NANOS - now);
+        if (dueIn(now) > wait + ANSWER_NANOS) {
+            due = now + wait + random.nextLong(ANSWER_NANOS);
+        }
+    }
+}

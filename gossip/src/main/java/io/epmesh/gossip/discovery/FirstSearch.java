@@ -1,0 +1,119 @@
+package io.epmesh.gossip.discovery;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when a peer that has met nobody since its start stops waiting for others. A new peer
+/// whose `join` names another host never does: it cannot tell an empty mesh from a broken network.
+/// The thread `gossip-join` writes the fields; any thread may ask.
+public final class FirstSearch {
+    /// How long a peer tries the peers of its earlier runs.
+    static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    /// Hosts that start together appear in DNS or in a shared list one by one.
+    static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final List<JoinTarget> targets;
+    private final Supplier<Map<JoinTarget, List<InetSocketAddress>>> answers;
+    private final LongSupplier nanoTime;
+
+    /// Null until the file of known peers has been read.
+    private volatile @Nullable List<InetSocketAddress> remembered;
+
+    /// Null until the port is open.
+    private volatile @Nullable Port port;
+
+    private volatile boolean isOver;
+
+    private record Port(InetSocketAddress bound, InetSocketAddress advertised, long since) {
+        /// Any address of this host counts, since its name often leads to 127.0.1.1. But next to a
+        /// peer on loopback, another one may listen at another address of 127.0.0.0/8.
+        boolean isAt(InetSocketAddress address) {
+            boolean mayBeAnother =
+                    bound.getAddress().isLoopbackAddress()
+                            && address.getAddress() instanceof Inet4Address;
+            return address.equals(bound)
+                    || address.equals(advertised)
+                    || (address.getPort() == bound.getPort()
+                            && !mayBeAnother
+                            && isOfThisHost(address.getAddress()));
+        }
+    }
+
+    /// @param answers the addresses of the targets that have answered
+    public FirstSearch(
+            List<JoinTarget> targets,
+            Supplier<Map<JoinTarget, List<InetSocketAddress>>> answers,
+            LongSupplier nanoTime) {
+        this.targets = targets;
+        this.answers = answers;
+        this.nanoTime = nanoTime;
+    }
+
+    /// Sets the addresses where earlier runs met peers.
+    public void remember(List<InetSocketAddress> addresses) {
+        remembered = addresses;
+    }
+
+    /// The port is open, for the first time or at a new address. The search starts again.
+    public void listens(InetSocketAddress bound, InetSocketAddress advertised) {
+        port = new Port(bound, advertised, nanoTime.getAsLong());
+    }
+
+    /// Once true, it stays true.
+    public boolean isOver() {
+        if (!isOver && hasEnded()) {
+            isOver = true;
+        }
+        return isOver;
+    }
+
+    private boolean hasEnded() {
+        List<InetSocketAddress> known = remembered;
+        Port own = port;
+        if (known == null || own == null) {
+            return known != null && known.isEmpty() && targets.isEmpty();
+        }
+        long searched = nanoTime.getAsLong() - own.since();
+        if (!known.stream().allMatch(own::isAt)) {
+            return searched >= RETURN_NANOS;
+        }
+        Map<JoinTarget, List<InetSocketAddress>> found = answers.get();
+        return targets.stream()
+                .allMatch(target ->
+                        isComplete(target, searched)
+                                && found.containsKey(target)
+                                && found.get(target).stream().allMatch(own::isAt));
+    }
+
+    /// Silence on a multicast group proves nothing, since the link may be down.
+    private static boolean isComplete(JoinTarget target, long searched) {
+        return switch (target) {
+            case JoinTarget.Peer _ -> true;
+            case JoinTarget.Multicast _ -> false;
+            case JoinTarget.DnsName _,
+                    JoinTarget.Service _,
+                    JoinTarget.Directory _,
+                    JoinTarget.Database _ ->
+                    searched >= LISTING_NANOS;
+        };
+    }
+
+    private static boolean isOfThisHost(InetAddress address) {
+        try {
+            return address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException _) {
+            return false; // in doubt, the peer goes on waiting
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.epmesh.gossip.discovery;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The addresses of a name, by the system's resolver. It is no JGroups protocol because its answer
+/// is needed before there is a channel: a peer listens on the address that leads to these hosts.
+record HostName(String name, int port) implements Source {
+    @Override
+    public Found find() throws IOException {
+        try {
+            return new Found(
+                    Stream.of(InetAddress.getAllByName(name))
+                            .map(it -> new InetSocketAddress(it, port))
+                            .toList(),
+                    Optional.empty());
+        } catch (UnknownHostException e) {
+            throw new IOException("'%s' does not resolve".formatted(name), e);
+        }
+    }
+
+    @Override
+    public String advice() {
+        return "correct join, or DNS";
+    }
+}

@@ -1,0 +1,22 @@
+package io.epmesh.gossip.discovery;
+
+/// Why an item of `join` does not lead to other peers.
+///
+/// @param target the item's [JoinTarget#label]
+/// @param text what fails
+/// @param advice what an operator can do
+public record JoinProblem(String target, String text, String advice) {
+    private static final int MAX_LENGTH = 400;
+
+    /// Makes the text one short line, since it may quote another program.
+    public JoinProblem {
+        text =
+                text.substring(0, Math.min(text.length(), MAX_LENGTH))
+                        .replaceAll("\\p{Cntrl}+ *", " ");
+    }
+
+    /// {@return the target, what fails and what to do, in one line}
+    public String sentence() {
+        return "join " + target + ": " + text + ": " + advice;
+    }
+}

@@ -1,0 +1,133 @@
+package io.epmesh.gossip.discovery;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.gossip.transport.DialFailure;
+import io.netty.util.NetUtil;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+
+/// Collects what keeps this peer from finding others, and logs each problem once. Thread-safe.
+public final class JoinProblems {
+    private static final System.Logger LOG = System.getLogger(JoinProblems.class.getName());
+
+    /// A source may list thousands of dead addresses. A few show what is wrong.
+    private static final int MAX_EXAMPLES = 3;
+
+    private final ConcurrentMap<String, JoinProblem> sources = new ConcurrentHashMap<>();
+    private final Cache<InetSocketAddress, DialFailure> dials =
+            Caffeine.newBuilder().maximumSize(AddressBook.MAX_MET).executor(Runnable::run).build();
+
+    private record Logged(String target, DialFailure.Step step) {}
+
+    private final Set<Logged> logged = ConcurrentHashMap.newKeySet();
+
+    /// Each is logged once until the source works again, so that one does not hide the next.
+    public enum Fault {
+        HANGS,
+        FAILS,
+        FLAWED
+    }
+
+    private final Map<String, Set<Fault>> faults = new ConcurrentHashMap<>();
+
+    public JoinProblems() {}
+
+    /// A source has a fault.
+    public void fails(Fault fault, JoinProblem problem) {
+        sources.put(problem.target(), problem);
+        if (faults.computeIfAbsent(problem.target(), _ -> ConcurrentHashMap.newKeySet())
+                .add(fault)) {
+            log(problem);
+        }
+    }
+
+    /// A source has answered.
+    public void works(String target) {
+        faults.remove(target);
+        if (sources.remove(target) != null) {
+            LOG.log(Level.INFO, "join {0}: works again", target);
+        }
+    }
+
+    public void failed(InetSocketAddress address, DialFailure failure) {
+        dials.put(address, failure);
+    }
+
+    public void answered(InetSocketAddress address) {
+        dials.invalidate(address);
+    }
+
+    /// The sources that fail now.
+    public List<JoinProblem> ofSources() {
+        return sources.values().stream().sorted(Comparator.comparing(JoinProblem::target)).toList();
+    }
+
+    /// Why the addresses of a target did not lead to a peer.
+    public List<JoinProblem> ofDials(String target, List<InetSocketAddress> addresses) {
+        return dials.getAllPresent(addresses).entrySet().stream()
+                .limit(MAX_EXAMPLES)
+                .map(it -> problem(target, it.getKey(), it.getValue()))
+                .toList();
+    }
+
+    /// Logs each step at which the addresses of a target fail, once until [#joined].
+    public void logDials(String target, List<InetSocketAddress> addresses) {
+        dials.getAllPresent(addresses)
+                .forEach((address, failure) -> {
+                    if (logged.add(new Logged(target, failure.step()))) {
+                        log(problem(target, address, failure));
+                    }
+                });
+    }
+
+    /// This peer has company, so earlier failures explain nothing.
+    public void joined() {
+        logged.clear();
+        dials.invalidateAll();
+    }
+
+    private static JoinProblem problem(
+            String target, InetSocketAddress address, DialFailure failure) {
+        String where =
+                "%s (%s)"
+                        .formatted(
+                                NetUtil.toSocketAddressString(
+                                        address.getAddress().getHostAddress(), address.getPort()),
+                                failure.reason());
+        return switch (failure.step()) {
+            case CONNECT ->
+                    new JoinProblem(
+                            target,
+                            "cannot connect to " + where,
+                            "start the peer there, or open its gossip port to this host");
+            case TLS ->
+                    new JoinProblem(
+                            target,
+                            "connected, but TLS fails with " + where,
+                            "set key-file to the same key on all hosts");
+            case ANSWER ->
+                    new JoinProblem(
+                            target,
+                            "connected, but no answer from " + where,
+                            "make sure that this is a peer's gossip port, and that mesh-name and"
+                                    + " key-file are the same there; an older peer must also be"
+                                    + " able to dial this host");
+        };
+    }
+
+    private static void log(JoinProblem problem) {
+        LOG.log(
+                Level.WARNING,
+                "join {0}: {1}: {2}",
+                problem.target(),
+                problem.text(),
+                problem.advice());
+    }
+}

@@ -1,0 +1,52 @@
+package io.epmesh.gossip.discovery;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// Where a peer looks for others of its mesh, at its start and later.
+public sealed interface JoinTarget {
+    /// {@return its name in the log and in `doctor`}
+    default String label() {
+        return switch (this) {
+            case Peer peer -> peer.host();
+            case DnsName dns -> dns.name();
+            case Service service -> "srv:" + service.name();
+            case Directory directory -> "file:" + directory.path();
+            case Database database -> database.url().replaceFirst("[?].*", "");
+            case Multicast _ -> "multicast";
+        };
+    }
+
+    /// One host.
+    ///
+    /// @param host name or address literal
+    /// @param port gossip port, 1..65535
+    record Peer(String host, int port) implements JoinTarget {}
+
+    /// All addresses of a DNS name, resolved again each time.
+    ///
+    /// @param name the name
+    /// @param port gossip port of all of them, 1..65535
+    record DnsName(String name, int port) implements JoinTarget {}
+
+    /// The hosts and ports of a name's SRV records.
+    ///
+    /// @param name a full DNS name
+    record Service(String name) implements JoinTarget {}
+
+    /// The peers that list themselves in a shared directory.
+    ///
+    /// @param path absolute
+    record Directory(Path path) implements JoinTarget {}
+
+    /// The peers that list themselves in a PostgreSQL database.
+    ///
+    /// @param url for JDBC, without a password
+    /// @param passwordFile has the password in its first line
+    record Database(String url, Optional<Path> passwordFile) implements JoinTarget {}
+
+    /// The peers of this host's network, found by UDP multicast.
+    ///
+    /// @param port UDP port of the beacons, 1..65535
+    record Multicast(int port) implements JoinTarget {}
+}

@@ -1,0 +1,52 @@
+package io.epmesh.gossip.discovery;
+
+import java.lang.System.Logger.Level;
+
+/// Logs why this peer has no mesh: once, and again only if the reason changes. One thread.
+public final class JoinWarnings {
+    private static final System.Logger LOG = System.getLogger(JoinWarnings.class.getName());
+
+    private String last = "";
+
+    public JoinWarnings() {}
+
+    /// The next failure is logged, whatever it is.
+    public void joined() {
+        last = "";
+    }
+
+    /// An attempt to join has failed. Another one will follow.
+    public void failed(String meshName, NetworkSettings.Place place, Exception failure) {
+        String text = text(meshName, place, rootCause(failure));
+        if (!text.equals(last)) {
+            last = text;
+            LOG.log(Level.WARNING, text);
+        }
+    }
+
+    /// Only the system's message tells the reasons apart: Netty and the JDK use one class for both.
+    private static String text(String meshName, NetworkSettings.Place place, String reason) {
+        String address = place.address().getHostAddress();
+        if (reason.contains("in use")) {
+            return ("gossip-port: %d is in use at %s, by another program or as this peer's"
+                            + " epmd-port, so this peer cannot join its mesh. Set another"
+                            + " gossip-port, the same on all hosts")
+                    .formatted(place.port(), address);
+        }
+        if (reason.contains("assign requested address")) {
+            return ("gossip-address: this host does not have %s yet; the peer will join its mesh"
+                            + " when it does")
+                    .formatted(address);
+        }
+        return "gossip: cannot join mesh %s from %s port %d: %s; will retry"
+                .formatted(meshName, address, place.port(), reason);
+    }
+
+    private static String rootCause(Throwable thrown) {
+        Throwable cause = thrown;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return String.valueOf(cause.getMessage());
+    }
+}

@@ -1,0 +1,94 @@
+package io.epmesh.gossip.discovery;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// The addresses that the targets of `join` stand for. Passes them on to the [AddressBook]. Guarded
+/// by itself.
+public final class Seeds implements AutoCloseable {
+    /// How long a peer waits for names before it chooses the address to listen on.
+    private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+    private final AddressBook book;
+    private final JoinProblems problems;
+    private final Map<JoinTarget, List<InetSocketAddress>> found = new LinkedHashMap<>();
+    private final Set<JoinTarget> answered = new HashSet<>();
+    private final List<Poller> resolvers = new ArrayList<>(); // owned by the thread gossip-join
+
+    public Seeds(List<JoinTarget> targets, AddressBook book, JoinProblems problems) {
+        this.book = book;
+        this.problems = problems;
+        targets.forEach(target -> found.put(target, List.of()));
+    }
+
+    /// Starts to resolve host names, and waits a moment for the answers.
+    public void resolve() throws InterruptedException {
+        for (JoinTarget target : all().keySet()) {
+            if (target instanceof JoinTarget.Peer(String host, int port)) {
+                resolve(target, host, port);
+            } else if (target instanceof JoinTarget.DnsName(String host, int port)) {
+                resolve(target, host, port);
+            }
+        }
+        long deadline = System.nanoTime() + FIRST_NANOS;
+        for (Poller resolver : resolvers) {
+            resolver.awaitFirst(deadline);
+        }
+    }
+
+    private void resolve(JoinTarget target, String host, int port) {
+        try {
+            offer(target, List.of(new InetSocketAddress(InetAddress.ofLiteral(host), port)));
+        } catch (IllegalArgumentException name) {
+            resolvers.add(poll(target, new HostName(host, port)));
+        }
+    }
+
+    /// Keeps the addresses of a target current, until the result is closed.
+    public Poller poll(JoinTarget target, Source source) {
+        return new Poller(target.label(), source, addresses -> offer(target, addresses), problems);
+    }
+
+    /// Replaces the addresses of a target. Single hosts count as one source, so they take turns.
+    public synchronized void offer(JoinTarget target, List<InetSocketAddress> addresses) {
+        found.put(target, addresses);
+        answered.add(target);
+        if (target instanceof JoinTarget.Peer) {
+            book.offer("hosts", of(JoinTarget.Peer.class::isInstance));
+        } else {
+            book.offer(target.toString(), addresses);
+        }
+    }
+
+    public synchronized List<InetSocketAddress> of(Predicate<JoinTarget> which) {
+        return found.entrySet().stream()
+                .filter(it -> which.test(it.getKey()))
+                .flatMap(it -> it.getValue().stream())
+                .distinct()
+                .toList();
+    }
+
+    public synchronized Map<JoinTarget, List<InetSocketAddress>> all() {
+        return new LinkedHashMap<>(found);
+    }
+
+    /// The addresses of the targets that have answered at least once.
+    public synchronized Map<JoinTarget, List<InetSocketAddress>> answers() {
+        Map<JoinTarget, List<InetSocketAddress>> answers = all();
+        answers.keySet().retainAll(answered);
+        return answers;
+    }
+
+    @Override
+    public void close() {
+        resolvers.forEach(Poller::close);
+    }
+}

@@ -1,0 +1,172 @@
+package io.epmesh.gossip.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.Limits;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.Destination;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class AddressBookTest {
+    private static final PeerId ONE = new PeerId(0, 1);
+    private static final InetSocketAddress A = place(1);
+    private static final InetSocketAddress B = place(2);
+    private static final Duration TURN = Duration.ofMillis(1_500);
+
+    private long now = -5; // the clock may start anywhere
+    private final AddressBook book =
+            new AddressBook(new PeerId(9, 9), () -> now, new SplittableRandom(1));
+
+    private static InetSocketAddress place(int port) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+
+    private static List<InetSocketAddress> places(int from, int count) {
+        return IntStream.range(from, from + count).mapToObj(AddressBookTest::place).toList();
+    }
+
+    /// The addresses that a peer at rest tries in so many seconds.
+    private List<InetSocketAddress> tried(int seconds) {
+        List<InetSocketAddress> all = new ArrayList<>();
+        for (int turn = 0; turn < Duration.ofSeconds(seconds).dividedBy(TURN); turn++) {
+            now += TURN.toNanos();
+            all.addAll(book.strangers());
+        }
+        return all;
+    }
+
+    @Test
+    void learn_ofAnEarlierRun_keepsTheLater() {
+        book.learn(ONE, 2, B);
+        book.learn(ONE, 1, A);
+        assertThat(book.find(ONE)).contains(new Destination(ONE, 2, B));
+        assertThat(book.find(ONE, 1)).contains(new Destination(ONE, 1, A));
+    }
+
+    /// A clone ended, and was reaped. All answers to its original still went to the clone's host.
+    @Test
+    void learn_ofAnEarlierRunWhileTheLaterIsSilent_takesTheOneThatSpeaks() {
+        book.learn(ONE, 2, B);
+        now += Duration.ofSeconds(7).toNanos();
+
+        book.learn(ONE, 1, A);
+        assertThat(book.find(ONE)).contains(new Destination(ONE, 1, A));
+
+        book.learn(ONE, 2, B);
+        assertThat(book.find(ONE)).contains(new Destination(ONE, 2, B));
+    }
+
+    @Test
+    void learn_full_dropsTheOldestThatIsNotLiving() {
+        book.view(Set.of(ONE));
+        for (int i = 1; i <= Limits.OWNERS + 1; i++) {
+            book.learn(new PeerId(0, i), 1, place(i));
+        }
+        assertThat(book.find(ONE)).isPresent();
+        assertThat(book.find(new PeerId(0, 2))).isEmpty();
+        assertThat(book.find(new PeerId(0, Limits.OWNERS + 1))).isPresent();
+        assertThat(book.met()).hasSize(AddressBook.MAX_MET);
+    }
+
+    @Test
+    void strangers_livingMemberOrThisPeer_areLeftOut() {
+        book.offer("join", List.of(A, B));
+        book.listens(B);
+        book.learn(ONE, 1, A);
+        book.view(Set.of(ONE));
+        assertThat(tried(60)).isEmpty();
+    }
+
+    /// The address of a peer that had left was never tried again.
+    @Test
+    void strangers_seedWhosePeerIsLongGone_isTriedEveryTenSeconds() {
+        book.offer("join", places(1, 8));
+        book.offer("dead", places(1_000, 10_000));
+        book.remember(places(100, 200));
+        book.learn(ONE, 1, A);
+        tried(60);
+        now += Duration.ofDays(30).toNanos();
+        for (int i = 0; i < 100; i++) {
+            assertThat(tried(10)).contains(A);
+        }
+    }
+
+    @Test
+    void strangers_formerMembersAfterDays_onlyTheLastAreTried() {
+        book.learn(ONE, 1, A);
+        book.view(Set.of(ONE));
+        book.remember(places(100, 200));
+        tried(600);
+        book.view(Set.of());
+        tried(10);
+        now += Duration.ofDays(8).toNanos();
+        tried(10);
+        assertThat(book.met()).hasSize(AddressBook.LASTING).contains(A);
+        assertThat(tried(10)).contains(A);
+    }
+
+    @Test
+    void strangers_thousandsOfDeadEntries_takeTurnsAtABoundedRate() {
+        book.offer("dead", places(1, 10_000));
+        assertThat(tried(600))
+                .hasSizeLessThanOrEqualTo(2 * 600)
+                .hasSameElementsAs(places(1, AddressBook.MAX_PER_SOURCE));
+    }
+
+    @Test
+    void offer_again_replacesTheOldAndTriesTheNewFirst() {
+        book.offer("join", places(100, 50));
+        tried(600);
+        book.offer("join", places(101, 50));
+        assertThat(tried(600)).startsWith(place(150)).doesNotContain(place(100));
+    }
+
+    @Test
+    void strangers_inALargeMesh_eachPeerTriesALostMemberRarely() {
+        book.view(members(800));
+        book.learn(ONE, 1, A);
+        assertThat(tried(3_600)).hasSizeBetween(6, 15);
+    }
+
+    /// All peers used to dial it at once, so a seed that restarted became a neighbour of them all.
+    @Test
+    void strangers_seedOfALargeMeshJustLost_isLeftToFewPeersAtFirst() {
+        int callers = 0;
+        for (int peer = 0; peer < 150; peer++) {
+            AddressBook other = new AddressBook(ONE, () -> now, new SplittableRandom(peer));
+            other.offer("join", List.of(A));
+            other.remember(List.of(A));
+            other.view(members(150));
+            callers += other.strangers().size();
+            now += Duration.ofSeconds(1).toNanos();
+            callers += other.strangers().size();
+        }
+        assertThat(callers).isBetween(1, 40);
+    }
+
+    /// This peer may be the only one that a firewall lets through to the seed.
+    @Test
+    void strangers_seedOfALargeMesh_isStillTriedEveryTenSeconds() {
+        book.view(members(800));
+        book.offer("join", List.of(A));
+        book.learn(ONE, 1, A);
+        for (int i = 0; i < 100; i++) {
+            assertThat(tried(10)).contains(A);
+        }
+    }
+
+    private static Set<PeerId> members(int count) {
+        return IntStream.range(2, 2 + count)
+                .mapToObj(i -> new PeerId(0, i))
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,84 @@
+package io.epmesh.gossip.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class FirstSearchTest {
+    private static final InetSocketAddress OWN = at("240.0.0.1");
+    private static final InetSocketAddress OTHER = at("240.0.0.2");
+    private static final JoinTarget SEED = new JoinTarget.Peer("seed", 4370);
+    private static final long DAY = Duration.ofDays(1).toNanos();
+
+    private final Map<JoinTarget, List<InetSocketAddress>> answers = new HashMap<>();
+    private long now;
+
+    @Test
+    void noJoin_isOver_evenIfThePortDoesNotOpen() {
+        FirstSearch search = new FirstSearch(List.of(), () -> answers, () -> now);
+        assertThat(search.isOver()).as("it may have been in a mesh").isFalse();
+        search.remember(List.of());
+        assertThat(search.isOver()).isTrue();
+    }
+
+    @Test
+    void joinNamesOnlyThisHost_isOverOnceThatIsKnown_andStaysOver() {
+        FirstSearch search = listening(List.of(), SEED);
+        assertThat(search.isOver()).isFalse();
+        answers.put(SEED, List.of(OWN, at("127.0.1.1")));
+        assertThat(search.isOver()).isTrue();
+        answers.put(SEED, List.of(OTHER));
+        assertThat(search.isOver()).isTrue();
+    }
+
+    @Test
+    void newPeer_withAnotherSeedOrMulticast_goesOnWaiting() {
+        FirstSearch bySeed = listening(List.of(), SEED);
+        JoinTarget group = new JoinTarget.Multicast(4370);
+        FirstSearch byMulticast = listening(List.of(), group);
+        answers.putAll(Map.of(SEED, List.of(OWN, OTHER), group, List.of()));
+        now += DAY;
+        assertThat(bySeed.isOver()).isFalse();
+        assertThat(byMulticast.isOver()).isFalse();
+    }
+
+    @Test
+    void sharedList_thatStaysEmpty_endsTheSearch_butNotOneThatFails() {
+        JoinTarget list = new JoinTarget.Directory(Path.of("/shared"));
+        FirstSearch search = listening(List.of(), list);
+        answers.put(list, List.of());
+        assertThat(search.isOver()).isFalse();
+        answers.clear();
+        now += FirstSearch.LISTING_NANOS;
+        assertThat(search.isOver()).isFalse();
+        answers.put(list, List.of());
+        assertThat(search.isOver()).isTrue();
+    }
+
+    @Test
+    void formerMember_triesItsKnownPeersForSomeSeconds() {
+        FirstSearch search = listening(List.of(OTHER));
+        now += FirstSearch.RETURN_NANOS - 1;
+        assertThat(search.isOver()).isFalse();
+        now++;
+        assertThat(search.isOver()).isTrue();
+    }
+
+    private FirstSearch listening(List<InetSocketAddress> remembered, JoinTarget... targets) {
+        FirstSearch search = new FirstSearch(List.of(targets), () -> answers, () -> now);
+        search.remember(remembered);
+        search.listens(OWN, OWN);
+        return search;
+    }
+
+    private static InetSocketAddress at(String literal) {
+        return new InetSocketAddress(InetAddress.ofLiteral(literal), 4370);
+    }
+}
