@@ -34,7 +34,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
-    <doclint>all/protected</doclint>
+    <!-- Comments must be well-formed, but none is required: most would only repeat a signature. -->
+    <doclint>all/protected,-missing</doclint>
     <test.jvm.options>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</test.jvm.options>
 
     <archunit.version>1.5.0</archunit.version>

@@ -14,11 +14,6 @@
   <name>epmesh benchmarks</name>
   <description>Measures peers from outside, side by side with what they replace.</description>
 
-  <properties>
-    <!-- A program, not a library: its public types need no tag for each parameter. -->
-    <doclint>all/protected,-missing</doclint>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

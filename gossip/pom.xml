@@ -14,11 +14,6 @@
   <name>epmesh gossip</name>
   <description>Replicates opaque, typed values between peers: pure core, journal, JGroups adapter.</description>
 
-  <properties>
-    <!-- Most public members only serve the next package, and need no @param and @return. -->
-    <doclint>all/protected,-missing</doclint>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>

@@ -14,11 +14,6 @@
   <name>epmesh registry-node</name>
   <description>The peer: naming rules, mesh session, HTTP interface and command line, wired by hand.</description>
 
-  <properties>
-    <!-- A program, not a library: its public types need no tag for each parameter. -->
-    <doclint>all/protected,-missing</doclint>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.epmesh</groupId>

@@ -14,11 +14,6 @@
   <name>epmesh simulator</name>
   <description>The production core of many peers in one thread and in virtual time, under faults.</description>
 
-  <properties>
-    <!-- A program, not a library: its public types need no tag for each parameter. -->
-    <doclint>all/protected,-missing</doclint>
-  </properties>
-
   <dependencies>
     <dependency>
       <!-- among the jars: bin/mutants compiles with them -->
