@@ -30,12 +30,12 @@ public record Allowed(boolean any, boolean peers, List<Subnet> subnets) {
 
     /// Reads the words of a list. `local` adds nothing, as this host always may.
     ///
-    /// @param mayBePeers whether `peers` is one of the words
-    static Optional<Allowed> of(List<String> words, boolean mayBePeers) {
+    /// @param peersAllowed whether `peers` is one of the words
+    static Optional<Allowed> parse(List<String> words, boolean peersAllowed) {
         boolean peers = false;
         List<Subnet> subnets = new ArrayList<>();
         for (String word : words) {
-            if (mayBePeers && word.equals("peers")) {
+            if (peersAllowed && word.equals("peers")) {
                 peers = true;
             } else if (!word.equals("local")) {
                 Optional<Subnet> subnet = Subnet.parse(word);

@@ -111,8 +111,8 @@ public record Configuration(
             List<JoinTarget> join,
             Optional<Path> keyFile,
             boolean insecure) {
-        Gossip at(InetAddress there) {
-            return new Gossip(meshName, there, follows, port, advertised, join, keyFile, insecure);
+        Gossip withAddress(InetAddress moved) {
+            return new Gossip(meshName, moved, follows, port, advertised, join, keyFile, insecure);
         }
     }
 
@@ -148,35 +148,35 @@ public record Configuration(
     /// The configuration after the host's addresses changed: defaults made from them follow.
     ///
     /// @param address where gossip listens now
-    /// @param all the addresses of this host, as in [HostFacts]
+    /// @param hostAddresses the addresses of this host, as in [HostFacts]
     /// @return the configuration
-    public Configuration movedTo(InetAddress address, List<InetAddress> all) {
-        Map<String, String> moved = new HashMap<>();
-        Host there = host;
+    public Configuration movedTo(InetAddress address, List<InetAddress> hostAddresses) {
+        Map<String, String> newValues = new HashMap<>();
+        Host newHost = host;
         if (isDefault(ConfigurationKey.HOST_NAME)) {
             List<String> names =
                     Stream.concat(
                                     host.names().stream().filter(name -> !isLiteral(name)),
-                                    Stream.concat(all.stream(), Stream.of(address))
+                                    Stream.concat(hostAddresses.stream(), Stream.of(address))
                                             .filter(it -> !it.isLoopbackAddress())
                                             .distinct()
                                             .map(Configuration::text))
                             .toList();
-            there = new Host(names, there.advertise());
-            moved.put(ConfigurationKey.HOST_NAME.key(), String.join(",", names));
+            newHost = new Host(names, newHost.advertise());
+            newValues.put(ConfigurationKey.HOST_NAME.key(), String.join(",", names));
         }
         if (isDefault(ConfigurationKey.ADVERTISE)) {
-            there = new Host(there.names(), List.of(address));
-            moved.put(ConfigurationKey.ADVERTISE.key(), text(address));
+            newHost = new Host(newHost.names(), List.of(address));
+            newValues.put(ConfigurationKey.ADVERTISE.key(), text(address));
         }
         if (isDefault(ConfigurationKey.GOSSIP_ADDRESS)) {
-            moved.put(ConfigurationKey.GOSSIP_ADDRESS.key(), text(address));
+            newValues.put(ConfigurationKey.GOSSIP_ADDRESS.key(), text(address));
         }
         return new Configuration(
                 epmd,
                 takeover,
-                there,
-                gossip.at(address),
+                newHost,
+                gossip.withAddress(address),
                 leavesOnStop,
                 operatorFile,
                 dataDir,
@@ -192,7 +192,7 @@ public record Configuration(
                         .map(it ->
                                 new Setting(
                                         it.key(),
-                                        moved.getOrDefault(it.key(), it.value()),
+                                        newValues.getOrDefault(it.key(), it.value()),
                                         it.origin()))
                         .toList());
     }

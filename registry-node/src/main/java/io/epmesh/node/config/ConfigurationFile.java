@@ -41,7 +41,7 @@ final class ConfigurationFile {
                         .orElseThrow(() ->
                                 Sources.unknown(
                                         "key '" + name + "'", name, ConfigurationKey::key, origin));
-        Setting setting = Sources.given(key, line.substring(equals + 1), origin);
+        Setting setting = Sources.normalize(key, line.substring(equals + 1), origin);
         Setting first = settings.putIfAbsent(key, setting);
         if (first != null) {
             throw new ConfigurationException(

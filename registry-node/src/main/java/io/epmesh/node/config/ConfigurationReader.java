@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// Reads a configuration from its sources, and keeps what `config show` prints. Used once.
 final class ConfigurationReader {
     /// With the rest of a peer's description they must fit into one gossiped value.
-    private static final int HOST_NAME_BYTES = 7_900;
+    private static final int MAX_HOST_NAME_BYTES = 7_900;
 
     private final Sources sources;
     private final HostFacts facts;
@@ -70,7 +70,7 @@ final class ConfigurationReader {
                 value(ConfigurationKey.LOG_LEVEL, "info", Syntax.LEVEL),
                 file(ConfigurationKey.LOG_FILE),
                 value(ConfigurationKey.LOG_FORMAT, "text", Syntax.LOG_FORMAT),
-                inOrder());
+                settingsInKeyOrder());
     }
 
     private Configuration.Gossip gossip() throws ConfigurationException {
@@ -84,20 +84,20 @@ final class ConfigurationReader {
                 value(ConfigurationKey.JOIN, Syntax.NONE, Syntax.join(port, password));
         Optional<Path> keyFile = file(ConfigurationKey.KEY_FILE);
         boolean insecure = value(ConfigurationKey.INSECURE_GOSSIP, "false", Syntax.BOOLEAN);
-        boolean hasConsent = insecure || keyFile.isPresent();
-        boolean staysHere =
-                hasConsent
+        boolean mayUseNetwork = insecure || keyFile.isPresent();
+        boolean loopbackOnly =
+                mayUseNetwork
                         ? join.isEmpty() && keyFile.isEmpty()
-                        : join.stream().allMatch(ConfigurationReader::isThisHost);
+                        : join.stream().allMatch(ConfigurationReader::isLoopback);
         InetAddress byDefault =
-                staysHere ? loopback : facts.addresses().stream().findFirst().orElse(loopback);
+                loopbackOnly ? loopback : facts.addresses().stream().findFirst().orElse(loopback);
         InetAddress address =
                 value(
                         ConfigurationKey.GOSSIP_ADDRESS,
                         Configuration.text(byDefault),
                         Syntax.ADDRESS);
-        boolean follows = !staysHere && !sources.has(ConfigurationKey.GOSSIP_ADDRESS);
-        if (!hasConsent && (follows || !address.isLoopbackAddress())) {
+        boolean follows = !loopbackOnly && !sources.has(ConfigurationKey.GOSSIP_ADDRESS);
+        if (!mayUseNetwork && (follows || !address.isLoopbackAddress())) {
             throw new ConfigurationException(
                     "%s: gossip beyond loopback is neither encrypted nor authenticated without a"
                                     .formatted(
@@ -115,12 +115,12 @@ final class ConfigurationReader {
                                     .origin()
                             + ")");
         }
-        String mesh = value(ConfigurationKey.MESH_NAME, "epmesh", Syntax.MESH);
+        String mesh = value(ConfigurationKey.MESH_NAME, "epmesh", Syntax.MESH_NAME);
         Optional<InetSocketAddress> advertised =
                 value(
                                 ConfigurationKey.GOSSIP_ADVERTISE,
                                 Syntax.GOSSIP_ADDRESS,
-                                Syntax.placeOf(port))
+                                Syntax.gossipAdvertise(port))
                         .stream()
                         .findFirst();
         return new Configuration.Gossip(
@@ -128,7 +128,7 @@ final class ConfigurationReader {
     }
 
     /// Loopback, for several peers on one host: its name may mean any address.
-    private static boolean isThisHost(JoinTarget target) {
+    private static boolean isLoopback(JoinTarget target) {
         return target instanceof JoinTarget.Peer(String host, int _)
                 && (host.equals("localhost")
                         || Syntax.ADDRESS
@@ -154,7 +154,7 @@ final class ConfigurationReader {
                                         + " has; from %s)")
                                 .formatted(name, origin));
             }
-            List<InetAddress> own = facts.ownLoopbacks(name);
+            List<InetAddress> own = facts.dedicatedLoopbacks(name);
             if (own.isEmpty()) {
                 throw new ConfigurationException(
                         ("mesh-host: '%s' has no loopback address of its own in %s (expected: a"
@@ -181,21 +181,22 @@ final class ConfigurationReader {
     }
 
     private List<String> hostNames() throws ConfigurationException {
-        List<String> names = value(ConfigurationKey.HOST_NAME, ownNames(), Syntax.HOST_NAMES);
+        List<String> names =
+                value(ConfigurationKey.HOST_NAME, defaultHostNames(), Syntax.HOST_NAMES);
         int bytes = String.join(", ", names).getBytes(UTF_8).length;
-        if (bytes > HOST_NAME_BYTES) {
+        if (bytes > MAX_HOST_NAME_BYTES) {
             throw new ConfigurationException(
                     "host-name: %d names of %d bytes (expected: at most %d bytes; from %s)"
                             .formatted(
                                     names.size(),
                                     bytes,
-                                    HOST_NAME_BYTES,
+                                    MAX_HOST_NAME_BYTES,
                                     sources.setting(ConfigurationKey.HOST_NAME, "").origin()));
         }
         return names;
     }
 
-    private String ownNames() {
+    private String defaultHostNames() {
         return Stream.concat(
                         facts.names().stream(), facts.addresses().stream().map(Configuration::text))
                 .collect(Collectors.joining(","));
@@ -209,24 +210,24 @@ final class ConfigurationReader {
 
     private Path directory(ConfigurationKey key, Path byDefault) throws ConfigurationException {
         Path directory = sources.value(key, byDefault.toString(), Syntax.DIRECTORY);
-        path(key, directory);
+        recordPath(key, directory);
         return directory;
     }
 
     private Optional<Path> file(ConfigurationKey key) throws ConfigurationException {
         Optional<Path> file = sources.value(key, Syntax.NONE, Syntax.FILE).stream().findFirst();
         file.ifPresentOrElse(
-                it -> path(key, it), () -> settings.add(sources.setting(key, Syntax.NONE)));
+                it -> recordPath(key, it), () -> settings.add(sources.setting(key, Syntax.NONE)));
         return file;
     }
 
     /// Absolute, for users in another directory.
-    private void path(ConfigurationKey key, Path path) {
+    private void recordPath(ConfigurationKey key, Path path) {
         String text = path.toString();
         settings.add(new Setting(key.key(), text, sources.setting(key, text).origin()));
     }
 
-    private List<Setting> inOrder() {
+    private List<Setting> settingsInKeyOrder() {
         return Stream.of(ConfigurationKey.values())
                 .map(key ->
                         settings.stream()

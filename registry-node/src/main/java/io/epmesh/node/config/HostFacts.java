@@ -29,13 +29,13 @@ public record HostFacts(
         List<InetAddress> addresses,
         Map<String, List<InetAddress>> hostsFile,
         Path stateDir) {
-    private static final int MOST_ALIASES = 16;
+    private static final int MAX_ALIASES = 16;
 
     static final Path ETC_HOSTS = Path.of("/etc/hosts");
     private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
 
     /// Loopback addresses that belong to no single name.
-    private static final Set<InetAddress> EVERYONES =
+    private static final Set<InetAddress> SHARED_LOOPBACKS =
             Set.of(InetAddress.ofLiteral("127.0.0.1"), InetAddress.ofLiteral("::1"));
 
     public HostFacts {
@@ -47,10 +47,10 @@ public record HostFacts(
     /// {@return a name's loopback addresses in the hosts file, without the common ones}
     ///
     /// @param name as in the hosts file
-    List<InetAddress> ownLoopbacks(String name) {
+    List<InetAddress> dedicatedLoopbacks(String name) {
         return hostsFile.getOrDefault(name, List.of()).stream()
                 .filter(InetAddress::isLoopbackAddress)
-                .filter(address -> !EVERYONES.contains(address))
+                .filter(address -> !SHARED_LOOPBACKS.contains(address))
                 .toList();
     }
 
@@ -86,7 +86,7 @@ public record HostFacts(
                     .flatMap(words -> Stream.of(words).skip(1))
                     .filter(name -> name.startsWith(host + ".") && name.matches("[\\w.-]{1,200}"))
                     .distinct()
-                    .limit(MOST_ALIASES)
+                    .limit(MAX_ALIASES)
                     .forEach(names::add);
         }
         return List.copyOf(names);
@@ -134,7 +134,7 @@ public record HostFacts(
     static List<String> lines(Path path) {
         try {
             return new String(Files.readAllBytes(path), UTF_8).lines().toList();
-        } catch (IOException noHint) {
+        } catch (IOException _) {
             return List.of();
         }
     }

@@ -20,8 +20,8 @@ public final class Operator {
     public static final Operator ANY_USER = new Operator("");
 
     private static final int MAX_BYTES = 4_096;
-    private static final String TOKEN = "[!-~]{16,256}";
-    private static final Set<PosixFilePermission> OPEN =
+    private static final String TOKEN_PATTERN = "[!-~]{16,256}";
+    private static final Set<PosixFilePermission> WORLD_ACCESS =
             Set.of(PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE);
 
     /// Empty if not needed.
@@ -42,7 +42,7 @@ public final class Operator {
             throw unusable(file, "no such file");
         }
         if (Files.getFileAttributeView(file, PosixFileAttributeView.class) != null
-                && Files.getPosixFilePermissions(file).stream().anyMatch(OPEN::contains)) {
+                && Files.getPosixFilePermissions(file).stream().anyMatch(WORLD_ACCESS::contains)) {
             throw unusable(file, "other users can read or write it. Run chmod o-rwx on it.");
         }
         String text;
@@ -53,7 +53,7 @@ public final class Operator {
         } catch (AccessDeniedException e) {
             throw unusable(file, "this user cannot read it");
         }
-        if (!text.strip().matches(TOKEN)) {
+        if (!text.strip().matches(TOKEN_PATTERN)) {
             throw unusable(
                     file,
                     "contains no valid token (expected: 16 to 256 printable ASCII characters"
@@ -68,9 +68,9 @@ public final class Operator {
 
     /// Whether a client with this token may write. All wrong tokens take the same time.
     ///
-    /// @param shown a token, or empty
-    public boolean admits(String shown) {
-        return token.isEmpty() || MessageDigest.isEqual(digest(token), digest(shown));
+    /// @param presented a token, or empty
+    public boolean admits(String presented) {
+        return token.isEmpty() || MessageDigest.isEqual(digest(token), digest(presented));
     }
 
     /// {@return the token; empty if not needed}

@@ -34,7 +34,7 @@ public final class Sources {
     private static final Pattern QUOTED =
             Pattern.compile("[\"'\u2018-\u201f](.*)[\"'\u2018-\u201f]");
 
-    private static final Pattern HAS_MARK = Pattern.compile("[\"\u201c-\u201f]");
+    private static final Pattern DOUBLE_QUOTE = Pattern.compile("[\"\u201c-\u201f]");
 
     private final Map<ConfigurationKey, Setting> given = new EnumMap<>(ConfigurationKey.class);
 
@@ -57,12 +57,12 @@ public final class Sources {
         if (file.isPresent()) {
             sources.given.putAll(ConfigurationFile.read(file.get()));
         }
-        Map<String, String> meant = new HashMap<>(environment);
-        meant.entrySet().removeIf(it -> isServiceLink(it.getKey(), it.getValue()));
-        sources.environment(meant);
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.entrySet().removeIf(it -> isServiceLink(it.getKey(), it.getValue()));
+        sources.readEnvironment(variables);
         for (Map.Entry<ConfigurationKey, String> flag : flags.entrySet()) {
             ConfigurationKey key = flag.getKey();
-            sources.given.put(key, given(key, flag.getValue(), "flag --" + key.key()));
+            sources.given.put(key, normalize(key, flag.getValue(), "flag --" + key.key()));
         }
         return sources;
     }
@@ -92,10 +92,10 @@ public final class Sources {
     ///
     /// @param setting of a known key
     public Sources with(Setting setting) {
-        Sources more = new Sources();
-        more.given.putAll(given);
-        more.given.put(ConfigurationKey.of(setting.key()).orElseThrow(), setting);
-        return more;
+        Sources copy = new Sources();
+        copy.given.putAll(given);
+        copy.given.put(ConfigurationKey.of(setting.key()).orElseThrow(), setting);
+        return copy;
     }
 
     boolean has(ConfigurationKey key) {
@@ -111,7 +111,7 @@ public final class Sources {
                 && SERVICE_LINK.matcher(variable + "=" + value).matches();
     }
 
-    private void environment(Map<String, String> environment) throws ConfigurationException {
+    private void readEnvironment(Map<String, String> environment) throws ConfigurationException {
         Set<String> known = new HashSet<>(CLIENT_VARIABLES);
         for (ConfigurationKey key : ConfigurationKey.values()) {
             known.add(key.variable());
@@ -131,10 +131,10 @@ public final class Sources {
         }
         for (ConfigurationKey key : ConfigurationKey.values()) {
             if (key.alias().isPresent()) {
-                alias(key, key.alias().get(), environment);
+                readAlias(key, key.alias().get(), environment);
             }
             Setting setting =
-                    given(
+                    normalize(
                             key,
                             environment.getOrDefault(key.variable(), ""),
                             "environment " + key.variable());
@@ -144,7 +144,7 @@ public final class Sources {
         }
     }
 
-    private void alias(ConfigurationKey key, String alias, Map<String, String> environment)
+    private void readAlias(ConfigurationKey key, String alias, Map<String, String> environment)
             throws ConfigurationException {
         String value = environment.get(alias);
         if (value == null || (value.isBlank() && key != ConfigurationKey.RELAXED_COMMAND_CHECK)) {
@@ -152,12 +152,12 @@ public final class Sources {
         }
         // As in epmd, any value of ERL_EPMD_RELAXED_COMMAND_CHECK counts as true.
         String text = key == ConfigurationKey.RELAXED_COMMAND_CHECK ? "true" : value;
-        String meant = key == ConfigurationKey.EPMD_ADDRESS ? addresses(text) : text;
-        given.put(key, given(key, meant, "environment " + alias));
+        String converted = key == ConfigurationKey.EPMD_ADDRESS ? epmdAddresses(text) : text;
+        given.put(key, normalize(key, converted, "environment " + alias));
     }
 
     /// As in epmd: extra separators are ignored, and an empty list means all.
-    private static String addresses(String value) {
+    private static String epmdAddresses(String value) {
         String list = value.replaceAll("[,\\s]+", ",").replaceAll("^,|,$", "");
         return list.isEmpty() ? Syntax.ALL : list;
     }
@@ -166,7 +166,7 @@ public final class Sources {
     /// for example through `docker --env-file`.
     ///
     /// @throws ConfigurationException if marks are left, which no value can have
-    static Setting given(ConfigurationKey key, String text, String origin)
+    static Setting normalize(ConfigurationKey key, String text, String origin)
             throws ConfigurationException {
         String value = TextFile.plain(text).strip();
         // Checked first, since other messages and 'config show' repeat the value.
@@ -176,13 +176,13 @@ public final class Sources {
                             + " password in join-password-file; from %s)".formatted(origin));
         }
         Matcher quoted = QUOTED.matcher(value);
-        String meant = quoted.matches() ? quoted.group(1).strip() : value;
-        if (HAS_MARK.matcher(meant).find()) {
+        String unquoted = quoted.matches() ? quoted.group(1).strip() : value;
+        if (DOUBLE_QUOTE.matcher(unquoted).find()) {
             throw new ConfigurationException(
                     "%s: %s has quotation marks (expected: the value without them; from %s)"
                             .formatted(key.key(), value, origin));
         }
-        return new Setting(key.key(), meant, origin);
+        return new Setting(key.key(), unquoted, origin);
     }
 
     /// @param typed the unknown name without a prefix

@@ -10,14 +10,14 @@ import java.util.Optional;
 /// @param base the lowest address: no bit is set after the prefix
 /// @param prefix number of bits that count, 0..32, or 0..128 for IPv6
 public record Subnet(InetAddress base, int prefix) {
-    private static final int MAPPED_BYTES = 12;
+    private static final int MAPPED_PREFIX_BYTES = 12;
 
     public Subnet {
         byte[] bytes = base.getAddress();
         if (prefix < 0 || prefix > bytes.length * Byte.SIZE) {
             throw new IllegalArgumentException("prefix: %d bits of %s".formatted(prefix, base));
         }
-        if (!agree(new byte[bytes.length], bytes, prefix, bytes.length * Byte.SIZE)) {
+        if (!bitsEqual(new byte[bytes.length], bytes, prefix, bytes.length * Byte.SIZE)) {
             throw new IllegalArgumentException("%s has bits set after /%d".formatted(base, prefix));
         }
     }
@@ -32,9 +32,9 @@ public record Subnet(InetAddress base, int prefix) {
         if (base.isEmpty() || parts.length > 2) {
             return Optional.empty();
         }
-        int all = base.get().getAddress().length * Byte.SIZE;
+        int addressBits = base.get().getAddress().length * Byte.SIZE;
         if (parts.length == 1) {
-            return Optional.of(new Subnet(base.get(), all));
+            return Optional.of(new Subnet(base.get(), addressBits));
         }
         return Optional.of(parts[1])
                 .filter(bits -> bits.matches("[0-9]{1,3}"))
@@ -48,11 +48,11 @@ public record Subnet(InetAddress base, int prefix) {
     public boolean contains(InetAddress address) {
         byte[] bytes = unmapped(address);
         return bytes.length == base.getAddress().length
-                && agree(base.getAddress(), bytes, 0, prefix);
+                && bitsEqual(base.getAddress(), bytes, 0, prefix);
     }
 
     /// Whether two addresses agree from bit `from` to before bit `to`.
-    private static boolean agree(byte[] expected, byte[] bytes, int from, int to) {
+    private static boolean bitsEqual(byte[] expected, byte[] bytes, int from, int to) {
         for (int bit = from; bit < to; bit++) {
             int mask = 0x80 >> bit % Byte.SIZE;
             if (((expected[bit / Byte.SIZE] ^ bytes[bit / Byte.SIZE]) & mask) != 0) {
@@ -67,12 +67,12 @@ public record Subnet(InetAddress base, int prefix) {
         if (!(address instanceof Inet6Address)) {
             return bytes;
         }
-        for (int i = 0; i < MAPPED_BYTES; i++) {
-            if (bytes[i] != (i < MAPPED_BYTES - 2 ? 0 : (byte) 0xff)) {
+        for (int i = 0; i < MAPPED_PREFIX_BYTES; i++) {
+            if (bytes[i] != (i < MAPPED_PREFIX_BYTES - 2 ? 0 : (byte) 0xff)) {
                 return bytes;
             }
         }
-        return Arrays.copyOfRange(bytes, MAPPED_BYTES, bytes.length);
+        return Arrays.copyOfRange(bytes, MAPPED_PREFIX_BYTES, bytes.length);
     }
 
     @Override

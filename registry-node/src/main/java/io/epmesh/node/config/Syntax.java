@@ -37,7 +37,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     public static final Syntax<Integer> LISTEN_PORT =
             new Syntax<>("a port, 1..65535, or 0 for any free one", text -> port(text, 0));
 
-    static final Syntax<Boolean> BOOLEAN = new Syntax<>("true or false", Syntax::truth);
+    static final Syntax<Boolean> BOOLEAN = new Syntax<>("true or false", Syntax::bool);
 
     static final Syntax<InetAddress> ADDRESS =
             new Syntax<>(
@@ -59,13 +59,14 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                     text ->
                             text.equals(ANY)
                                     ? Optional.of(Allowed.ANY)
-                                    : list(text, Optional::of).flatMap(l -> Allowed.of(l, true)));
+                                    : list(text, Optional::of)
+                                            .flatMap(l -> Allowed.parse(l, true)));
 
     static final Syntax<Allowed> REGISTRATIONS_ALLOWED =
             new Syntax<>(
                     "local, addresses and networks such as 172.17.0.0/16 (no bits set after the"
                             + " prefix), separated by commas",
-                    text -> list(text, Optional::of).flatMap(l -> Allowed.of(l, false)));
+                    text -> list(text, Optional::of).flatMap(l -> Allowed.parse(l, false)));
 
     static final Syntax<List<InetAddress>> ADVERTISED =
             new Syntax<>(
@@ -80,7 +81,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                     "host names separated by commas, each as after the @ of a node name",
                     text -> list(text, Syntax::hostPart));
 
-    static final Syntax<String> MESH =
+    static final Syntax<String> MESH_NAME =
             new Syntax<>(
                     "1..64 characters of A-Z a-z 0-9 . _ -",
                     text -> Optional.of(text).filter(t -> t.matches("[A-Za-z0-9._-]{1,64}")));
@@ -125,12 +126,15 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                     text ->
                             text.equals(OFF)
                                     ? Optional.of(List.of())
-                                    : listener(text).map(List::of));
+                                    : listenAddress(text).map(List::of));
 
     static final Syntax<List<StaticPort>> STATIC_PORTS =
             new Syntax<>(
                     "none, PORT, or a list of GLOB=PORT separated by commas, ports 1..65535",
-                    text -> text.equals(NONE) ? Optional.of(List.of()) : list(text, Syntax::rule));
+                    text ->
+                            text.equals(NONE)
+                                    ? Optional.of(List.of())
+                                    : list(text, Syntax::staticPort));
 
     static final Syntax<RelayMode> RELAY_MODE =
             new Syntax<>(
@@ -169,7 +173,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     private static final Pattern HOST_PORT =
             Pattern.compile("(?:\\[([^\\]]*)\\]|([^:\\[\\]]+))(?::([0-9]+))?");
 
-    private static Optional<Boolean> truth(String text) {
+    private static Optional<Boolean> bool(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "yes", "on" -> Optional.of(true);
             case "false", "no", "off" -> Optional.of(false);
@@ -191,7 +195,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     }
 
     static Syntax<List<JoinTarget>> join(int gossipPort, Optional<Path> passwordFile) {
-        int standard = gossipPort == 0 ? Configuration.GOSSIP_PORT : gossipPort;
+        int defaultPort = gossipPort == 0 ? Configuration.GOSSIP_PORT : gossipPort;
         return new Syntax<>(
                 "none, or HOST[:PORT], dns:NAME[:PORT], srv:NAME, file:/DIRECTORY,"
                         + " jdbc:postgresql://HOST[:PORT]/DATABASE[?user=NAME] or"
@@ -202,18 +206,19 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                                 : list(
                                         text,
                                         item ->
-                                                source(item, passwordFile)
-                                                        .or(() -> target(item, standard))));
+                                                discoveryTarget(item, passwordFile)
+                                                        .or(() ->
+                                                                addressTarget(item, defaultPort))));
     }
 
     /// Where others connect. Port 0 means the port that will be bound.
-    static Syntax<List<InetSocketAddress>> placeOf(int gossipPort) {
+    static Syntax<List<InetSocketAddress>> gossipAdvertise(int gossipPort) {
         return new Syntax<>(
                 "gossip-address, or ADDRESS[:PORT] where other peers can connect",
                 text ->
                         text.equals(GOSSIP_ADDRESS)
                                 ? Optional.of(List.of())
-                                : place(text, gossipPort).map(List::of));
+                                : advertisedAddress(text, gossipPort).map(List::of));
     }
 
     Optional<T> read(String text) {
@@ -233,8 +238,8 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
 
     /// Reads an address without DNS. Forms like `127.1`, which the JDK accepts, do not count.
     static Optional<InetAddress> literal(String text) {
-        boolean four = text.chars().filter(c -> c == '.').count() == 3;
-        return four || text.indexOf(':') >= 0
+        boolean isDottedQuad = text.chars().filter(c -> c == '.').count() == 3;
+        return isDottedQuad || text.indexOf(':') >= 0
                 ? Optional.of(InetAddress.ofLiteral(text))
                 : Optional.empty();
     }
@@ -288,10 +293,10 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     }
 
     private static Optional<List<InetSocketAddress>> loopback(String text) {
-        return listener(text).filter(it -> it.getAddress().isLoopbackAddress()).map(List::of);
+        return listenAddress(text).filter(it -> it.getAddress().isLoopbackAddress()).map(List::of);
     }
 
-    private static Optional<InetSocketAddress> listener(String text) {
+    private static Optional<InetSocketAddress> listenAddress(String text) {
         Matcher matcher = HOST_PORT.matcher(text);
         if (!matcher.matches() || matcher.group(3) == null) {
             return Optional.empty();
@@ -302,15 +307,15 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                 .flatMap(a -> port(matcher.group(3), 0).map(p -> new InetSocketAddress(a, p)));
     }
 
-    private static Optional<InetSocketAddress> place(String text, int standardPort) {
-        Optional<InetAddress> alone = text.startsWith("[") ? Optional.empty() : literalOnly(text);
+    private static Optional<InetSocketAddress> advertisedAddress(String text, int defaultPort) {
+        Optional<InetAddress> bare = text.startsWith("[") ? Optional.empty() : literalOnly(text);
         Matcher matcher = HOST_PORT.matcher(text);
-        if (alone.isPresent() || !matcher.matches()) {
-            return alone.map(address -> new InetSocketAddress(address, standardPort));
+        if (bare.isPresent() || !matcher.matches()) {
+            return bare.map(address -> new InetSocketAddress(address, defaultPort));
         }
         String host = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
         Optional<Integer> port =
-                matcher.group(3) == null ? Optional.of(standardPort) : port(matcher.group(3), 1);
+                matcher.group(3) == null ? Optional.of(defaultPort) : port(matcher.group(3), 1);
         return literal(host)
                 .filter(address -> !isUnbindable(address))
                 .flatMap(address -> port.map(p -> new InetSocketAddress(address, p)));
@@ -326,7 +331,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     }
 
     /// `srv:4370` and `file:4370` are hosts with a port.
-    private static Optional<JoinTarget> source(String text, Optional<Path> passwordFile) {
+    private static Optional<JoinTarget> discoveryTarget(String text, Optional<Path> passwordFile) {
         String rest = text.substring(text.indexOf(':') + 1);
         if (text.matches("srv:(?![0-9]+$)[\\w-][\\w.-]{0,252}")) {
             return Optional.of(new JoinTarget.Service(rest));
@@ -339,7 +344,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                 : Optional.empty();
     }
 
-    private static Optional<JoinTarget> target(String text, int standardPort) {
+    private static Optional<JoinTarget> addressTarget(String text, int defaultPort) {
         boolean dns = text.startsWith("dns:");
         Matcher matcher = HOST_PORT.matcher(dns ? text.substring(4) : text);
         if (!matcher.matches()) {
@@ -351,7 +356,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                     : port(matcher.group(3), 1).map(JoinTarget.Multicast::new);
         }
         Optional<Integer> port =
-                matcher.group(3) == null ? Optional.of(standardPort) : port(matcher.group(3), 1);
+                matcher.group(3) == null ? Optional.of(defaultPort) : port(matcher.group(3), 1);
         if (matcher.group(1) != null) {
             return dns ? Optional.empty() : port.flatMap(p -> peer(matcher.group(1), p));
         }
@@ -363,7 +368,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
         return literal(literal).map(a -> new JoinTarget.Peer(a.getHostAddress(), port));
     }
 
-    private static Optional<StaticPort> rule(String text) {
+    private static Optional<StaticPort> staticPort(String text) {
         int equals = text.lastIndexOf('=');
         Glob glob = Glob.parse(equals < 0 ? "*" : text.substring(0, equals));
         return port(text.substring(equals + 1), 1).map(port -> new StaticPort(glob, port));

@@ -3,7 +3,7 @@ package io.epmesh.node.demo;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/// Paces the attempts of one step, for [Sandbox#PATIENCE] at most.
+/// Paces the attempts of one step, for [Sandbox#STEP_TIMEOUT] at most.
 final class Deadline {
     private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -19,6 +19,6 @@ final class Deadline {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        return elapsed().compareTo(Sandbox.PATIENCE) < 0;
+        return elapsed().compareTo(Sandbox.STEP_TIMEOUT) < 0;
     }
 }

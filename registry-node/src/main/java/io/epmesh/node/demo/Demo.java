@@ -37,10 +37,10 @@ public final class Demo implements AutoCloseable {
             network.open(sandbox.directory(), launcher, erl);
             new Tour(sandbox, network, transcript, erl.isPresent()).run();
         } catch (IOException e) {
-            sandbox.yieldToSignal();
+            sandbox.blockIfShuttingDown();
             throw new DemoException(e.toString());
         } catch (DemoException e) {
-            sandbox.yieldToSignal();
+            sandbox.blockIfShuttingDown();
             throw e;
         }
     }

@@ -7,12 +7,12 @@ public final class DemoException extends Exception {
     /// See [#evidence()].
     private final String evidence;
 
-    DemoException(String sentence) {
-        this(sentence, "");
+    DemoException(String message) {
+        this(message, "");
     }
 
-    DemoException(String sentence, String evidence) {
-        super(sentence);
+    DemoException(String message, String evidence) {
+        super(message);
         this.evidence = evidence;
     }
 

@@ -26,11 +26,11 @@ final class ErlangNode implements Node {
     private static final int NOT_FOUND = 127;
 
     private final String name;
-    private final Background process;
+    private final BackgroundProcess process;
     private final Writer input;
-    private int questions;
+    private int evaluations;
 
-    private ErlangNode(String name, Background process) {
+    private ErlangNode(String name, BackgroundProcess process) {
         this.name = name;
         this.process = process;
         input = process.process().outputWriter(UTF_8);
@@ -40,21 +40,22 @@ final class ErlangNode implements Node {
     /// mise, that works only with the user's home and directory.
     static Optional<Path> findErl(Sandbox sandbox)
             throws IOException, InterruptedException, DemoException {
-        String ask =
+        String script =
                 """
                 command -v erl >/dev/null || exit 127
                 ERL_CRASH_DUMP_SECONDS=0 erl +Bi -noshell -boot no_dot_erlang \
                 -eval 'io:format("~n~s", [code:root_dir()]), halt().' || exit 1
                 """;
-        Sandbox.Finished asked = sandbox.run("erl", sandbox.process(List.of("/bin/sh", "-c", ask)));
-        if (asked.exit() == NOT_FOUND) {
+        Sandbox.Finished result =
+                sandbox.run("erl", sandbox.process(List.of("/bin/sh", "-c", script)));
+        if (result.exit() == NOT_FOUND) {
             return Optional.empty();
         }
-        if (asked.exit() != 0) {
+        if (result.exit() != 0) {
             throw new DemoException(
-                    "erl does not start. Repair it, or take it off the PATH", asked.output());
+                    "erl does not start. Repair it, or take it off the PATH", result.output());
         }
-        String root = asked.output().substring(asked.output().lastIndexOf('\n') + 1);
+        String root = result.output().substring(result.output().lastIndexOf('\n') + 1);
         return Optional.of(Path.of(root, "bin", "erl"));
     }
 
@@ -65,8 +66,9 @@ final class ErlangNode implements Node {
             throws IOException, InterruptedException, DemoException {
         ProcessBuilder erl = host.process(sandbox, line, "+Bi", "-noshell", "-eval", SHELL);
         ErlangNode node =
-                new ErlangNode(name, Background.start(sandbox, name, erl, host.file("node.log")));
-        var _ = node.answer();
+                new ErlangNode(
+                        name, BackgroundProcess.start(sandbox, name, erl, host.file("node.log")));
+        var _ = node.awaitAnswer();
         return node;
     }
 
@@ -77,16 +79,16 @@ final class ErlangNode implements Node {
 
     @Override
     public Ping ping(Node other) throws IOException, InterruptedException, DemoException {
-        String question = "net_adm:ping(%s).".formatted(other.name());
+        String expression = "net_adm:ping(%s).".formatted(other.name());
         process.checkAlive();
-        input.write(question + "\n");
+        input.write(expression + "\n");
         input.flush();
-        questions++;
-        String answer = answer();
-        return new Ping(question, answer, answer.equals("pong"));
+        evaluations++;
+        String answer = awaitAnswer();
+        return new Ping(expression, answer, answer.equals("pong"));
     }
 
-    private String answer() throws IOException, InterruptedException, DemoException {
-        return process.awaitLine("=" + questions + "=", "answer");
+    private String awaitAnswer() throws IOException, InterruptedException, DemoException {
+        return process.awaitLine("=" + evaluations + "=", "answer");
     }
 }

@@ -10,7 +10,7 @@ final class Frames {
     private Frames() {}
 
     static byte[] read(Socket socket) throws IOException {
-        socket.setSoTimeout((int) Sandbox.PATIENCE.toMillis());
+        socket.setSoTimeout((int) Sandbox.STEP_TIMEOUT.toMillis());
         DataInputStream in = new DataInputStream(socket.getInputStream());
         byte[] message = new byte[in.readUnsignedShort()];
         in.readFully(message);

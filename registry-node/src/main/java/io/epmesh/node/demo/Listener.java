@@ -14,8 +14,8 @@ final class Listener implements Closeable {
     private final ServerSocket server;
 
     /// Serves one connection, which is closed afterwards.
-    interface Dialogue {
-        void hold(Socket client) throws IOException;
+    interface Handler {
+        void handle(Socket client) throws IOException;
     }
 
     /// @param port 0 takes any free one
@@ -34,15 +34,15 @@ final class Listener implements Closeable {
         return server.getLocalPort();
     }
 
-    void serve(Dialogue dialogue) {
-        Thread.ofVirtual().name("demo-accept").start(() -> accept(dialogue));
+    void serve(Handler handler) {
+        Thread.ofVirtual().name("demo-accept").start(() -> accept(handler));
     }
 
-    private void accept(Dialogue dialogue) {
+    private void accept(Handler handler) {
         try {
             while (true) {
                 Socket client = server.accept();
-                Thread.ofVirtual().name("demo-client").start(() -> hold(dialogue, client));
+                Thread.ofVirtual().name("demo-client").start(() -> handle(handler, client));
             }
         } catch (IOException e) {
             if (!server.isClosed()) {
@@ -51,9 +51,9 @@ final class Listener implements Closeable {
         }
     }
 
-    private static void hold(Dialogue dialogue, Socket client) {
+    private static void handle(Handler handler, Socket client) {
         try (client) {
-            dialogue.hold(client);
+            handler.handle(client);
         } catch (IOException _) {
             // A killed peer or a cut does this. The client sees its connection end, and reports it.
         }

@@ -42,20 +42,20 @@ final class Network implements Closeable {
             Files.writeString(
                     host.script(), variables(host, gossipPort, dnsPort) + commands(launcher, erl));
         }
-        for (Host asked : withPeers()) {
-            for (Host asking : withPeers()) {
-                if (!asking.equals(asked)) {
-                    Listener forward = new Listener(asked.address(), asking.port());
+        for (Host target : withPeers()) {
+            for (Host source : withPeers()) {
+                if (!source.equals(target)) {
+                    Listener forward = new Listener(target.address(), source.port());
                     forwards.add(forward);
-                    forward.serve(client -> forward(client, asked));
+                    forward.serve(client -> forward(client, target));
                 }
             }
         }
     }
 
     /// Passes on one EPMD request, which starts with its length, and the answer.
-    private static void forward(Socket client, Host asked) throws IOException {
-        try (Socket peer = new Socket(asked.address(), asked.port())) {
+    private static void forward(Socket client, Host target) throws IOException {
+        try (Socket peer = new Socket(target.address(), target.port())) {
             Frames.write(peer, Frames.read(client));
             peer.getInputStream().transferTo(client.getOutputStream());
         }
@@ -75,7 +75,7 @@ final class Network implements Closeable {
     }
 
     private String variables(Host host, int gossipPort, int dnsPort) {
-        String ofNodes =
+        String nodeVariables =
                 """
                 # Runs a command on the host %s of the demo.
                 unset $(env | sed -nE 's/^((EPMESH|ERL)_[A-Za-z0-9_]*)=.*/\\1/p') XDG_CONFIG_HOME
@@ -92,7 +92,7 @@ final class Network implements Closeable {
                                 tuple(host.address()));
         // A real peer listens on all addresses, and so at the alias of a host without epmd.
         InetAddress alias = new HostAliases().of(hosts.getLast().name());
-        String ofPeer =
+        String peerVariables =
                 """
                 export EPMESH_HOST_NAME=%1$s EPMESH_DATA_DIR=%2$s
                 export EPMESH_EPMD_ADDRESS=%3$s,%4$s
@@ -108,7 +108,7 @@ final class Network implements Closeable {
                                 gossipPort,
                                 dnsPort,
                                 dashboardPort);
-        return withPeers().contains(host) ? ofNodes + ofPeer : ofNodes;
+        return withPeers().contains(host) ? nodeVariables + peerVariables : nodeVariables;
     }
 
     private static String commands(Launcher launcher, Optional<Path> erl) {

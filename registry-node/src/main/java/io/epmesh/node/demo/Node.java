@@ -6,9 +6,9 @@ import java.io.IOException;
 interface Node {
     /// An attempt to reach another node.
     ///
-    /// @param question as typed in the node's shell
+    /// @param input as typed in the node's shell
     /// @param answer as the node gave it
-    record Ping(String question, String answer, boolean reached) {}
+    record Ping(String input, String answer, boolean reached) {}
 
     /// `name@host`
     String name();

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 /// line that it has read. So nothing is left even after `kill -9` of the demo.
 final class Sandbox implements AutoCloseable {
     /// How long any step may take. Only a very busy machine needs more than seconds.
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
-    private static final String SWEEPER =
+    private static final String CLEANUP_SCRIPT =
             """
             trap '' HUP INT QUIT TERM
             pids=
@@ -41,8 +41,8 @@ final class Sandbox implements AutoCloseable {
 
     private final Path directory;
     private final Map<String, String> environment;
-    private final Process sweeper;
-    private final PrintStream toSweeper;
+    private final Process cleaner;
+    private final PrintStream toCleaner;
     private final List<Process> processes = new ArrayList<>();
     private boolean closed;
 
@@ -54,20 +54,20 @@ final class Sandbox implements AutoCloseable {
     private Sandbox(Path directory, Map<String, String> environment) throws IOException {
         this.directory = directory;
         this.environment = environment;
-        sweeper =
-                new ProcessBuilder("/bin/sh", "-c", SWEEPER, directory.toString())
+        cleaner =
+                new ProcessBuilder("/bin/sh", "-c", CLEANUP_SCRIPT, directory.toString())
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
-        toSweeper = new PrintStream(sweeper.getOutputStream(), true, UTF_8);
+        toCleaner = new PrintStream(cleaner.getOutputStream(), true, UTF_8);
     }
 
     /// @param environment the user's variables; `TMPDIR` says where the directory goes
     static Sandbox create(Map<String, String> environment) throws DemoException {
-        String named = environment.getOrDefault("TMPDIR", "");
-        Path parent = Path.of(named.isEmpty() ? "/tmp" : named).toAbsolutePath();
+        String tmpDir = environment.getOrDefault("TMPDIR", "");
+        Path parent = Path.of(tmpDir.isEmpty() ? "/tmp" : tmpDir).toAbsolutePath();
         try {
             Sandbox sandbox = new Sandbox(newDirectory(parent), environment);
-            Runtime.getRuntime().addShutdownHook(new Thread(sandbox::sweep, "demo-end"));
+            Runtime.getRuntime().addShutdownHook(new Thread(sandbox::cleanUp, "demo-end"));
             return sandbox;
         } catch (IOException e) {
             throw new DemoException(
@@ -106,8 +106,8 @@ final class Sandbox implements AutoCloseable {
         }
         Process process = builder.start();
         processes.add(process);
-        tellSweeper();
-        var _ = process.onExit().thenRun(this::tellSweeper);
+        sendPidsToCleaner();
+        var _ = process.onExit().thenRun(this::sendPidsToCleaner);
         process.getOutputStream().write('\n');
         process.getOutputStream().flush();
         return process;
@@ -121,9 +121,9 @@ final class Sandbox implements AutoCloseable {
         Path output = directory.resolve("output");
         Process process = start(builder.redirectOutput(output.toFile()));
         process.getOutputStream().close();
-        if (!process.waitFor(PATIENCE)) {
+        if (!process.waitFor(STEP_TIMEOUT)) {
             throw new DemoException(
-                    "'%s' did not end within %d s".formatted(what, PATIENCE.toSeconds()),
+                    "'%s' did not end within %d s".formatted(what, STEP_TIMEOUT.toSeconds()),
                     read(output));
         }
         return new Finished(process.exitValue(), read(output));
@@ -134,14 +134,14 @@ final class Sandbox implements AutoCloseable {
     }
 
     /// The id of an ended process may be given to another, so the sweeper has to forget it.
-    private synchronized void tellSweeper() {
+    private synchronized void sendPidsToCleaner() {
         processes.removeIf(it -> !it.isAlive());
-        toSweeper.println(
+        toCleaner.println(
                 processes.stream().map(it -> "" + it.pid()).collect(Collectors.joining(" ")));
     }
 
     /// Never returns if a signal is ending the program. Steps fail then, but that is no news.
-    void yieldToSignal() {
+    void blockIfShuttingDown() {
         while (isClosed()) {
             LockSupport.park();
         }
@@ -153,13 +153,13 @@ final class Sandbox implements AutoCloseable {
 
     @Override
     public void close() throws DemoException {
-        sweep();
+        cleanUp();
         if (Files.exists(directory)) {
             throw new DemoException("cannot remove " + directory);
         }
     }
 
-    private void sweep() {
+    private void cleanUp() {
         List<Process> running;
         synchronized (this) {
             closed = true;
@@ -171,14 +171,14 @@ final class Sandbox implements AutoCloseable {
             children.forEach(ProcessHandle::destroyForcibly);
         }
         running.forEach(Sandbox::awaitEnd);
-        tellSweeper();
-        toSweeper.close();
-        awaitEnd(sweeper);
+        sendPidsToCleaner();
+        toCleaner.close();
+        awaitEnd(cleaner);
     }
 
     private static void awaitEnd(Process process) {
         try {
-            process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            process.waitFor(STEP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the sweeper finishes alone
         }

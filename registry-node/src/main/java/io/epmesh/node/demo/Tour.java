@@ -18,7 +18,7 @@ final class Tour {
     private final Network network;
     private final Transcript transcript;
     private final boolean hasErlang;
-    private final Map<Host, Background> peers = new LinkedHashMap<>();
+    private final Map<Host, BackgroundProcess> peers = new LinkedHashMap<>();
     private final Host h1;
     private final Host h2;
     private final Host h3;
@@ -44,31 +44,34 @@ final class Tour {
 
         transcript.heading("1. Three peers share a key and form a mesh.");
         transcript.command("h1$", "epmesh keys new mesh.pem");
-        transcript.output(succeed(h1, "epmesh keys new mesh.pem"));
+        transcript.output(runChecked(h1, "epmesh keys new mesh.pem"));
         startPeers(network.withPeers());
 
         transcript.heading("2. A node registers on its host, and every peer knows it.");
         Node a = startNode("a@h1", h1);
         Node b = startNode("b@h2", h2);
-        ask(h3, "epmesh names", "a@h1 .* live", "b@h2 .* live");
+        showWhenMatching(h3, "epmesh names", "a@h1 .* live", "b@h2 .* live");
 
         transcript.heading("3. h4 has no peer, no epmd and no DNS name. One add-node serves all.");
-        Node c = startLoneNode("c@h4", h4);
+        Node c = startUnregisteredNode("c@h4", h4);
         expectPang(a, c);
-        order(h3, "epmesh add-node c@h4 %s:%d".formatted(h4.address().getHostAddress(), h4.port()));
+        showCommand(
+                h3,
+                "epmesh add-node c@h4 %s:%d".formatted(h4.address().getHostAddress(), h4.port()));
         expectPong(a, c);
         expectPong(b, c);
 
         transcript.heading("4. A peer is killed, and comes back with its names.");
         killPeer(h2);
         startPeers(List.of(h2));
-        ask(h2, "epmesh names", "a@h1 .* live", "b@h2 .* (live|adopted)", "c@h4 .* mapping");
+        showWhenMatching(
+                h2, "epmesh names", "a@h1 .* live", "b@h2 .* (live|adopted)", "c@h4 .* mapping");
 
         transcript.heading("5. Any host can cut a connection, and fix it.");
         expectPong(a, b);
-        order(h3, "epmesh cut a@h1 b@h2 --reset");
+        showCommand(h3, "epmesh cut a@h1 b@h2 --reset");
         expectPang(a, b);
-        order(h3, "epmesh fix a@h1 b@h2");
+        showCommand(h3, "epmesh fix a@h1 b@h2");
         expectPong(a, b);
     }
 
@@ -81,13 +84,14 @@ final class Tour {
             String name = "the peer of " + host.name();
             peers.put(
                     host,
-                    Background.start(sandbox, name, host.process(sandbox, line), host.file("log")));
+                    BackgroundProcess.start(
+                            sandbox, name, host.process(sandbox, line), host.file("log")));
         }
-        for (Background peer : peers.values()) {
+        for (BackgroundProcess peer : peers.values()) {
             var _ = peer.awaitLine(" is up", "start");
         }
         for (Host host : hosts) {
-            var _ = succeed(host, "epmesh wait --timeout 50s");
+            var _ = runChecked(host, "epmesh wait --timeout 50s");
         }
     }
 
@@ -103,18 +107,18 @@ final class Tour {
             return startErlang(name, host, "erl -sname " + name);
         }
         transcript.remark(name + " registers with its peer");
-        return StandIn.registered(name, host);
+        return FakeNode.registered(name, host);
     }
 
     /// Starts a node that registers nowhere: its host has nothing at 127.0.0.1.
-    private Node startLoneNode(String name, Host host)
+    private Node startUnregisteredNode(String name, Host host)
             throws IOException, InterruptedException, DemoException {
         if (hasErlang) {
             String line = "erl -sname " + name + " -start_epmd false -erl_epmd_port " + host.port();
             return startErlang(name, host, line);
         }
         transcript.remark("%s listens at port %d".formatted(name, host.port()));
-        return StandIn.unregistered(name, host);
+        return FakeNode.unregistered(name, host);
     }
 
     private Node startErlang(String name, Host host, String line)
@@ -124,19 +128,19 @@ final class Tour {
     }
 
     /// Shows a command that changes the mesh.
-    private void order(Host host, String line)
+    private void showCommand(Host host, String line)
             throws IOException, InterruptedException, DemoException {
         transcript.command(host.name() + "$", line);
-        transcript.output(succeed(host, line));
+        transcript.output(runChecked(host, line));
     }
 
     /// Shows a command whose output must come to have these patterns.
-    private void ask(Host host, String line, String... patterns)
+    private void showWhenMatching(Host host, String line, String... patterns)
             throws IOException, InterruptedException, DemoException {
         transcript.command(host.name() + "$", line);
         Deadline deadline = new Deadline();
         while (true) {
-            String output = succeed(host, line);
+            String output = runChecked(host, line);
             List<String> missing = new ArrayList<>(List.of(patterns));
             missing.removeIf(it -> Pattern.compile(it).matcher(output).find());
             if (missing.isEmpty()) {
@@ -158,27 +162,26 @@ final class Tour {
 
     private void expectPong(Node from, Node to)
             throws IOException, InterruptedException, DemoException {
-        show(from, to, Node.Ping::reached);
+        showPing(from, to, Node.Ping::reached);
     }
 
     private void expectPang(Node from, Node to)
             throws IOException, InterruptedException, DemoException {
-        show(from, to, ping -> !ping.reached());
+        showPing(from, to, ping -> !ping.reached());
     }
 
-    private void show(Node from, Node to, Predicate<Node.Ping> expected)
+    private void showPing(Node from, Node to, Predicate<Node.Ping> expected)
             throws IOException, InterruptedException, DemoException {
         Deadline deadline = new Deadline();
         Node.Ping ping = from.ping(to);
-        transcript.command(
-                from.name().substring(0, from.name().indexOf('@')) + ">", ping.question());
+        transcript.command(from.name().substring(0, from.name().indexOf('@')) + ">", ping.input());
         long waited = 0;
         while (!expected.test(ping)) {
             checkPeers();
             if (!deadline.pause()) {
                 throw new DemoException(
                         "%s still answers '%s' with '%s' after %d s"
-                                .formatted(from.name(), ping.question(), ping.answer(), waited));
+                                .formatted(from.name(), ping.input(), ping.answer(), waited));
             }
             ping = from.ping(to);
             waited = deadline.elapsed().toSeconds();
@@ -190,7 +193,7 @@ final class Tour {
     }
 
     /// Runs a command, and returns its output.
-    private String succeed(Host host, String line)
+    private String runChecked(Host host, String line)
             throws IOException, InterruptedException, DemoException {
         Sandbox.Finished finished = sandbox.run(line, host.process(sandbox, line));
         checkPeers();
@@ -205,7 +208,7 @@ final class Tour {
 
     /// The end of a peer explains a failure better than its consequences do.
     private void checkPeers() throws IOException, DemoException {
-        for (Background peer : peers.values()) {
+        for (BackgroundProcess peer : peers.values()) {
             peer.checkAlive();
         }
     }

@@ -42,8 +42,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// Each greeting has its own name: two at once under one name would conflict, and a node logs an
 /// error if it is greeted with its own. But a node keeps every name it hears as an atom until it
-/// stops. So each instance reuses [#NAMES] names with a random prefix, and a node can be asked
-/// every few seconds for a year without running out of atoms.
+/// stops. So each instance reuses [#NAME_POOL_SIZE] names with a random prefix, and a node can be
+/// asked every few seconds for a year without running out of atoms.
 ///
 /// One thread per instance, `handshake`, owns all connections. Any thread may ask.
 public final class DistributionHandshake implements AutoCloseable {
@@ -52,7 +52,7 @@ public final class DistributionHandshake implements AutoCloseable {
     public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(2);
 
     /// How many names one instance reuses. No node is ever asked so many times at once.
-    static final int NAMES = 1_024;
+    static final int NAME_POOL_SIZE = 1_024;
 
     private final EventLoopGroup group =
             new MultiThreadIoEventLoopGroup(
@@ -60,8 +60,8 @@ public final class DistributionHandshake implements AutoCloseable {
     private final Duration deadline;
     private final ChannelFactory<? extends Channel> sockets;
     private final ChannelGroup channels = new DefaultChannelGroup(group.next(), true);
-    private final String family;
-    private final AtomicInteger turn = new AtomicInteger();
+    private final String namePrefix;
+    private final AtomicInteger nameCounter = new AtomicInteger();
 
     /// Starts the thread.
     ///
@@ -79,7 +79,7 @@ public final class DistributionHandshake implements AutoCloseable {
         this.sockets = sockets;
         byte[] random = new byte[8];
         new SecureRandom().nextBytes(random);
-        this.family = "epmesh-" + HexFormat.of().formatHex(random);
+        this.namePrefix = "epmesh-" + HexFormat.of().formatHex(random);
     }
 
     /// Asks the node at `address` who it is. Returns at once. The stage completes within the
@@ -94,18 +94,18 @@ public final class DistributionHandshake implements AutoCloseable {
     /// @throws RejectedExecutionException after [#close]
     public CompletionStage<HandshakeResult> ask(InetSocketAddress address, int highestVersion) {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
-        HandshakeDialogue dialogue = new HandshakeDialogue(nextName(), highestVersion, result);
-        return talk(
+        HandshakeHandler handler = new HandshakeHandler(nextName(), highestVersion, result);
+        return connect(
                 address,
                 result,
-                new TlsAlert(result),
+                new TlsAlertDetector(result),
                 new LengthFieldBasedFrameDecoder(
                         HandshakeCodec.MESSAGE_LIMIT,
                         0,
                         HandshakeCodec.LENGTH_BYTES,
                         0,
                         HandshakeCodec.LENGTH_BYTES),
-                dialogue);
+                handler);
     }
 
     /// Connects to `address` and disconnects without a greeting, which a node does not log. Use it
@@ -117,7 +117,7 @@ public final class DistributionHandshake implements AutoCloseable {
     /// @throws RejectedExecutionException after [#close]
     public CompletionStage<HandshakeResult> reach(InetSocketAddress address) {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
-        return talk(
+        return connect(
                 address,
                 result,
                 new ChannelInboundHandlerAdapter() {
@@ -129,7 +129,7 @@ public final class DistributionHandshake implements AutoCloseable {
                 });
     }
 
-    private CompletionStage<HandshakeResult> talk(
+    private CompletionStage<HandshakeResult> connect(
             InetSocketAddress address,
             CompletableFuture<HandshakeResult> result,
             ChannelHandler... handlers) {
@@ -152,7 +152,7 @@ public final class DistributionHandshake implements AutoCloseable {
         Future<?> timeout =
                 channel.eventLoop()
                         .schedule(
-                                () -> end(channel, result),
+                                () -> timeOut(channel, result),
                                 deadline.toMillis(),
                                 TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(_ -> timeout.cancel(false));
@@ -174,7 +174,7 @@ public final class DistributionHandshake implements AutoCloseable {
                         });
     }
 
-    private void end(Channel channel, CompletableFuture<HandshakeResult> result) {
+    private void timeOut(Channel channel, CompletableFuture<HandshakeResult> result) {
         result.complete(
                 channel.isActive()
                         ? new Accepts()
@@ -183,7 +183,10 @@ public final class DistributionHandshake implements AutoCloseable {
     }
 
     private String nextName() {
-        return family + "-" + Math.floorMod(turn.getAndIncrement(), NAMES) + "@probe";
+        return namePrefix
+                + "-"
+                + Math.floorMod(nameCounter.getAndIncrement(), NAME_POOL_SIZE)
+                + "@probe";
     }
 
     private static String reason(Throwable thrown) {

@@ -13,7 +13,7 @@ import java.util.Set;
 /// the same user and control group. If there are several, all descriptors are searched.
 public final class ClientProcess {
     /// Descriptors of each process in the first search.
-    private static final int GLANCE = 1_024;
+    private static final int QUICK_SCAN_DESCRIPTORS = 1_024;
 
     private ClientProcess() {}
 
@@ -29,11 +29,11 @@ public final class ClientProcess {
             return Set.of();
         }
         return ListeningSockets.read(ports)
-                .flatMap(servers -> among(servers, client, server))
+                .flatMap(servers -> portsOfClient(servers, client, server))
                 .orElse(Set.of());
     }
 
-    private static Optional<Set<Integer>> among(
+    private static Optional<Set<Integer>> portsOfClient(
             ListeningSockets servers, InetSocketAddress client, InetSocketAddress server) {
         Optional<SocketDiagnostics.Entry> socket = SocketDiagnostics.connected(client, server);
         if (socket.isEmpty()) {
@@ -41,7 +41,7 @@ public final class ClientProcess {
                     .flatMap(inode -> byProcess(servers, inode, SocketHolders.ALL));
         }
         long inode = socket.get().inode();
-        return byProcess(servers, inode, GLANCE)
+        return byProcess(servers, inode, QUICK_SCAN_DESCRIPTORS)
                 .or(() -> byCreator(servers, socket.get()))
                 .or(() -> byProcess(servers, inode, SocketHolders.ALL));
     }
@@ -54,7 +54,7 @@ public final class ClientProcess {
         }
         Set<Long> held = SocketHolders.held(holders.getFirst(), servers.inodes(), descriptors);
         Set<Long> all =
-                held.isEmpty() && descriptors == GLANCE
+                held.isEmpty() && descriptors == QUICK_SCAN_DESCRIPTORS
                         ? SocketHolders.held(
                                 holders.getFirst(), servers.inodes(), SocketHolders.ALL)
                         : held;
@@ -66,7 +66,7 @@ public final class ClientProcess {
         Set<Integer> ports =
                 servers.ports((port, listener) ->
                         SocketDiagnostics.listening(new InetSocketAddress(listener.dialled(), port))
-                                .filter(client::hasCreatorOf)
+                                .filter(client::hasSameCreator)
                                 .isPresent());
         return ports.size() == 1 ? Optional.of(ports) : Optional.empty();
     }

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 
 /// The name of this host, as `hostname` prints it. Java's own method would ask DNS.
 public final class HostName {
-    private static final int MOST_BYTES = 256;
+    private static final int MAX_BYTES = 256;
 
     private HostName() {}
 
@@ -38,8 +38,8 @@ public final class HostName {
         MethodHandle function =
                 Libc.function("gethostname", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG));
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment name = arena.allocate(MOST_BYTES + 1);
-            int failed = (int) function.invokeExact(name, (long) MOST_BYTES);
+            MemorySegment name = arena.allocate(MAX_BYTES + 1);
+            int failed = (int) function.invokeExact(name, (long) MAX_BYTES);
             return failed == 0 ? name.getString(0) : "";
         } catch (Throwable bug) {
             throw new AssertionError("gethostname does not throw", bug);

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 /// The addresses of this host.
 public final class OwnAddresses {
     /// In a network that does not exist, so only the default route leads there.
-    private static final InetAddress ANYWHERE = InetAddress.ofLiteral("192.0.2.1");
+    private static final InetAddress DEFAULT_ROUTE_TARGET = InetAddress.ofLiteral("192.0.2.1");
 
     /// Most addresses that count as names of this host. They must fit into one gossiped value.
-    private static final int MOST = 64;
+    private static final int MAX_ADDRESSES = 64;
 
     private static final int DISCARD_PORT = 9;
 
@@ -92,15 +92,17 @@ public final class OwnAddresses {
     /// then IPv4 before IPv6, each in the order of the interfaces. At most 64.
     public static List<InetAddress> beyondThisHost() {
         List<InetAddress> addresses = new ArrayList<>();
-        sourceTo(ANYWHERE).filter(a -> !a.isLoopbackAddress()).ifPresent(addresses::add);
+        sourceTo(DEFAULT_ROUTE_TARGET)
+                .filter(a -> !a.isLoopbackAddress())
+                .ifPresent(addresses::add);
         try {
             // Written out, since Comparator.comparing would generate classes at each start.
             NetworkInterface.networkInterfaces()
                     .sorted((a, b) -> Integer.compare(a.getIndex(), b.getIndex()))
-                    .flatMap(OwnAddresses::ofHost)
+                    .flatMap(OwnAddresses::hostAddresses)
                     .sorted((a, b) -> Integer.compare(rank(a), rank(b)))
                     .filter(a -> !addresses.contains(a))
-                    .limit(MOST - addresses.size())
+                    .limit(MAX_ADDRESSES - addresses.size())
                     .forEach(addresses::add);
         } catch (SocketException e) {
             // the system lists no interfaces
@@ -110,12 +112,12 @@ public final class OwnAddresses {
 
     /// An interface with very many addresses holds those of services, as with IPVS. Only its oldest
     /// may be the host's, and Java lists that last.
-    private static Stream<InetAddress> ofHost(NetworkInterface network) {
+    private static Stream<InetAddress> hostAddresses(NetworkInterface network) {
         List<InetAddress> all =
                 network.inetAddresses()
                         .filter(a -> !a.isLoopbackAddress() && !a.isLinkLocalAddress())
                         .toList();
-        return all.size() > MOST ? Stream.of(all.getLast()) : all.stream();
+        return all.size() > MAX_ADDRESSES ? Stream.of(all.getLast()) : all.stream();
     }
 
     private static int rank(InetAddress address) {

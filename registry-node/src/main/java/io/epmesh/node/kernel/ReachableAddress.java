@@ -48,19 +48,19 @@ public final class ReachableAddress {
 
     private static final int IPV6_NETWORK_BYTES = 8;
 
-    private final Supplier<List<InetAddress>> others;
+    private final Supplier<List<InetAddress>> seeds;
     private final Routes routes;
     private volatile InetAddress current;
 
-    /// @param first the address until [#find] is called
-    /// @param others currently known addresses of other hosts; may include this host's
-    public ReachableAddress(InetAddress first, Supplier<List<InetAddress>> others) {
-        this(first, others, new SystemRoutes());
+    /// @param initial the address until [#find] is called
+    /// @param seeds currently known addresses of other hosts; may include this host's
+    public ReachableAddress(InetAddress initial, Supplier<List<InetAddress>> seeds) {
+        this(initial, seeds, new SystemRoutes());
     }
 
-    ReachableAddress(InetAddress first, Supplier<List<InetAddress>> others, Routes routes) {
-        this.current = first;
-        this.others = others;
+    ReachableAddress(InetAddress initial, Supplier<List<InetAddress>> seeds, Routes routes) {
+        this.current = initial;
+        this.seeds = seeds;
         this.routes = routes;
     }
 
@@ -72,15 +72,15 @@ public final class ReachableAddress {
     /// Finds the current address. Keeps the last one while no other host can be reached.
     public InetAddress find() {
         Map<Boolean, List<InetAddress>> byOwn =
-                others.get().stream()
+                seeds.get().stream()
                         .filter(address -> !address.isLoopbackAddress())
                         .collect(Collectors.partitioningBy(this::isOwn));
-        List<InetAddress> named = byOwn.getOrDefault(true, List.of());
-        List<InetAddress> elsewhere = byOwn.getOrDefault(false, List.of());
-        if (!elsewhere.isEmpty()) {
-            choose(towards(elsewhere, named));
-        } else if (!named.isEmpty()) {
-            choose(named);
+        List<InetAddress> localSeeds = byOwn.getOrDefault(true, List.of());
+        List<InetAddress> remoteSeeds = byOwn.getOrDefault(false, List.of());
+        if (!remoteSeeds.isEmpty()) {
+            choose(candidates(remoteSeeds, localSeeds));
+        } else if (!localSeeds.isEmpty()) {
+            choose(localSeeds);
         } else if (current.isLoopbackAddress() || !isOwn(current)) {
             choose(routes.own());
         }
@@ -93,20 +93,21 @@ public final class ReachableAddress {
         }
     }
 
-    private List<InetAddress> towards(List<InetAddress> elsewhere, List<InetAddress> named) {
+    private List<InetAddress> candidates(
+            List<InetAddress> remoteSeeds, List<InetAddress> localSeeds) {
         List<InetAddress> sources =
-                elsewhere.stream()
+                remoteSeeds.stream()
                         .flatMap(address -> routes.sourceTo(address).stream())
                         .filter(address -> !address.isLoopbackAddress())
                         .distinct()
                         .toList();
-        List<InetAddress> dialled =
-                named.stream()
+        List<InetAddress> onRoute =
+                localSeeds.stream()
                         .filter(it ->
                                 sources.stream().anyMatch(source -> shareInterface(it, source)))
                         .toList();
-        if (!dialled.isEmpty()) {
-            return dialled;
+        if (!onRoute.isEmpty()) {
+            return onRoute;
         }
         return sources.stream().anyMatch(this::isInCurrentIpv6Network) ? List.of(current) : sources;
     }

@@ -44,12 +44,12 @@ final class SocketDiagnostics {
 
     private static final int ADDRESS_BYTES = 16;
     private static final int REQUEST_BYTES = 72;
-    private static final int ANSWER_BYTES = 1_024;
-    private static final int TYPE_AT = 4;
-    private static final int STATE_AT = 17;
-    private static final int USER_AT = 80;
-    private static final int INODE_AT = 84;
-    private static final int ATTRIBUTES_AT = 88;
+    private static final int REPLY_BYTES = 1_024;
+    private static final int TYPE_OFFSET = 4;
+    private static final int STATE_OFFSET = 17;
+    private static final int USER_OFFSET = 80;
+    private static final int INODE_OFFSET = 84;
+    private static final int ATTRIBUTES_OFFSET = 88;
 
     private static final FunctionDescriptor TRANSFER =
             FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
@@ -64,7 +64,7 @@ final class SocketDiagnostics {
     ///
     /// @param controlGroup empty before Linux 5.8
     record Entry(long inode, int user, OptionalLong controlGroup) {
-        boolean hasCreatorOf(Entry other) {
+        boolean hasSameCreator(Entry other) {
             return user == other.user && controlGroup.equals(other.controlGroup);
         }
     }
@@ -72,52 +72,53 @@ final class SocketDiagnostics {
     private SocketDiagnostics() {}
 
     /// The socket at one end of a connection; empty if there is none or the kernel does not say.
-    static Optional<Entry> connected(InetSocketAddress own, InetSocketAddress other) {
-        return ask(own, other, TCP_ESTABLISHED);
+    static Optional<Entry> connected(InetSocketAddress local, InetSocketAddress remote) {
+        return query(local, remote, TCP_ESTABLISHED);
     }
 
     /// The socket that listens at an address; empty if there is none or the kernel does not say.
-    static Optional<Entry> listening(InetSocketAddress own) {
-        return ask(own, new InetSocketAddress(own.getAddress(), 0), TCP_LISTEN);
+    static Optional<Entry> listening(InetSocketAddress local) {
+        return query(local, new InetSocketAddress(local.getAddress(), 0), TCP_LISTEN);
     }
 
-    private static Optional<Entry> ask(InetSocketAddress own, InetSocketAddress other, byte state) {
+    private static Optional<Entry> query(
+            InetSocketAddress local, InetSocketAddress remote, byte state) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment memory = arena.allocate(ANSWER_BYTES, Long.BYTES);
-            request(memory.asByteBuffer().order(ByteOrder.nativeOrder()), own, other);
+            MemorySegment memory = arena.allocate(REPLY_BYTES, Long.BYTES);
+            request(memory.asByteBuffer().order(ByteOrder.nativeOrder()), local, remote);
             long size = exchange(memory);
-            ByteBuffer answer = memory.asByteBuffer().order(ByteOrder.nativeOrder());
-            return size >= ATTRIBUTES_AT
-                            && answer.getShort(TYPE_AT) == SOCK_DIAG_BY_FAMILY
-                            && answer.get(STATE_AT) == state
+            ByteBuffer reply = memory.asByteBuffer().order(ByteOrder.nativeOrder());
+            return size >= ATTRIBUTES_OFFSET
+                            && reply.getShort(TYPE_OFFSET) == SOCK_DIAG_BY_FAMILY
+                            && reply.get(STATE_OFFSET) == state
                     ? Optional.of(
                             new Entry(
-                                    Integer.toUnsignedLong(answer.getInt(INODE_AT)),
-                                    answer.getInt(USER_AT),
-                                    controlGroup(answer.limit((int) size))))
+                                    Integer.toUnsignedLong(reply.getInt(INODE_OFFSET)),
+                                    reply.getInt(USER_OFFSET),
+                                    controlGroup(reply.limit((int) size))))
                     : Optional.empty();
         }
     }
 
-    private static void request(ByteBuffer out, InetSocketAddress own, InetSocketAddress other) {
-        int family = own.getAddress() instanceof Inet6Address ? AF_INET6 : AF_INET;
+    private static void request(ByteBuffer out, InetSocketAddress local, InetSocketAddress remote) {
+        int family = local.getAddress() instanceof Inet6Address ? AF_INET6 : AF_INET;
         out.putInt(REQUEST_BYTES).putShort(SOCK_DIAG_BY_FAMILY).putShort(NLM_F_REQUEST).putLong(0);
         out.put((byte) family).put(IPPROTO_TCP).putShort((short) 0).putInt(ANY);
         out.order(ByteOrder.BIG_ENDIAN);
-        out.putShort((short) own.getPort()).putShort((short) other.getPort());
-        out.put(Arrays.copyOf(own.getAddress().getAddress(), ADDRESS_BYTES));
-        out.put(Arrays.copyOf(other.getAddress().getAddress(), ADDRESS_BYTES));
+        out.putShort((short) local.getPort()).putShort((short) remote.getPort());
+        out.put(Arrays.copyOf(local.getAddress().getAddress(), ADDRESS_BYTES));
+        out.put(Arrays.copyOf(remote.getAddress().getAddress(), ADDRESS_BYTES));
         out.putInt(0).putLong(ANY);
     }
 
     /// An attribute is `| length 16 | type 16 | value |`, padded to four bytes.
-    private static OptionalLong controlGroup(ByteBuffer answer) {
-        int at = ATTRIBUTES_AT;
-        while (at + Integer.BYTES + Long.BYTES <= answer.limit()) {
-            if (answer.getShort(at + Short.BYTES) == INET_DIAG_CGROUP_ID) {
-                return OptionalLong.of(answer.getLong(at + Integer.BYTES));
+    private static OptionalLong controlGroup(ByteBuffer reply) {
+        int at = ATTRIBUTES_OFFSET;
+        while (at + Integer.BYTES + Long.BYTES <= reply.limit()) {
+            if (reply.getShort(at + Short.BYTES) == INET_DIAG_CGROUP_ID) {
+                return OptionalLong.of(reply.getLong(at + Integer.BYTES));
             }
-            at += Math.max(1, Math.ceilDiv(answer.getShort(at), Integer.BYTES)) * Integer.BYTES;
+            at += Math.max(1, Math.ceilDiv(reply.getShort(at), Integer.BYTES)) * Integer.BYTES;
         }
         return OptionalLong.empty();
     }

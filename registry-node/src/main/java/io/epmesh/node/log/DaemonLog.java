@@ -17,7 +17,7 @@ public final class DaemonLog {
     private static final java.util.logging.Logger ROOT = java.util.logging.Logger.getLogger("");
 
     /// A strong reference: the log manager drops unused loggers, and their levels with them.
-    private static final java.util.logging.Logger OURS =
+    private static final java.util.logging.Logger EPMESH =
             java.util.logging.Logger.getLogger("io.epmesh");
 
     private DaemonLog() {}
@@ -36,15 +36,15 @@ public final class DaemonLog {
                 file.isPresent()
                         ? new LogFile(file.get(), LogFile.MAX_BYTES)
                         : new FileOutputStream(FileDescriptor.err);
-        for (Handler before : ROOT.getHandlers()) {
-            ROOT.removeHandler(before);
+        for (Handler handler : ROOT.getHandlers()) {
+            ROOT.removeHandler(handler);
         }
         LogQueue queue =
                 new LogQueue(
                         out,
                         switch (format) {
-                            case TEXT -> new OneLine();
-                            case JSON -> new JsonLine();
+                            case TEXT -> new TextFormatter();
+                            case JSON -> new JsonFormatter();
                         });
         queue.setLevel(Level.ALL);
         ROOT.addHandler(queue);
@@ -54,9 +54,9 @@ public final class DaemonLog {
                     case DEBUG, INFO, WARNING -> Level.WARNING;
                     case ERROR, OFF -> Level.SEVERE;
                 });
-        OURS.setLevel(level(level));
+        EPMESH.setLevel(level(level));
         Thread.setDefaultUncaughtExceptionHandler((thread, bug) ->
-                OURS.log(Level.SEVERE, "thread " + thread.getName() + " has failed", bug));
+                EPMESH.log(Level.SEVERE, "thread " + thread.getName() + " has failed", bug));
     }
 
     /// Waits briefly for pending lines. Call it when the peer stops.

@@ -18,24 +18,24 @@ import java.util.logging.LogRecord;
 /// threads that log must not wait for it. If the queue is full, lines are dropped and counted, and
 /// the log says so after the queued lines. Thread-safe.
 final class LogQueue extends Handler {
-    static final int LINES = 8_192;
+    static final int MAX_LINES = 8_192;
 
     /// For all queued lines together: stack traces are long.
-    static final long CHARACTERS = 1 << 20;
+    static final long MAX_CHARACTERS = 1 << 20;
 
     /// How long a stopping peer waits for its last lines.
     private static final long FLUSH_MILLIS = 500;
 
     private final OutputStream out;
-    private final BlockingQueue<Line> lines = new LinkedBlockingQueue<>(LINES);
+    private final BlockingQueue<Line> lines = new LinkedBlockingQueue<>(MAX_LINES);
     private final AtomicLong characters = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
 
     /// How many of `dropped` the log has reported. Owned by the thread `log`.
-    private long told;
+    private long reportedDrops;
 
-    /// @param written called once the line is written or dropped
-    private record Line(String text, Runnable written) {}
+    /// @param onDone called once the line is written or dropped
+    private record Line(String text, Runnable onDone) {}
 
     /// Starts the thread.
     ///
@@ -54,8 +54,8 @@ final class LogQueue extends Handler {
         }
         String text = getFormatter().format(entry);
         Line line = new Line(text, () -> characters.addAndGet(-text.length()));
-        if (characters.addAndGet(text.length()) > CHARACTERS || !lines.offer(line)) {
-            line.written().run();
+        if (characters.addAndGet(text.length()) > MAX_CHARACTERS || !lines.offer(line)) {
+            line.onDone().run();
             dropped.incrementAndGet();
         }
     }
@@ -90,27 +90,27 @@ final class LogQueue extends Handler {
             while (true) {
                 Line line = lines.poll();
                 if (line == null) {
-                    tellDropped();
+                    reportDrops();
                     line = lines.take();
                 }
                 write(line.text());
-                line.written().run();
+                line.onDone().run();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void tellDropped() {
+    private void reportDrops() {
         long now = dropped.get();
-        if (now > told) {
+        if (now > reportedDrops) {
             LogRecord notice =
                     new LogRecord(
                             Level.WARNING,
                             "log: dropped %d lines because nobody read the output"
-                                    .formatted(now - told));
+                                    .formatted(now - reportedDrops));
             notice.setLoggerName(DaemonLog.class.getName());
-            told = now;
+            reportedDrops = now;
             write(getFormatter().format(notice));
         }
     }

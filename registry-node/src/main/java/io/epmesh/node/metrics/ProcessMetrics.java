@@ -14,12 +14,12 @@ public final class ProcessMetrics {
     /// Adds them to `out`.
     public static void write(Exposition out) {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
-        if (system instanceof com.sun.management.OperatingSystemMXBean ours) {
+        if (system instanceof com.sun.management.OperatingSystemMXBean extended) {
             out.metric(
                             "process_cpu_seconds_total",
                             MetricType.COUNTER,
                             "CPU time used by the peer.")
-                    .sample(ours.getProcessCpuTime() / 1e9);
+                    .sample(extended.getProcessCpuTime() / 1e9);
         }
         out.metric(
                         "process_start_time_seconds",
@@ -34,13 +34,13 @@ public final class ProcessMetrics {
                                         "Resident memory of the peer.")
                                 .sample(bytes));
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        MemoryUsage other = ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage();
+        MemoryUsage nonHeap = ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage();
         out.metric("jvm_memory_used_bytes", MetricType.GAUGE, "Memory in use, by area.")
                 .sample(heap.getUsed(), "area", "heap")
-                .sample(other.getUsed(), "area", "nonheap");
+                .sample(nonHeap.getUsed(), "area", "nonheap");
         out.metric("jvm_memory_committed_bytes", MetricType.GAUGE, "Committed memory, by area.")
                 .sample(heap.getCommitted(), "area", "heap")
-                .sample(other.getCommitted(), "area", "nonheap");
+                .sample(nonHeap.getCommitted(), "area", "nonheap");
         out.metric("jvm_memory_max_bytes", MetricType.GAUGE, "Maximum heap size.")
                 .sample(heap.getMax(), "area", "heap");
         out.metric("jvm_threads_current", MetricType.GAUGE, "Platform threads.")

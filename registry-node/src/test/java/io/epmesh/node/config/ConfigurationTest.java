@@ -252,7 +252,7 @@ class ConfigurationTest {
 
     /// Users who ask a peer for its settings may be in another directory than the peer.
     @Test
-    void of_relativePaths_areShownWhole() throws Exception {
+    void of_relativePaths_areShownAbsolute() throws Exception {
         Configuration configuration =
                 of(
                         Map.of(

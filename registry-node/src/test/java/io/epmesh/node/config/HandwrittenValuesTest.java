@@ -49,7 +49,7 @@ class HandwrittenValuesTest {
     }
 
     @Test
-    void of_marksWithinAValue_areRefusedByName() {
+    void of_quotesWithinAValue_areRefusedByName() {
         assertThatExceptionOfType(ConfigurationException.class)
                 .isThrownBy(() -> read(Map.of("EPMESH_HOST_NAME", "\"h7\",\"h8\""), ""))
                 .withMessage(
@@ -79,7 +79,7 @@ class HandwrittenValuesTest {
 
     @ParameterizedTest
     @CsvSource({"yes, true", "ON, true", "True, true", "No, false", "off, false"})
-    void truthValue_inOtherWords_isReadAsMeant(String text, boolean meant) {
+    void boolean_inOtherWords_isReadAsMeant(String text, boolean meant) {
         assertThat(Syntax.BOOLEAN.read(text)).contains(meant);
     }
 

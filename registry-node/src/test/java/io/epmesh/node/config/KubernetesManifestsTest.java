@@ -82,7 +82,7 @@ final class KubernetesManifestsTest {
 
     @ParameterizedTest
     @MethodSource("withPeers")
-    void peer_isToldWhatItTakes(Path file) throws Exception {
+    void peer_acceptsItsSettings(Path file) throws Exception {
         JsonObject peer = peer(file);
         Map<String, String> environment = environment(peer);
         Configuration configuration =
@@ -124,7 +124,7 @@ final class KubernetesManifestsTest {
     /// Checks references, which Kubernetes' server would refuse but a model cannot know.
     @ParameterizedTest
     @MethodSource("withPeers")
-    void names_areThoseOfSomething(Path file) throws Exception {
+    void references_nameExistingObjects(Path file) throws Exception {
         JsonObject pod = pod(file);
         assertThat(containers(pod).flatMap(it -> Manifests.at(it, "volumeMounts.name")))
                 .isSubsetOf(Manifests.at(pod, "volumes.name").toList());

@@ -35,8 +35,8 @@ class OperatorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "0123456789abcde", "0123456789abcdef0", "0123456789abcdeg"})
-    void admits_anotherToken_isFalse(String shown) throws IOException {
-        assertThat(Operator.read(file(TOKEN, "rw-------")).admits(shown)).isFalse();
+    void admits_anotherToken_isFalse(String presented) throws IOException {
+        assertThat(Operator.read(file(TOKEN, "rw-------")).admits(presented)).isFalse();
     }
 
     @Test
@@ -47,7 +47,7 @@ class OperatorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rw-r--r--", "rw----rw-", "rw-----w-"})
-    void read_fileOfEverybody_isRefused(String permissions) throws IOException {
+    void read_fileOpenToOthers_isRefused(String permissions) throws IOException {
         Path file = file(TOKEN, permissions);
         assertThatIOException()
                 .isThrownBy(() -> Operator.read(file))
@@ -71,7 +71,7 @@ class OperatorTest {
     }
 
     @Test
-    void read_greatFile_isRefused() throws IOException {
+    void read_largeFile_isRefused() throws IOException {
         Path file = file("x".repeat(100_000), "rw-------");
         assertThatIOException()
                 .isThrownBy(() -> Operator.read(file))

@@ -76,7 +76,7 @@ class SubnetTest {
     }
 
     @Test
-    void subnet_withBitsBehindThePrefix_isRefused() {
+    void subnet_withBitsAfterThePrefix_isRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Subnet(InetAddress.ofLiteral("10.0.0.128"), 24))
                 .withMessageContaining("has bits set after /24");

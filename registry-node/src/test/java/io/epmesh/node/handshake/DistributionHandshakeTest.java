@@ -46,7 +46,7 @@ final class DistributionHandshakeTest {
     }
 
     @Test
-    void ask_answerInOnePiece_identifiesAndHangsUp() throws Exception {
+    void ask_answerInOnePiece_identifiesAndDisconnects() throws Exception {
         try (FakeNode node = new FakeNode(hex(OK + CHALLENGE))) {
             assertThat(result(handshake, node, 6)).isEqualTo(NODE);
             assertThat(node.hungUp()).isTrue();
@@ -56,7 +56,7 @@ final class DistributionHandshakeTest {
     /// Asking once threw if the process had no file descriptors left. That stopped a peer that was
     /// checking orphans, and in time kept it from learning names.
     @Test
-    void ask_noSocketToBeHad_isNoVerdictOnTheNode() throws Exception {
+    void ask_outOfSockets_isNoVerdictOnTheNode() throws Exception {
         InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 1);
         try (DistributionHandshake poor =
                 new DistributionHandshake(
@@ -87,17 +87,17 @@ final class DistributionHandshakeTest {
     }
 
     @Test
-    void ask_version5_greetsInTheOldWayAndTellsNoCreation() throws Exception {
+    void ask_version5_sendsTheOldMessageAndGetsNoCreation() throws Exception {
         String challenge = "000e" + "6e" + "0005" + "00df7fbd" + "1a2b3c4d" + "614068";
         try (FakeNode node = new FakeNode(hex(OK + challenge))) {
             assertThat(result(handshake, node, 5))
                     .isEqualTo(new Identified("a@h", OptionalLong.empty()));
-            assertThat(node.greeting()).startsWith('n', 0, 5);
+            assertThat(node.sendName()).startsWith('n', 0, 5);
         }
     }
 
     @Test
-    void ask_again_usesAnotherNameOfTheSameFamily() throws Exception {
+    void ask_again_usesAnotherNameWithTheSamePrefix() throws Exception {
         String first = askForOwnName();
         String second = askForOwnName();
 
@@ -106,7 +106,7 @@ final class DistributionHandshakeTest {
     }
 
     @Test
-    void ask_choosyNode_isNotAllowed() throws Exception {
+    void ask_nodeWithAnAllowList_isNotAllowed() throws Exception {
         try (FakeNode node = new FakeNode(hex("000c73"), ascii("not_allowed"))) {
             assertThat(result(handshake, node, 6)).isEqualTo(new NotAllowed());
         }
@@ -114,7 +114,7 @@ final class DistributionHandshakeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"s", "snok", "salive", "ok", "xok"})
-    void ask_anythingButAWelcome_accepts(String status) throws Exception {
+    void ask_statusOtherThanOk_accepts(String status) throws Exception {
         byte[] length = {0, (byte) status.length()};
         try (FakeNode node = new FakeNode(length, ascii(status))) {
             assertThat(result(handshake, node, 6)).isEqualTo(new Accepts());
@@ -129,7 +129,7 @@ final class DistributionHandshakeTest {
     }
 
     @Test
-    void reach_saysNothingAndHangsUp() throws Exception {
+    void reach_sendsNothingAndDisconnects() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletionStage<HandshakeResult> reached =
                     handshake.reach((InetSocketAddress) server.getLocalSocketAddress());
@@ -150,7 +150,7 @@ final class DistributionHandshakeTest {
     }
 
     @Test
-    void ask_silence_acceptsAtTheDeadlineAndHangsUp() throws Exception {
+    void ask_noAnswer_acceptsAtTheDeadlineAndDisconnects() throws Exception {
         try (FakeNode node = new FakeNode(hex(OK))) {
             assertThat(result(impatient, node, 6)).isEqualTo(new Accepts());
             assertThat(node.hungUp()).isTrue();
@@ -197,9 +197,9 @@ final class DistributionHandshakeTest {
     private String askForOwnName() throws Exception {
         try (FakeNode node = new FakeNode(hex(OK + CHALLENGE))) {
             assertThat(result(handshake, node, 6)).isEqualTo(NODE);
-            byte[] greeting = node.greeting();
+            byte[] sendName = node.sendName();
             return new String(
-                    Arrays.copyOfRange(greeting, 1 + 8 + 4 + 2, greeting.length),
+                    Arrays.copyOfRange(sendName, 1 + 8 + 4 + 2, sendName.length),
                     StandardCharsets.US_ASCII);
         }
     }

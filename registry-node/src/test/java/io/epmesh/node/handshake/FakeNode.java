@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /// A listening socket that reads one greeting, sends the answer of a test, and waits for the end.
 final class FakeNode implements AutoCloseable {
     private final ServerSocket server;
-    private final CompletableFuture<byte[]> greeting = new CompletableFuture<>();
+    private final CompletableFuture<byte[]> sendName = new CompletableFuture<>();
     private final CompletableFuture<Boolean> hungUp = new CompletableFuture<>();
 
     /// @param pieces the answer, written piece by piece
@@ -25,13 +25,13 @@ final class FakeNode implements AutoCloseable {
         try (Socket socket = server.accept()) {
             socket.setTcpNoDelay(true);
             int length = socket.getInputStream().read() << 8 | socket.getInputStream().read();
-            greeting.complete(socket.getInputStream().readNBytes(length));
+            sendName.complete(socket.getInputStream().readNBytes(length));
             for (byte[] piece : pieces) {
                 socket.getOutputStream().write(piece);
             }
             hungUp.complete(socket.getInputStream().read() == -1);
         } catch (IOException ended) {
-            greeting.completeExceptionally(ended);
+            sendName.completeExceptionally(ended);
             hungUp.completeExceptionally(ended);
         }
     }
@@ -41,8 +41,8 @@ final class FakeNode implements AutoCloseable {
     }
 
     /// The greeting without its length.
-    byte[] greeting() throws Exception {
-        return greeting.get(60, TimeUnit.SECONDS);
+    byte[] sendName() throws Exception {
+        return sendName.get(60, TimeUnit.SECONDS);
     }
 
     /// Whether the client closed without sending a byte more than its greeting.

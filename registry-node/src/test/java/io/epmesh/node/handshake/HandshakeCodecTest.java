@@ -23,7 +23,7 @@ final class HandshakeCodecTest {
     }
 
     @Test
-    void writeName_version5_isTheOldGreeting() {
+    void writeName_version5_isTheOldMessage() {
         ByteBuf out = Unpooled.buffer();
 
         HandshakeCodec.writeName(out, "p@h", 5);
@@ -50,7 +50,7 @@ final class HandshakeCodecTest {
     }
 
     @Test
-    void readChallenge_moreBehindTheName_isIgnored() {
+    void readChallenge_bytesAfterTheName_areIgnored() {
         String golden = "4e" + "0000000d07df7fbd" + "1a2b3c4d" + "00000004" + "0003" + "614068ff";
 
         assertThat(HandshakeCodec.readChallenge(hex(golden)))

@@ -94,7 +94,7 @@ final class RealNodeTest {
     }
 
     @Test
-    void ask_livingNode_tellsNameAndCreationAndLogsNothing() throws Exception {
+    void ask_runningNode_givesNameAndCreationAndLogsNothing() throws Exception {
         Process asked = running();
         for (int i = 0; i < 20; i++) {
             assertThat(ask(handshake))

@@ -69,7 +69,7 @@ class ListeningSocketsTest {
     }
 
     @Test
-    void read_noTables_tellsNothing() {
+    void read_noTables_isEmpty() {
         assertThat(
                         ListeningSockets.read(
                                 directory,
@@ -79,7 +79,7 @@ class ListeningSocketsTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void read_ofThisMachine_tellsASocketFromItsSuccessorAtThePort() throws IOException {
+    void read_thisMachine_distinguishesASocketFromItsSuccessorOnThePort() throws IOException {
         long first;
         InetSocketAddress address;
         try (ListeningNode node = ListeningNode.silent()) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SocketDiagnosticsTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
-    void ask_ownSockets_agreesWithTheTablesInProc(String literal) throws IOException {
+    void query_ownSockets_agreesWithTheTablesInProc(String literal) throws IOException {
         InetAddress loopback = InetAddress.ofLiteral(literal);
         assumeTrue(OwnAddresses.interfaceOf(loopback).isPresent(), "this host lacks " + literal);
         try (ServerSocket server = new ServerSocket(0, 1, loopback);
@@ -32,7 +32,7 @@ class SocketDiagnosticsTest {
             assertThat(TcpTable.inode(from.getPort(), to.getPort())).contains(connected.inode());
             assertThat(ListeningSockets.read(Set.of(to.getPort())).orElseThrow().inodes())
                     .contains(listening.inode());
-            assertThat(connected.hasCreatorOf(listening)).isTrue();
+            assertThat(connected.hasSameCreator(listening)).isTrue();
             assertThat(SocketDiagnostics.connected(to, new InetSocketAddress(loopback, 1)))
                     .as("the kernel answers with the listener")
                     .isEmpty();

@@ -21,7 +21,7 @@ class LogQueueTest {
 
     @Test
     void publish_nobodyReads_dropsAndSaysSo() {
-        for (int i = 0; i < LogQueue.LINES + 100; i++) {
+        for (int i = 0; i < LogQueue.MAX_LINES + 100; i++) {
             say("line " + i);
         }
         long dropped = log.dropped();
@@ -33,7 +33,7 @@ class LogQueueTest {
         flushUntil("later");
 
         assertThat(pipe.text().lines())
-                .hasSize(LogQueue.LINES + 102 - (int) dropped)
+                .hasSize(LogQueue.MAX_LINES + 102 - (int) dropped)
                 .startsWith("line 0", "line 1")
                 .contains(
                         "log: dropped " + dropped + " lines because nobody read the output",
@@ -42,7 +42,7 @@ class LogQueueTest {
 
     @Test
     void publish_longLines_areBoundedTogether() {
-        String trace = "x".repeat((int) LogQueue.CHARACTERS / 4);
+        String trace = "x".repeat((int) LogQueue.MAX_CHARACTERS / 4);
         for (int i = 0; i < 10; i++) {
             say(trace);
         }
@@ -51,7 +51,7 @@ class LogQueueTest {
     }
 
     @Test
-    void flush_nobodyReads_returnsAllTheSame() {
+    void flush_nobodyReads_stillReturns() {
         say("last words");
         log.flush();
         assertThat(pipe.text()).isEmpty();

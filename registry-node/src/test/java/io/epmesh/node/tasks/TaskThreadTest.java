@@ -11,8 +11,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TaskThreadTest {
-    private final BlockingQueue<Throwable> told = new LinkedBlockingQueue<>();
-    private final TaskThread thread = new TaskThread("tasks", told::add);
+    private final BlockingQueue<Throwable> reported = new LinkedBlockingQueue<>();
+    private final TaskThread thread = new TaskThread("tasks", reported::add);
 
     @AfterEach
     void end() {
@@ -24,11 +24,11 @@ class TaskThreadTest {
     }
 
     private @Nullable Throwable next() throws InterruptedException {
-        return told.poll(60, TimeUnit.SECONDS);
+        return reported.poll(60, TimeUnit.SECONDS);
     }
 
     @Test
-    void task_thatThrows_isToldHoweverItWasGiven() throws Exception {
+    void task_thatThrows_isReportedHoweverItWasSubmitted() throws Exception {
         thread.execute(TaskThreadTest::fail);
         assertThat(next()).hasMessage("a bug");
         var _ = thread.schedule(TaskThreadTest::fail, 1, TimeUnit.MILLISECONDS);
@@ -38,15 +38,15 @@ class TaskThreadTest {
     }
 
     @Test
-    void task_thatRepeats_isNotToldWhileItDoesNotThrow() throws Exception {
+    void task_thatRepeatsWithoutThrowing_isNotReported() throws Exception {
         CountDownLatch rounds = new CountDownLatch(3);
         var _ = thread.scheduleAtFixedRate(rounds::countDown, 0, 1, TimeUnit.MILLISECONDS);
         assertThat(rounds.await(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     @Test
-    void task_thatFailsBehindTheEnd_isNoBug() throws Exception {
+    void task_thatFailsAfterShutdown_isNotReported() throws Exception {
         CountDownLatch ending = new CountDownLatch(1);
         thread.execute(() -> {
             ending.countDown();
@@ -58,6 +58,6 @@ class TaskThreadTest {
         assertThat(ending.await(60, TimeUnit.SECONDS)).isTrue();
         thread.shutdown();
         assertThat(thread.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /// Writes each message as one line of JSON: `{"at","level","source","message"}`, plus `"thrown"`
 /// for a stack trace. An event has its own fields instead of the message.
-final class JsonLine extends Formatter {
+final class JsonFormatter extends Formatter {
     private static final JsonFactory FACTORY = JsonFactory.builder().build();
 
     @Override
@@ -28,8 +28,8 @@ final class JsonLine extends Formatter {
             if (event.isEmpty()) {
                 json.writeStringField("at", Instant.ofEpochMilli(entry.getMillis()).toString());
             }
-            json.writeStringField("level", OneLine.level(entry.getLevel()));
-            json.writeStringField("source", OneLine.source(entry));
+            json.writeStringField("level", TextFormatter.level(entry.getLevel()));
+            json.writeStringField("source", TextFormatter.source(entry));
             if (event.isPresent()) {
                 EventJson.fields(json, event.get());
             } else {
@@ -37,7 +37,7 @@ final class JsonLine extends Formatter {
                 json.writeStringField("message", message == null ? "" : message);
             }
             if (entry.getThrown() != null) {
-                json.writeStringField("thrown", OneLine.trace(entry.getThrown()));
+                json.writeStringField("thrown", TextFormatter.trace(entry.getThrown()));
             }
             json.writeEndObject();
         } catch (IOException e) {

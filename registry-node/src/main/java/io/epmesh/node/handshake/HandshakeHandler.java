@@ -13,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
 /// loop. Receives whole messages without their length.
 ///
 /// Any answer but a challenge or `not_allowed` results in [Accepts], since nothing else is known.
-final class HandshakeDialogue extends SimpleChannelInboundHandler<ByteBuf> {
+final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private final String ownName;
     private final int highestVersion;
     private final CompletableFuture<HandshakeResult> result;
-    private boolean welcome;
+    private boolean statusOk;
 
-    HandshakeDialogue(
+    HandshakeHandler(
             String ownName, int highestVersion, CompletableFuture<HandshakeResult> result) {
         this.ownName = ownName;
         this.highestVersion = highestVersion;
@@ -28,16 +28,16 @@ final class HandshakeDialogue extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        ByteBuf greeting = context.alloc().buffer();
-        HandshakeCodec.writeName(greeting, ownName, highestVersion);
+        ByteBuf sendName = context.alloc().buffer();
+        HandshakeCodec.writeName(sendName, ownName, highestVersion);
         // Failed writes are reported to exceptionCaught.
-        ChannelFuture _ = context.writeAndFlush(greeting, context.voidPromise());
+        ChannelFuture _ = context.writeAndFlush(sendName, context.voidPromise());
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf message) {
-        if (welcome) {
-            end(
+        if (statusOk) {
+            finish(
                     context,
                     HandshakeCodec.readChallenge(message)
                             .<HandshakeResult>map(
@@ -46,9 +46,9 @@ final class HandshakeDialogue extends SimpleChannelInboundHandler<ByteBuf> {
             return;
         }
         switch (HandshakeCodec.readStatus(message)) {
-            case "ok", "ok_simultaneous" -> welcome = true;
-            case "not_allowed" -> end(context, new NotAllowed());
-            default -> end(context, new Accepts());
+            case "ok", "ok_simultaneous" -> statusOk = true;
+            case "not_allowed" -> finish(context, new NotAllowed());
+            default -> finish(context, new Accepts());
         }
     }
 
@@ -60,10 +60,10 @@ final class HandshakeDialogue extends SimpleChannelInboundHandler<ByteBuf> {
     // The message was too long, or a reset came: the other side's fault, not ours.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        end(context, new Accepts());
+        finish(context, new Accepts());
     }
 
-    private void end(ChannelHandlerContext context, HandshakeResult outcome) {
+    private void finish(ChannelHandlerContext context, HandshakeResult outcome) {
         result.complete(outcome);
         ChannelFuture _ = context.close();
     }

@@ -7,10 +7,10 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
 
-class OneLineTest {
+class TextFormatterTest {
     @Test
     void format_message_isOneLine() {
-        assertThat(new OneLine().format(entry(Level.FINE, "port 1\nERROR forged\t{0}")))
+        assertThat(new TextFormatter().format(entry(Level.FINE, "port 1\nERROR forged\t{0}")))
                 .isEqualTo(
                         "2026-11-20T11:13:08.120Z DEBUG Peer "
                                 + "port 1\\u000aERROR forged\\u0009{0}\n");
@@ -20,14 +20,14 @@ class OneLineTest {
     void format_parameters_areFilledIn() {
         LogRecord entry = entry(Level.WARNING, "port {0}");
         entry.setParameters(new Object[] {"4369"});
-        assertThat(new OneLine().format(entry)).endsWith(" WARNING Peer port 4369\n");
+        assertThat(new TextFormatter().format(entry)).endsWith(" WARNING Peer port 4369\n");
     }
 
     @Test
     void format_thrown_followsIndented() {
         LogRecord entry = entry(Level.SEVERE, "bug");
         entry.setThrown(new IllegalStateException("why"));
-        assertThat(new OneLine().format(entry).lines())
+        assertThat(new TextFormatter().format(entry).lines())
                 .startsWith(
                         "2026-11-20T11:13:08.120Z ERROR Peer bug",
                         "  java.lang.IllegalStateException: why");

@@ -12,7 +12,7 @@ import java.util.logging.LogRecord;
 
 /// Writes each message as `time LEVEL source message`. Control characters are escaped, so no value
 /// can forge a line. A stack trace follows, indented.
-final class OneLine extends Formatter {
+final class TextFormatter extends Formatter {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);

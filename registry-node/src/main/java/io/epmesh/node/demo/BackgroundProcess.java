@@ -12,12 +12,13 @@ import java.util.Optional;
 ///
 /// @param name for messages
 /// @param log has all its output
-record Background(String name, Process process, Path log) {
+record BackgroundProcess(String name, Process process, Path log) {
     private static final int SHOWN_LINES = 15;
 
-    static Background start(Sandbox sandbox, String name, ProcessBuilder builder, Path log)
+    static BackgroundProcess start(Sandbox sandbox, String name, ProcessBuilder builder, Path log)
             throws IOException {
-        return new Background(name, sandbox.start(builder.redirectOutput(log.toFile())), log);
+        return new BackgroundProcess(
+                name, sandbox.start(builder.redirectOutput(log.toFile())), log);
     }
 
     /// Waits for a whole line with a text, and returns what follows the text there.
@@ -33,7 +34,7 @@ record Background(String name, Process process, Path log) {
                 return line.get().substring(line.get().indexOf(text) + text.length());
             }
         } while (deadline.pause());
-        throw failure("did not %s within %d s".formatted(verb, Sandbox.PATIENCE.toSeconds()));
+        throw failure("did not %s within %d s".formatted(verb, Sandbox.STEP_TIMEOUT.toSeconds()));
     }
 
     void checkAlive() throws IOException, DemoException {
@@ -42,10 +43,10 @@ record Background(String name, Process process, Path log) {
         }
     }
 
-    private DemoException failure(String predicate) throws IOException {
+    private DemoException failure(String problem) throws IOException {
         List<String> lines = Sandbox.read(log).lines().toList();
         List<String> last = lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size());
-        return new DemoException(name + " " + predicate, String.join("\n", last));
+        return new DemoException(name + " " + problem, String.join("\n", last));
     }
 
     private List<String> lines() throws IOException {

@@ -11,12 +11,12 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
 
-class JsonLineTest {
+class JsonFormatterTest {
     @Test
     void format_message_isOneObjectInOneLine() {
         LogRecord entry = entry("port {0}\n\"");
         entry.setParameters(new Object[] {"4369"});
-        assertThat(new JsonLine().format(entry))
+        assertThat(new JsonFormatter().format(entry))
                 .isEqualTo(
                         "{\"at\":\"2026-11-20T11:13:08.120Z\",\"level\":\"INFO\","
                                 + "\"source\":\"Peer\",\"message\":\"port 4369\\n\\\"\"}\n");
@@ -30,7 +30,7 @@ class JsonLineTest {
                         .next(Samples.AT, List.of(Samples.REGISTERED))
                         .after(Optional.empty())
                         .toArray());
-        assertThat(new JsonLine().format(entry))
+        assertThat(new JsonFormatter().format(entry))
                 .isEqualTo(
                         "{\"level\":\"INFO\",\"source\":\"Peer\",\"id\":\"00000007-1\","
                                 + "\"at\":\"2025-11-20T11:13:08.123Z\",\"kind\":\"registered\","
@@ -41,7 +41,7 @@ class JsonLineTest {
     void format_thrown_staysInTheLine() {
         LogRecord entry = entry("bug");
         entry.setThrown(new IllegalStateException("why"));
-        String line = new JsonLine().format(entry);
+        String line = new JsonFormatter().format(entry);
         assertThat(line.lines()).hasSize(1);
         assertThat(line).contains("\"thrown\":\"java.lang.IllegalStateException: why\\n");
     }

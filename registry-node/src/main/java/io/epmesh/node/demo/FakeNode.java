@@ -32,14 +32,14 @@ import java.util.Optional;
 ///
 /// @param registration kept, since the name is registered while it is open
 /// @param connections kept open like a node's, so that there is something to cut
-record StandIn(
+record FakeNode(
         String name, Host host, Optional<AliveConnection> registration, List<Socket> connections)
         implements Node {
     private static final int FLAGS_BYTES = 8;
     private static final int CHALLENGE_BYTES = 4;
 
     /// Listens at any port, and registers it with the host's peer.
-    static StandIn registered(String name, Host host) throws IOException, DemoException {
+    static FakeNode registered(String name, Host host) throws IOException, DemoException {
         Listener listener = new Listener(host.address(), 0);
         EpmdResult.OfAlive result =
                 epmd(InetAddress.ofLiteral("127.0.0.1"), host)
@@ -47,52 +47,52 @@ record StandIn(
         if (!(result instanceof EpmdResult.Registered(AliveConnection connection))) {
             throw new DemoException("%s cannot register: %s".formatted(name, result));
         }
-        StandIn node = new StandIn(name, host, Optional.of(connection), new ArrayList<>());
-        listener.serve(node::answer);
+        FakeNode node = new FakeNode(name, host, Optional.of(connection), new ArrayList<>());
+        listener.serve(node::acceptHandshake);
         return node;
     }
 
     /// Listens at the host's port, and tells nobody.
-    static StandIn unregistered(String name, Host host) throws IOException {
-        StandIn node = new StandIn(name, host, Optional.empty(), new ArrayList<>());
-        new Listener(host.address(), host.port()).serve(node::answer);
+    static FakeNode unregistered(String name, Host host) throws IOException {
+        FakeNode node = new FakeNode(name, host, Optional.empty(), new ArrayList<>());
+        new Listener(host.address(), host.port()).serve(node::acceptHandshake);
         return node;
     }
 
     @Override
     public Ping ping(Node other) throws IOException {
-        String question = "connect " + other.name();
+        String input = "connect " + other.name();
         Optional<InetAddress> address =
                 resolve(other.name().substring(other.name().indexOf('@') + 1));
         if (address.isEmpty()) {
-            return new Ping(question, "failed: unknown host", false);
+            return new Ping(input, "failed: unknown host", false);
         }
         EpmdResult.OfLookup result = epmd(address.get(), host).lookup(shortName(other.name()));
         if (!(result instanceof EpmdResult.Found found)) {
-            return new Ping(question, "failed: EPMD gave no port: " + result, false);
+            return new Ping(input, "failed: EPMD gave no port: " + result, false);
         }
         try {
             Socket socket = new Socket(address.get(), found.info().port());
             connections.add(socket);
-            Frames.write(socket, introduction(FLAGS_BYTES));
+            Frames.write(socket, nameMessage(FLAGS_BYTES));
             var _ = Frames.read(socket);
             boolean isOther = new String(Frames.read(socket), UTF_8).endsWith(other.name());
-            return new Ping(question, isOther ? "connected" : "failed: another node", isOther);
+            return new Ping(input, isOther ? "connected" : "failed: another node", isOther);
         } catch (EOFException | SocketException _) {
-            return new Ping(question, "failed: connection refused or reset", false);
+            return new Ping(input, "failed: connection refused or reset", false);
         }
     }
 
-    private void answer(Socket client) throws IOException {
+    private void acceptHandshake(Socket client) throws IOException {
         var _ = Frames.read(client);
         Frames.write(client, "sok".getBytes(UTF_8));
-        Frames.write(client, introduction(FLAGS_BYTES + CHALLENGE_BYTES));
+        Frames.write(client, nameMessage(FLAGS_BYTES + CHALLENGE_BYTES));
         client.setSoTimeout(0);
         client.getInputStream().transferTo(OutputStream.nullOutputStream());
     }
 
     /// @param zeros how many bytes come before the creation
-    private byte[] introduction(int zeros) {
+    private byte[] nameMessage(int zeros) {
         byte[] bytes = name.getBytes(UTF_8);
         return ByteBuffer.allocate(1 + zeros + 4 + 2 + bytes.length)
                 .put((byte) 'N')
@@ -112,8 +112,8 @@ record StandIn(
                 .findFirst();
     }
 
-    private static EpmdClient epmd(InetAddress address, Host asking) {
-        return new EpmdClient(new InetSocketAddress(address, asking.port()), Sandbox.PATIENCE);
+    private static EpmdClient epmd(InetAddress address, Host source) {
+        return new EpmdClient(new InetSocketAddress(address, source.port()), Sandbox.STEP_TIMEOUT);
     }
 
     private static NodeName shortName(String name) {

@@ -9,19 +9,19 @@ import java.util.concurrent.CompletableFuture;
 
 /// Detects a node that speaks TLS: it answers the plain greeting with a TLS alert (RFC 8446,
 /// section 5.1). In a plain message, the same first byte would mean an excessive length.
-final class TlsAlert extends ChannelInboundHandlerAdapter {
+final class TlsAlertDetector extends ChannelInboundHandlerAdapter {
     private static final int ALERT = 21;
 
     private final CompletableFuture<HandshakeResult> result;
-    private boolean begun;
+    private boolean firstReadDone;
 
-    TlsAlert(CompletableFuture<HandshakeResult> result) {
+    TlsAlertDetector(CompletableFuture<HandshakeResult> result) {
         this.result = result;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (!begun
+        if (!firstReadDone
                 && message instanceof ByteBuf bytes
                 && bytes.isReadable()
                 && bytes.getByte(bytes.readerIndex()) == ALERT) {
@@ -30,7 +30,7 @@ final class TlsAlert extends ChannelInboundHandlerAdapter {
             ChannelFuture _ = context.close();
             return;
         }
-        begun = true;
+        firstReadDone = true;
         context.fireChannelRead(message);
     }
 }
