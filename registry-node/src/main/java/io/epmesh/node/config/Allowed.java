@@ -5,16 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Which other hosts may do something.
+/// An allow list of remote hosts. This host is always allowed.
 ///
-/// @param any whether all may
-/// @param peers whether the hosts of the mesh's peers may
-/// @param subnets others that may
+/// @param any whether all hosts are allowed
+/// @param peers whether the hosts of the mesh's peers are allowed
 public record Allowed(boolean any, boolean peers, List<Subnet> subnets) {
-    /// Only this host.
     public static final Allowed LOCAL = new Allowed(false, false, List.of());
 
-    /// All hosts.
     public static final Allowed ANY = new Allowed(true, false, List.of());
 
     public Allowed {
@@ -22,15 +19,13 @@ public record Allowed(boolean any, boolean peers, List<Subnet> subnets) {
     }
 
     /// {@return whether an address is allowed even if it is not a peer's}
-    ///
-    /// @param address any
     public boolean contains(InetAddress address) {
         return any || subnets.stream().anyMatch(subnet -> subnet.contains(address));
     }
 
-    /// Reads the words of a list. `local` adds nothing, as this host always may.
+    /// Parses the items of a list. The item `local` is accepted and adds nothing.
     ///
-    /// @param peersAllowed whether `peers` is one of the words
+    /// @param peersAllowed whether `peers` is a valid item
     static Optional<Allowed> parse(List<String> words, boolean peersAllowed) {
         boolean peers = false;
         List<Subnet> subnets = new ArrayList<>();

@@ -13,23 +13,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The configuration of a peer, complete at its start: nothing is read later. Immutable.
+/// The configuration of a peer. It is read once, at startup. Immutable.
 ///
-/// @param epmd the EPMD server
 /// @param takeover whether to replace an epmd that has the port, and to keep its names
-/// @param host this host's names and addresses
-/// @param gossip how peers find and reach each other
-/// @param leavesOnStop whether a signal makes the peer leave the mesh before it ends
-/// @param operatorFile has the token for writes; empty: any user of this host may write
-/// @param dataDir absolute path of the data directory
+/// @param leavesOnStop whether a signal makes the peer leave the mesh before it exits
+/// @param operatorFile holds the token for writes; empty: any user of this host may write
+/// @param dataDir an absolute path
 /// @param http where the HTTP interface listens; empty: it is off
-/// @param metrics where other hosts get metrics and health checks; empty: nowhere
+/// @param metrics where other hosts get metrics and health checks; empty: it is off
 /// @param dns where the name server listens; empty: it is off
-/// @param relay cables between nodes
-/// @param staticPorts rules for nodes nobody registered; the first match counts
-/// @param logLevel lowest level that is logged
-/// @param logFile where the log goes; empty: to standard error
-/// @param logFormat the format of log lines
+/// @param staticPorts rules for unregistered nodes; the first match wins
+/// @param logFile empty: the log goes to standard error
 /// @param settings all values with their origins, in the order of [ConfigurationKey]
 public record Configuration(
         Epmd epmd,
@@ -59,7 +53,7 @@ public record Configuration(
     static final int RELAY_PORT = 4372;
     static final int DNS_PORT = 4373;
 
-    /// UDP; the same for all peers, whatever their gossip ports.
+    /// The UDP port of multicast discovery. All peers share it, whatever their gossip ports.
     static final int BEACON_PORT = 4370;
 
     public Configuration {
@@ -70,12 +64,12 @@ public record Configuration(
     /// The EPMD server.
     ///
     /// @param port 1..65535, or 0 for any free one
-    /// @param addresses where to listen besides loopback; empty: everywhere
-    /// @param lookups which other hosts may ask
-    /// @param registrations which other hosts may register
+    /// @param addresses where to listen besides loopback; empty: on all addresses
+    /// @param lookups which other hosts may look up names
+    /// @param registrations which other hosts may register nodes
     /// @param packetTimeout how long an unfinished request may take
     /// @param replyDelay how long each connection waits before it is read
-    /// @param relaxedCommandCheck whether to obey STOP, and KILL with living nodes
+    /// @param relaxedCommandCheck whether to obey STOP, and KILL while nodes are registered
     public record Epmd(
             int port,
             List<InetAddress> addresses,
@@ -93,14 +87,14 @@ public record Configuration(
 
     /// How peers find and reach each other.
     ///
-    /// @param meshName peers with different names never meet
+    /// @param meshName peers with different mesh names ignore each other
     /// @param address where to listen
-    /// @param follows whether `address` follows the one by which the hosts of `join` are reached;
-    ///   until that is found, it is the host's main one or loopback
+    /// @param follows whether `address` tracks the source address of the route to the `join` hosts.
+    ///   Until a route is found, it is the host's main address or loopback
     /// @param port 1..65535, or 0 for any free one
-    /// @param advertised where other peers connect; empty: address and port
-    /// @param join where to look for peers; empty: nowhere
-    /// @param keyFile the mesh's shared identity; without it gossip is in clear text
+    /// @param advertised where other peers connect; empty: at `address` and `port`
+    /// @param join where to look for peers; may be empty
+    /// @param keyFile the mesh's shared key; without it gossip is in clear text
     /// @param insecure whether clear text is allowed beyond loopback
     public record Gossip(
             String meshName,
@@ -116,40 +110,35 @@ public record Configuration(
         }
     }
 
-    /// Cables between nodes.
+    /// The relay, which carries cables between nodes.
     ///
-    /// @param mode which lookups go through them
     /// @param meshHost host part of nodes that are found on any host
-    /// @param port of the tunnel, on the gossip address: 1..65535, or 0 for any free one
-    /// @param cablePorts where other hosts reach this host's nodes
+    /// @param port the tunnel's port on the gossip address: 1..65535, or 0 for any free one
+    /// @param cablePorts the ports at which other hosts reach this host's nodes
     public record Relay(
             RelayMode mode, Optional<MeshHost> meshHost, int port, PortRange cablePorts) {
-        /// {@return whether the peer has a relay}
         public boolean isOn() {
             return mode != RelayMode.OFF || meshHost.isPresent();
         }
 
-        /// {@return the mesh host's names, by the addresses of this host that stand for them}
+        /// The mesh host's names, by the loopback address that they resolve to.
         public Map<InetAddress, List<String>> meshAddresses() {
             return meshHost.map(MeshHost::namesByAddress).orElse(Map.of());
         }
     }
 
-    /// Parses all values.
+    /// Parses all values, and derives defaults from `facts`.
     ///
-    /// @param sources the given values
-    /// @param facts the source of defaults
-    /// @return the configuration
-    /// @throws ConfigurationException on the first value that is not valid
+    /// @throws ConfigurationException on the first invalid value
     public static Configuration of(Sources sources, HostFacts facts) throws ConfigurationException {
         return new ConfigurationReader(sources, facts).read();
     }
 
-    /// The configuration after the host's addresses changed: defaults made from them follow.
+    /// A copy for after the host's addresses have changed. Defaults derived from them are
+    /// recomputed; explicit values are kept.
     ///
     /// @param address where gossip listens now
-    /// @param hostAddresses the addresses of this host, as in [HostFacts]
-    /// @return the configuration
+    /// @param hostAddresses as in [HostFacts#addresses]
     public Configuration movedTo(InetAddress address, List<InetAddress> hostAddresses) {
         Map<String, String> newValues = new HashMap<>();
         Host newHost = host;
@@ -207,7 +196,7 @@ public record Configuration(
         return Syntax.ADDRESS.read(name).isPresent();
     }
 
-    /// Address without the zone that Java adds to link-local ones.
+    /// Formats an address without the zone that Java appends to link-local ones.
     static String text(InetAddress address) {
         return address.getHostAddress().replaceFirst("%.*", "");
     }

@@ -1,7 +1,7 @@
 package io.epmesh.node.config;
 
-/// The configuration cannot be used. One sentence names the value, what is valid and the origin.
-/// The program ends with exit code 2.
+/// The configuration is invalid. The message names the value, what is expected, and the value's
+/// origin. The program exits with code 2.
 public final class ConfigurationException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -55,7 +55,7 @@ public enum ConfigurationKey {
     private final Optional<String> alias;
     private final String meaning;
 
-    /// What keys are about. A usage text lists them in this order.
+    /// The sections of the usage text, in order.
     public enum Group {
         MESH("Joining a mesh"),
         ADDRESSES("Names and addresses of this host"),
@@ -70,7 +70,6 @@ public enum ConfigurationKey {
             this.title = title;
         }
 
-        /// {@return the heading in a usage text}
         public String title() {
             return title;
         }
@@ -87,7 +86,6 @@ public enum ConfigurationKey {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// {@return its environment variable}
     public String variable() {
         return "EPMESH_" + name();
     }
@@ -107,7 +105,6 @@ public enum ConfigurationKey {
         return meaning;
     }
 
-    /// {@return its group in a usage text}
     public Group group() {
         return switch (this) {
             case MESH_NAME, JOIN, JOIN_PASSWORD_FILE, KEY_FILE, INSECURE_GOSSIP, LEAVE_ON_STOP ->
@@ -130,10 +127,7 @@ public enum ConfigurationKey {
         };
     }
 
-    /// Finds a key by its name.
-    ///
-    /// @param key as [#key()] gives it
-    /// @return empty if there is none
+    /// Finds a key by the name that [#key()] returns.
     public static Optional<ConfigurationKey> of(String key) {
         return Stream.of(values()).filter(k -> k.key().equals(key)).findAny();
     }

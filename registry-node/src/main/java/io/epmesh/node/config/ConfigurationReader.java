@@ -16,9 +16,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reads a configuration from its sources, and keeps what `config show` prints. Used once.
+/// Parses a configuration from its sources, and records each [Setting] for `config show`. An
+/// instance is used once.
 final class ConfigurationReader {
-    /// With the rest of a peer's description they must fit into one gossiped value.
+    /// The host names must fit into one gossiped value, with the rest of the peer's description.
     private static final int MAX_HOST_NAME_BYTES = 7_900;
 
     private final Sources sources;
@@ -127,7 +128,8 @@ final class ConfigurationReader {
                 mesh, address, follows, port, advertised, join, keyFile, insecure);
     }
 
-    /// Loopback, for several peers on one host: its name may mean any address.
+    /// Whether a target is loopback, as with several peers on one host. The host's own name does
+    /// not count, because it may resolve to any address.
     private static boolean isLoopback(JoinTarget target) {
         return target instanceof JoinTarget.Peer(String host, int _)
                 && (host.equals("localhost")
@@ -221,7 +223,7 @@ final class ConfigurationReader {
         return file;
     }
 
-    /// Absolute, for users in another directory.
+    /// Records the absolute path, because `config show` may run in another directory.
     private void recordPath(ConfigurationKey key, Path path) {
         String text = path.toString();
         settings.add(new Setting(key.key(), text, sources.setting(key, text).origin()));

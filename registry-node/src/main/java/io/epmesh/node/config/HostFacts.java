@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Facts about this host that defaults are made from. DNS is not asked, as it could delay the start
-/// by seconds.
+/// Facts about this host from which defaults are derived. DNS is not queried, because it could
+/// delay startup by seconds.
 ///
 /// @param names host names as nodes of this host use them, short one first
 /// @param addresses this host's addresses beyond loopback and link-local, main one first
@@ -34,7 +34,7 @@ public record HostFacts(
     static final Path ETC_HOSTS = Path.of("/etc/hosts");
     private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
 
-    /// Loopback addresses that belong to no single name.
+    /// Loopback addresses that many names share, so they cannot identify the mesh host.
     private static final Set<InetAddress> SHARED_LOOPBACKS =
             Set.of(InetAddress.ofLiteral("127.0.0.1"), InetAddress.ofLiteral("::1"));
 
@@ -44,9 +44,7 @@ public record HostFacts(
         hostsFile = Map.copyOf(hostsFile);
     }
 
-    /// {@return a name's loopback addresses in the hosts file, without the common ones}
-    ///
-    /// @param name as in the hosts file
+    /// A name's loopback addresses in the hosts file, except the shared ones.
     List<InetAddress> dedicatedLoopbacks(String name) {
         return hostsFile.getOrDefault(name, List.of()).stream()
                 .filter(InetAddress::isLoopbackAddress)
@@ -54,10 +52,6 @@ public record HostFacts(
                 .toList();
     }
 
-    /// Collects the facts.
-    ///
-    /// @param environment environment variables
-    /// @return the facts
     public static HostFacts read(Map<String, String> environment) {
         String host = HostName.read();
         return new HostFacts(
@@ -70,8 +64,8 @@ public record HostFacts(
                         environment));
     }
 
-    /// Erlang makes a long host part from the host name and the resolver's domain. The hosts file
-    /// may have another full name.
+    /// The host parts that nodes may use here. Erlang builds a long one from the host name and the
+    /// resolver's domain, and the hosts file may list other fully qualified names.
     static List<String> names(String host, List<String> hostsFile, List<String> resolvConf) {
         String shortName = host.contains(".") ? host.substring(0, host.indexOf('.')) : host;
         Set<String> names = new LinkedHashSet<>(List.of(shortName, host));
@@ -129,8 +123,8 @@ public record HostFacts(
                 .map(line -> line.split("\\s+"));
     }
 
-    /// These files only help with defaults, so one may be missing or unreadable. Their comments may
-    /// be in any encoding.
+    /// Reads a system file leniently. It only supplies defaults, so it may be missing or
+    /// unreadable, and its comments may be in any encoding.
     static List<String> lines(Path path) {
         try {
             return new String(Files.readAllBytes(path), UTF_8).lines().toList();

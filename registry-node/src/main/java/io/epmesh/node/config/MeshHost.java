@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The host part of nodes that are found on any host, and the loopback addresses that stand for it.
-/// Immutable.
+/// The host part of nodes that are found on any host, and the loopback addresses that it resolves
+/// to. Immutable.
 ///
 /// @param names the short one, then the dotted one if there is one; never empty
 /// @param addresses of each name, from the hosts file; never empty

@@ -16,7 +16,7 @@ import java.util.Set;
 /// Decides who may write to the mesh: clients with the token of `operator-file`, or any user of
 /// this host if there is none. Immutable. Only [#token] reveals the token.
 public final class Operator {
-    /// There is no token.
+    /// Requires no token.
     public static final Operator ANY_USER = new Operator("");
 
     private static final int MAX_BYTES = 4_096;
@@ -24,19 +24,16 @@ public final class Operator {
     private static final Set<PosixFilePermission> WORLD_ACCESS =
             Set.of(PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE);
 
-    /// Empty if not needed.
     private final String token;
 
     private Operator(String token) {
         this.token = token;
     }
 
-    /// Reads the token from a file that only its owner and group can read or write.
+    /// Reads the token from a file that only its owner and group can read or write. A token has 16
+    /// to 256 printable ASCII characters and no white space; surrounding white space is ignored.
     ///
-    /// @param file 16 to 256 printable ASCII characters without white space, which may surround
-    ///   them
-    /// @return the operator
-    /// @throws IOException if it cannot be used; the message is a sentence that names key and file
+    /// @throws IOException if the file is unusable; the message names the key and the file
     public static Operator read(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
             throw unusable(file, "no such file");
@@ -66,9 +63,9 @@ public final class Operator {
         return new IOException("operator-file: %s: %s".formatted(file, why));
     }
 
-    /// Whether a client with this token may write. All wrong tokens take the same time.
+    /// Whether a client may write. The comparison takes constant time.
     ///
-    /// @param presented a token, or empty
+    /// @param presented the client's token; empty if it has none
     public boolean admits(String presented) {
         return token.isEmpty() || MessageDigest.isEqual(digest(token), digest(presented));
     }
@@ -78,7 +75,7 @@ public final class Operator {
         return token;
     }
 
-    /// All digests have the same length.
+    /// Tokens are compared by their digests, so that timing does not reveal their length.
     private static byte[] digest(String text) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));

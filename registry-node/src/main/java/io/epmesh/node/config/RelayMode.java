@@ -1,11 +1,10 @@
 package io.epmesh.node.config;
 
-/// Which lookups go through cables, besides those of the mesh host.
+/// Which lookups lead through the relay. Lookups of the mesh host always do.
 public enum RelayMode {
-    /// None.
     OFF,
-    /// Those of `epmesh_epmd`.
+    /// Lookups by nodes that use `epmesh_epmd`.
     MODULE,
-    /// Those of all nodes, on any host.
+    /// Lookups by all nodes, on any host.
     ALL
 }

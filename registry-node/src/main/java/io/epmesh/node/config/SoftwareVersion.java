@@ -6,11 +6,10 @@ import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.Properties;
 
-/// The version of this epmesh.
+/// The version of epmesh, which the build writes into a resource.
 public final class SoftwareVersion {
     private SoftwareVersion() {}
 
-    /// {@return the version from the build}
     public static String text() {
         Properties properties = new Properties();
         try (InputStream in = SoftwareVersion.class.getResourceAsStream("version.properties")) {

@@ -15,22 +15,24 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Unparsed values from flags, environment and file: the winner for each key, with its origin.
+/// The unparsed value of each key, with its origin. A flag overrides the environment, which
+/// overrides the file.
 public final class Sources {
-    /// Variables with the same prefix that belong to clients.
+    /// Variables that have our prefix but configure clients, not peers.
     private static final Set<String> CLIENT_VARIABLES = Set.of("EPMESH_PEER");
 
     private static final String PREFIX = "EPMESH_";
 
-    /// What Kubernetes sets in all pods for a service called `epmesh` or `epmesh-…`. The value
-    /// matters: a service `epmesh-gossip` sets `EPMESH_GOSSIP_PORT`, the variable of a key.
+    /// The variables that Kubernetes sets in all pods for a service called `epmesh` or `epmesh-…`.
+    /// The pattern includes the value, because a service `epmesh-gossip` sets `EPMESH_GOSSIP_PORT`,
+    /// which is also one of our variables.
     private static final Pattern SERVICE_LINK =
             Pattern.compile(
                     "\\w+_SERVICE_(HOST|PORT\\w*)=.*"
                             + "|\\w+_PORT_\\d+_(TCP|UDP|SCTP)\\w*=.*"
                             + "|\\w+_PORT=(tcp|udp|sctp)://.*");
 
-    /// Plain quotes, and what word processors and web pages turn them into.
+    /// A value in plain quotes, or in the typographic ones of word processors and web pages.
     private static final Pattern QUOTED =
             Pattern.compile("[\"'\u2018-\u201f](.*)[\"'\u2018-\u201f]");
 
@@ -40,14 +42,11 @@ public final class Sources {
 
     private Sources() {}
 
-    /// Collects the values.
+    /// Merges the three sources.
     ///
-    /// @param flags values of flags
     /// @param file the file of `--config`
-    /// @param environment all environment variables
-    /// @return the values
-    /// @throws ConfigurationException on an unknown key or variable, a key given twice, or a file
-    ///   that cannot be read
+    /// @throws ConfigurationException on an unknown key or variable, a duplicate key, or an
+    ///   unreadable file
     public static Sources read(
             Map<ConfigurationKey, String> flags,
             Optional<Path> file,
@@ -69,11 +68,8 @@ public final class Sources {
 
     /// Parses the value of a key.
     ///
-    /// @param <T> type of the value
-    /// @param byDefault its default as text, which must parse
-    /// @param syntax how to parse
-    /// @return the value
-    /// @throws ConfigurationException if the syntax does not accept it
+    /// @param byDefault the default as text, which must be valid
+    /// @throws ConfigurationException if the syntax rejects the value
     public <T> T value(ConfigurationKey key, String byDefault, Syntax<T> syntax)
             throws ConfigurationException {
         Setting setting = setting(key, byDefault);
@@ -88,9 +84,7 @@ public final class Sources {
                                                 setting.origin())));
     }
 
-    /// {@return these values, and one more}
-    ///
-    /// @param setting of a known key
+    /// A copy with one value added or replaced. The setting's key must exist.
     public Sources with(Setting setting) {
         Sources copy = new Sources();
         copy.given.putAll(given);
@@ -162,10 +156,10 @@ public final class Sources {
         return list.isEmpty() ? Syntax.ALL : list;
     }
 
-    /// Removes quotation marks around a whole value. They come from other programs' file formats,
-    /// for example through `docker --env-file`.
+    /// Trims a value and removes the quotes around it. Quotes come from other programs' file
+    /// formats, for example through `docker --env-file`.
     ///
-    /// @throws ConfigurationException if marks are left, which no value can have
+    /// @throws ConfigurationException if double quotes remain, or `join` contains credentials
     static Setting normalize(ConfigurationKey key, String text, String origin)
             throws ConfigurationException {
         String value = TextFile.plain(text).strip();
@@ -185,7 +179,9 @@ public final class Sources {
         return new Setting(key.key(), unquoted, origin);
     }
 
-    /// @param typed the unknown name without a prefix
+    /// The error for an unknown key or variable, with a suggestion if a known one is similar.
+    ///
+    /// @param typed the unknown name without its prefix
     static ConfigurationException unknown(
             String what, String typed, Function<ConfigurationKey, String> spelling, String origin) {
         List<String> keys =

@@ -6,11 +6,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Guesses which word was meant by a misspelled one.
+/// Suggests a correction for a misspelled word.
 public final class Spelling {
     private Spelling() {}
 
-    /// {@return the most similar of the known words; empty if they all differ in more than half}
+    /// The most similar known word; empty if each differs in more than half of its characters.
     ///
     /// @param word as it was typed; case, and `_` for `-`, make no difference
     /// @param known in lower case; the first of equally similar ones wins

@@ -2,8 +2,7 @@ package io.epmesh.node.config;
 
 import io.epmesh.node.naming.Glob;
 
-/// A rule for nodes that nobody registered. The first match counts.
+/// Gives the distribution port of unregistered nodes that match a pattern.
 ///
-/// @param nodes which nodes
-/// @param port their distribution port, 1..65535
+/// @param port 1..65535
 public record StaticPort(Glob nodes, int port) {}

@@ -8,7 +8,7 @@ import java.util.Optional;
 /// A range of addresses in CIDR notation, such as `10.0.0.0/8`, or a single address.
 ///
 /// @param base the lowest address: no bit is set after the prefix
-/// @param prefix number of bits that count, 0..32, or 0..128 for IPv6
+/// @param prefix the prefix length in bits, 0..32, or 0..128 for IPv6
 public record Subnet(InetAddress base, int prefix) {
     private static final int MAPPED_PREFIX_BYTES = 12;
 
@@ -22,9 +22,9 @@ public record Subnet(InetAddress base, int prefix) {
         }
     }
 
-    /// {@return the range that a text means: an address, or one with `/` and a prefix}
+    /// Parses `ADDRESS` or `ADDRESS/PREFIX`, without a zone; empty if the text is malformed.
     ///
-    /// @param text without a zone
+    /// @throws IllegalArgumentException if the prefix is too long, or bits are set after it
     static Optional<Subnet> parse(String text) {
         String[] parts = text.split("/", -1);
         Optional<InetAddress> base =
@@ -43,15 +43,13 @@ public record Subnet(InetAddress base, int prefix) {
 
     /// Whether an address is in the range. An IPv4-mapped IPv6 address counts as IPv4; zones are
     /// ignored.
-    ///
-    /// @param address any
     public boolean contains(InetAddress address) {
         byte[] bytes = unmapped(address);
         return bytes.length == base.getAddress().length
                 && bitsEqual(base.getAddress(), bytes, 0, prefix);
     }
 
-    /// Whether two addresses agree from bit `from` to before bit `to`.
+    /// Compares the bits from `from`, inclusive, to `to`, exclusive.
     private static boolean bitsEqual(byte[] expected, byte[] bytes, int from, int to) {
         for (int bit = from; bit < to; bit++) {
             int mask = 0x80 >> bit % Byte.SIZE;

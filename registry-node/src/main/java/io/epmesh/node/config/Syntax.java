@@ -20,9 +20,8 @@ import java.util.stream.Stream;
 
 /// A parser for the text of a value, with a description for error messages.
 ///
-/// @param <T> type of the value
-/// @param expected what is accepted, as the text after "expected:"
-/// @param reader parses; empty or an [IllegalArgumentException] if the text is not accepted
+/// @param expected describes the valid values; follows "expected:" in a message
+/// @param reader returns empty or throws [IllegalArgumentException] if the text is invalid
 public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     static final String ALL = "all";
     static final String ANY = "any";
@@ -33,7 +32,6 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
 
     static final String GOSSIP_ADDRESS = "gossip-address";
 
-    /// A port to listen on; 0 means any free one.
     public static final Syntax<Integer> LISTEN_PORT =
             new Syntax<>("a port, 1..65535, or 0 for any free one", text -> port(text, 0));
 
@@ -86,7 +84,6 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                     "1..64 characters of A-Z a-z 0-9 . _ -",
                     text -> Optional.of(text).filter(t -> t.matches("[A-Za-z0-9._-]{1,64}")));
 
-    /// A time with its unit.
     public static final Syntax<Duration> TIME =
             new Syntax<>("a time from 1s to 1h, with the unit ms, s, m or h", Syntax::time);
 
@@ -103,7 +100,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                                     .filter(t -> !t.isEmpty())
                                     .map(t -> Path.of(t).toAbsolutePath().normalize()));
 
-    /// An optional file.
+    /// An absolute path, or an empty list for `none`.
     public static final Syntax<List<Path>> FILE =
             new Syntax<>(
                     "a file, or none",
@@ -114,7 +111,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                                             .filter(t -> !t.isEmpty())
                                             .map(t -> List.of(Path.of(t).toAbsolutePath())));
 
-    /// A port for this host alone; none if it is off.
+    /// A loopback address with a port, or an empty list for `off`.
     public static final Syntax<List<InetSocketAddress>> LOOPBACK_PORT =
             new Syntax<>(
                     "off, or ADDRESS:PORT with a loopback address",
@@ -181,7 +178,6 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
         };
     }
 
-    /// Ignores case, as people write words either way.
     private static <T> Optional<T> oneOf(Stream<T> all, Function<T, String> word, String text) {
         return all.filter(each -> word.apply(each).equalsIgnoreCase(text)).findAny();
     }
@@ -211,7 +207,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                                                                 addressTarget(item, defaultPort))));
     }
 
-    /// Where others connect. Port 0 means the port that will be bound.
+    /// The syntax of `gossip-advertise`. A `gossipPort` of 0 stands for the port that gets bound.
     static Syntax<List<InetSocketAddress>> gossipAdvertise(int gossipPort) {
         return new Syntax<>(
                 "gossip-address, or ADDRESS[:PORT] where other peers can connect",
@@ -236,7 +232,8 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                 .filter(port -> port >= min && port <= 0xffff);
     }
 
-    /// Reads an address without DNS. Forms like `127.1`, which the JDK accepts, do not count.
+    /// Parses an IP address without DNS. Short forms such as `127.1`, which the JDK accepts, are
+    /// rejected.
     static Optional<InetAddress> literal(String text) {
         boolean isDottedQuad = text.chars().filter(c -> c == '.').count() == 3;
         return isDottedQuad || text.indexOf(':') >= 0
@@ -330,7 +327,8 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
         }
     }
 
-    /// `srv:4370` and `file:4370` are hosts with a port.
+    /// Parses `srv:`, `file:` and `jdbc:` targets. `srv:4370` and `file:4370` do not match, because
+    /// they are hosts with a port.
     private static Optional<JoinTarget> discoveryTarget(String text, Optional<Path> passwordFile) {
         String rest = text.substring(text.indexOf(':') + 1);
         if (text.matches("srv:(?![0-9]+$)[\\w-][\\w.-]{0,252}")) {
@@ -350,7 +348,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
         if (!matcher.matches()) {
             return Optional.empty();
         }
-        if ("multicast".equals(matcher.group(2)) && !dns) { // no host can be called that
+        if ("multicast".equals(matcher.group(2)) && !dns) { // reserved, never a host name
             return matcher.group(3) == null
                     ? Optional.of(new JoinTarget.Multicast(Configuration.BEACON_PORT))
                     : port(matcher.group(3), 1).map(JoinTarget.Multicast::new);

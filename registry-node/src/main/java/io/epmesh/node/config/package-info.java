@@ -1,5 +1,5 @@
-/// A peer's configuration: flags, environment, file, defaults, in this order. Each value has its
-/// origin.
+/// A peer's configuration. Flags take precedence, then the environment, the file and the defaults.
+/// Each value records its origin.
 @NullMarked
 package io.epmesh.node.config;
 

@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /// A peer or a node that runs during the tour.
 ///
-/// @param name for messages
-/// @param log has all its output
+/// @param name identifies it in error messages
+/// @param log receives its standard output and error
 record BackgroundProcess(String name, Process process, Path log) {
     private static final int SHOWN_LINES = 15;
 
@@ -21,9 +21,9 @@ record BackgroundProcess(String name, Process process, Path log) {
                 name, sandbox.start(builder.redirectOutput(log.toFile())), log);
     }
 
-    /// Waits for a whole line with a text, and returns what follows the text there.
+    /// Waits for a complete line that contains `text`, and returns the rest of that line.
     ///
-    /// @param verb what the process does by printing it, for the message
+    /// @param verb completes the error message "did not …"
     String awaitLine(String text, String verb)
             throws IOException, InterruptedException, DemoException {
         Deadline deadline = new Deadline();

@@ -3,7 +3,7 @@ package io.epmesh.node.demo;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/// Paces the attempts of one step, for [Sandbox#STEP_TIMEOUT] at most.
+/// Paces the retries of one step, for at most [Sandbox#STEP_TIMEOUT].
 final class Deadline {
     private static final Duration PAUSE = Duration.ofMillis(50);
 

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
-/// One run of the demo, for one thread. Its processes and files go when it is closed, or when the
-/// program ends in any way.
+/// One run of the demo. Its processes and files are removed when it is closed, or when the program
+/// ends in any way. Not thread-safe.
 public final class Demo implements AutoCloseable {
     private final Launcher launcher;
     private final Transcript transcript;
@@ -16,21 +16,16 @@ public final class Demo implements AutoCloseable {
     private final Network network = new Network();
     private Optional<Path> erl = Optional.empty();
 
-    /// Makes a temporary directory, and starts no peer yet.
+    /// Creates the temporary directory. No peer starts yet.
     ///
-    /// @param out gets the tour
-    /// @param environment the user's variables
-    /// @throws DemoException if there is no place for the directory
+    /// @throws DemoException if the launcher was bypassed, or the directory cannot be created
     public Demo(PrintStream out, Map<String, String> environment) throws DemoException {
         launcher = Launcher.ofThisProgram();
         transcript = Transcript.to(out, environment);
         sandbox = Sandbox.create(environment);
     }
 
-    /// Starts the mesh, and shows each step.
-    ///
-    /// @throws DemoException if a step fails
-    /// @throws InterruptedException if this thread is interrupted
+    /// Starts the mesh and prints each step. The first step that fails ends the tour.
     public void tour() throws DemoException, InterruptedException {
         try {
             erl = ErlangNode.findErl(sandbox);
@@ -45,9 +40,7 @@ public final class Demo implements AutoCloseable {
         }
     }
 
-    /// Says how to use the mesh, and keeps it up until a signal ends the program.
-    ///
-    /// @throws InterruptedException if this thread is interrupted
+    /// Prints how to use the mesh, then blocks until a signal ends the program.
     public void stay() throws InterruptedException {
         String onH3 = "sh " + Host.quoted(network.host(3).script());
         transcript.heading("The mesh is yours. Ctrl-C ends it and removes its files.");
@@ -59,9 +52,9 @@ public final class Demo implements AutoCloseable {
         new CountDownLatch(1).await();
     }
 
-    /// Ends all processes and removes all files.
+    /// Kills all processes and removes all files.
     ///
-    /// @throws DemoException if something is left
+    /// @throws DemoException if a port or the directory remains
     @Override
     public void close() throws DemoException {
         try (sandbox) {

@@ -4,7 +4,6 @@ package io.epmesh.node.demo;
 public final class DemoException extends Exception {
     private static final long serialVersionUID = 1;
 
-    /// See [#evidence()].
     private final String evidence;
 
     DemoException(String message) {
@@ -16,7 +15,8 @@ public final class DemoException extends Exception {
         this.evidence = evidence;
     }
 
-    /// {@return what the failed program printed; may be empty} Its log is removed with the demo.
+    /// The output of the failed program; may be empty. It is kept here because the log files are
+    /// removed when the demo ends.
     public String evidence() {
         return evidence;
     }

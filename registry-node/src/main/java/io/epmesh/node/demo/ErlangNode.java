@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// A real node. It evaluates the lines of its input, and halts at their end. For one thread.
+/// A real node, which evaluates each line of its standard input and halts at EOF. Not thread-safe.
 final class ErlangNode implements Node {
-    /// Log messages share the output, so each answer has its number.
+    /// A read-eval-print loop. Results are numbered, because log messages share the same output.
     private static final String SHELL =
             """
             (fun Shell(Number, Value) ->
@@ -36,8 +36,8 @@ final class ErlangNode implements Node {
         input = process.process().outputWriter(UTF_8);
     }
 
-    /// Finds the real `erl`, if the `PATH` has one. The one there may be a shim, as of asdf or
-    /// mise, that works only with the user's home and directory.
+    /// Finds the real `erl`; empty if the `PATH` has none. The `erl` on the `PATH` may be a shim of
+    /// asdf or mise, which works only with the user's home and working directory.
     static Optional<Path> findErl(Sandbox sandbox)
             throws IOException, InterruptedException, DemoException {
         String script =
@@ -59,9 +59,9 @@ final class ErlangNode implements Node {
         return Optional.of(Path.of(root, "bin", "erl"));
     }
 
-    /// Returns when the node runs.
+    /// Starts a node and waits until it runs.
     ///
-    /// @param line the command, which gives it its name
+    /// @param line the `erl` command, including the node's name
     static ErlangNode start(Sandbox sandbox, Host host, String name, String line)
             throws IOException, InterruptedException, DemoException {
         ProcessBuilder erl = host.process(sandbox, line, "+Bi", "-noshell", "-eval", SHELL);

@@ -21,8 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Takes a node's place where Erlang is missing, until the program ends. It finds others as a node
-/// does, by its peer's hosts file and EPMD. The handshake ends when both have said their names.
+/// Replaces a node if Erlang is not installed, and runs until the program ends. Like a real node,
+/// it finds others through its peer's hosts file and EPMD. The handshake stops once both sides have
+/// sent their names.
 ///
 /// ```
 /// send_name        'N' flags:64 creation:32 nameLength:16 name
@@ -30,7 +31,7 @@ import java.util.Optional;
 /// send_challenge   'N' flags:64 challenge:32 creation:32 nameLength:16 name
 /// ```
 ///
-/// @param registration kept, since the name is registered while it is open
+/// @param registration the name stays registered while this connection is open
 /// @param connections kept open like a node's, so that there is something to cut
 record FakeNode(
         String name, Host host, Optional<AliveConnection> registration, List<Socket> connections)
@@ -38,7 +39,7 @@ record FakeNode(
     private static final int FLAGS_BYTES = 8;
     private static final int CHALLENGE_BYTES = 4;
 
-    /// Listens at any port, and registers it with the host's peer.
+    /// Listens on a free port, and registers it with the host's peer.
     static FakeNode registered(String name, Host host) throws IOException, DemoException {
         Listener listener = new Listener(host.address(), 0);
         EpmdResult.OfAlive result =
@@ -52,7 +53,7 @@ record FakeNode(
         return node;
     }
 
-    /// Listens at the host's port, and tells nobody.
+    /// Listens on the host's port without registering.
     static FakeNode unregistered(String name, Host host) throws IOException {
         FakeNode node = new FakeNode(name, host, Optional.empty(), new ArrayList<>());
         new Listener(host.address(), host.port()).serve(node::acceptHandshake);
@@ -91,7 +92,10 @@ record FakeNode(
         client.getInputStream().transferTo(OutputStream.nullOutputStream());
     }
 
-    /// @param zeros how many bytes come before the creation
+    /// Builds `send_name` or `send_challenge`, which differ only in their length before the
+    /// creation.
+    ///
+    /// @param zeros the number of bytes between the tag and the creation
     private byte[] nameMessage(int zeros) {
         byte[] bytes = name.getBytes(UTF_8);
         return ByteBuffer.allocate(1 + zeros + 4 + 2 + bytes.length)

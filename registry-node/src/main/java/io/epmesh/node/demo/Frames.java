@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 
-/// Messages after a 16-bit length, as in EPMD requests and in the distribution handshake.
+/// Messages with a 16-bit length prefix, as in EPMD requests and the distribution handshake.
 final class Frames {
     private Frames() {}
 

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A host of the demo: a loopback address, and a script that runs a command with its variables.
+/// A simulated host: a loopback address, and a script that runs commands in its environment.
 ///
 /// @param port the EPMD port for its nodes
 /// @param home the demo's directory
@@ -14,14 +14,13 @@ record Host(String name, InetAddress address, int port, Path home) {
         return home.resolve(name);
     }
 
-    /// One of its files.
     Path file(String suffix) {
         return home.resolve(name + "." + suffix);
     }
 
     /// Prepares a command on this host.
     ///
-    /// @param line words with one space between them
+    /// @param line arguments separated by single spaces
     ProcessBuilder process(Sandbox sandbox, String line, String... moreWords) {
         List<String> command = new ArrayList<>(List.of("/bin/sh", script().toString()));
         command.addAll(List.of(line.split(" ", -1)));
@@ -29,7 +28,7 @@ record Host(String name, InetAddress address, int port, Path home) {
         return sandbox.process(command).directory(home.toFile());
     }
 
-    /// A path as one word of the shell.
+    /// Quotes a path for the shell, if needed.
     static String quoted(Path path) {
         String text = path.toString();
         return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";

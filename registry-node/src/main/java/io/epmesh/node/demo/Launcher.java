@@ -2,8 +2,9 @@ package io.epmesh.node.demo;
 
 import java.nio.file.Path;
 
-/// Starts this program again, by `launch.sh`. It bypasses `bin/epmesh`, which could start a build,
-/// and the package's launcher, which adds the configuration and the token of the host's real peer.
+/// Starts another instance of this program through `launch.sh`. It bypasses `bin/epmesh`, which
+/// could start a build, and the package's launcher, which adds the configuration and the token of
+/// the host's real peer.
 ///
 /// @param lib the directory of `launch.sh`
 /// @param archives the directory of the class archives
@@ -24,7 +25,7 @@ record Launcher(Path java, Path lib, Path archives, Path jar) {
         return Path.of(value).toAbsolutePath();
     }
 
-    /// Shell commands that become this program, with the shell's arguments.
+    /// Shell commands that `exec` this program with the shell's arguments.
     String commands() {
         return ". %s; launch %s %s %s %s \"$@\""
                 .formatted(

@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 
-/// A port that serves each connection on its own virtual thread.
+/// A TCP server that handles each connection on its own virtual thread.
 final class Listener implements Closeable {
     private static final System.Logger LOG = System.getLogger(Listener.class.getName());
 
@@ -55,7 +55,7 @@ final class Listener implements Closeable {
         try (client) {
             handler.handle(client);
         } catch (IOException _) {
-            // A killed peer or a cut does this. The client sees its connection end, and reports it.
+            // Expected after a cut or when a peer is killed. The client reports the failure.
         }
     }
 

@@ -13,12 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Makes one machine look like the hosts h1 to h4, at 127.0.0.11 to 127.0.0.14. For one thread.
+/// Makes one machine look like the hosts h1 to h4, at 127.0.0.11 to 127.0.0.14. Not thread-safe.
 ///
-/// Real hosts all have the same EPMD port. These cannot, since Erlang registers at 127.0.0.1. But a
-/// node asks other hosts at its own port number, so that number is forwarded there to the real one.
+/// Real hosts share one EPMD port number. These need one each, because Erlang always registers at
+/// 127.0.0.1. But a node queries other hosts at its own EPMD port number, so every host with a peer
+/// forwards the others' port numbers to its own.
 ///
-/// Neither peers nor nodes ask the system's resolver, which may know a real h1.
+/// Neither peers nor nodes use the system's resolver, which may know a real h1.
 final class Network implements Closeable {
     /// The hosts up to this number have a peer. The next one has only a node.
     static final int PEERS = 3;
@@ -53,7 +54,7 @@ final class Network implements Closeable {
         }
     }
 
-    /// Passes on one EPMD request, which starts with its length, and the answer.
+    /// Forwards one EPMD request and its response.
     private static void forward(Socket client, Host target) throws IOException {
         try (Socket peer = new Socket(target.address(), target.port())) {
             Frames.write(peer, Frames.read(client));
@@ -119,7 +120,7 @@ final class Network implements Closeable {
                 + "*) exec \"$@\" ;;\nesac\n";
     }
 
-    /// What `epmesh env --extend` makes of a file that knows only this host.
+    /// The inetrc that `epmesh env --extend` would make from one that lists only this host.
     private String inetrc(Host host, int dnsPort) {
         String own =
                 """
@@ -137,7 +138,7 @@ final class Network implements Closeable {
         return "{" + address.getHostAddress().replace('.', ',') + "}";
     }
 
-    /// Different ports, each free on all addresses. The sockets never listen.
+    /// Distinct ports that are free on all addresses. The sockets are only bound, and never listen.
     private static List<Integer> freePorts(int count) throws IOException {
         if (count == 0) {
             return new ArrayList<>();

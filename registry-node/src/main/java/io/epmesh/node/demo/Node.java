@@ -2,12 +2,11 @@ package io.epmesh.node.demo;
 
 import java.io.IOException;
 
-/// A node of the demo: Erlang, or a stand-in.
+/// A node of the demo: a real one, or a fake if Erlang is not installed.
 interface Node {
     /// An attempt to reach another node.
     ///
-    /// @param input as typed in the node's shell
-    /// @param answer as the node gave it
+    /// @param input the line shown as typed into the node's shell
     record Ping(String input, String answer, boolean reached) {}
 
     /// `name@host`

@@ -17,10 +17,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /// The demo's processes and its temporary directory. The object's lock guards the list of
-/// processes, since the thread of a signal closes it too.
+/// processes, because the shutdown hook also cleans up.
 ///
-/// A shell removes the directory when its input ends, and first kills the processes of the last
-/// line that it has read. So nothing is left even after `kill -9` of the demo.
+/// A separate shell, the cleaner, reads lines of process ids. At EOF it kills the processes of the
+/// last line and removes the directory. So nothing is left even after `kill -9` of the demo.
 final class Sandbox implements AutoCloseable {
     /// How long any step may take. Only a very busy machine needs more than seconds.
     static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
@@ -34,8 +34,8 @@ final class Sandbox implements AutoCloseable {
             rm -rf -- "$0"
             """;
 
-    /// Ignores the terminal's signals, to which only the demo should react. Runs the command after
-    /// a line of input, so none runs before the sweeper knows its process.
+    /// Wraps each command. It ignores the terminal's signals, which only the demo should handle. It
+    /// also waits for a line of input, so that no command runs before the cleaner has its id.
     private static final List<String> WRAPPER =
             List.of("/bin/sh", "-c", "trap '' HUP INT; read -r go && exec \"$@\"", "sh");
 
@@ -46,8 +46,6 @@ final class Sandbox implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
     private boolean closed;
 
-    /// A program that ran to its end.
-    ///
     /// @param output standard output and error
     record Finished(int exit, String output) {}
 
@@ -76,7 +74,7 @@ final class Sandbox implements AutoCloseable {
         }
     }
 
-    /// Its name is short, since the user sees it in commands.
+    /// Creates a private directory. Its name is short, since the user sees it in commands.
     private static Path newDirectory(Path parent) throws IOException {
         String name = "epmesh-demo-%06x".formatted(new SecureRandom().nextInt(1 << 24));
         return Files.createDirectory(
@@ -84,12 +82,11 @@ final class Sandbox implements AutoCloseable {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    /// Only this user can enter it.
     Path directory() {
         return directory;
     }
 
-    /// Prepares a process, without the variables that would lead it to a real peer or cluster.
+    /// Prepares a process without the variables that would point it at a real peer or cluster.
     ProcessBuilder process(List<String> command) {
         List<String> words = new ArrayList<>(WRAPPER);
         words.addAll(command);
@@ -113,9 +110,9 @@ final class Sandbox implements AutoCloseable {
         return process;
     }
 
-    /// Runs a process to its end.
+    /// Runs a process and waits for it to exit.
     ///
-    /// @param what names it in a message
+    /// @param what identifies it in error messages
     Finished run(String what, ProcessBuilder builder)
             throws IOException, InterruptedException, DemoException {
         Path output = directory.resolve("output");
@@ -133,14 +130,16 @@ final class Sandbox implements AutoCloseable {
         return new String(Files.readAllBytes(file), UTF_8).stripTrailing();
     }
 
-    /// The id of an ended process may be given to another, so the sweeper has to forget it.
+    /// Sends the ids of the running processes. The cleaner must forget those that have exited,
+    /// because the system reuses ids.
     private synchronized void sendPidsToCleaner() {
         processes.removeIf(it -> !it.isAlive());
         toCleaner.println(
                 processes.stream().map(it -> "" + it.pid()).collect(Collectors.joining(" ")));
     }
 
-    /// Never returns if a signal is ending the program. Steps fail then, but that is no news.
+    /// Never returns if a signal is ending the program. Steps fail then because their processes are
+    /// being killed, and the user should see no error for that.
     void blockIfShuttingDown() {
         while (isClosed()) {
             LockSupport.park();
@@ -180,7 +179,7 @@ final class Sandbox implements AutoCloseable {
         try {
             process.waitFor(STEP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the sweeper finishes alone
+            Thread.currentThread().interrupt(); // the cleaner finishes on its own
         }
     }
 }

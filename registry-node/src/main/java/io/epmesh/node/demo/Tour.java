@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// The steps of the demo, for one thread. Each command that it shows is run, and its output
-/// checked. A question is repeated until the mesh has caught up; only the last answer is shown.
+/// The steps of the demo. Each command shown is really run, and its output is checked. A query is
+/// repeated until the mesh has converged, and only its last output is shown. Not thread-safe.
 final class Tour {
     private static final String START = "epmesh start --key-file mesh.pem --relay all";
 
@@ -110,7 +110,7 @@ final class Tour {
         return FakeNode.registered(name, host);
     }
 
-    /// Starts a node that registers nowhere: its host has nothing at 127.0.0.1.
+    /// Starts a node without EPMD, since nothing listens at 127.0.0.1 for its host.
     private Node startUnregisteredNode(String name, Host host)
             throws IOException, InterruptedException, DemoException {
         if (hasErlang) {
@@ -127,14 +127,13 @@ final class Tour {
         return ErlangNode.start(sandbox, host, name, line);
     }
 
-    /// Shows a command that changes the mesh.
     private void showCommand(Host host, String line)
             throws IOException, InterruptedException, DemoException {
         transcript.command(host.name() + "$", line);
         transcript.output(runChecked(host, line));
     }
 
-    /// Shows a command whose output must come to have these patterns.
+    /// Repeats a command until its output matches all patterns, then shows that output.
     private void showWhenMatching(Host host, String line, String... patterns)
             throws IOException, InterruptedException, DemoException {
         transcript.command(host.name() + "$", line);
@@ -192,7 +191,7 @@ final class Tour {
         transcript.output(ping.answer());
     }
 
-    /// Runs a command, and returns its output.
+    /// Runs a command, checks its exit code, and returns its output.
     private String runChecked(Host host, String line)
             throws IOException, InterruptedException, DemoException {
         Sandbox.Finished finished = sandbox.run(line, host.process(sandbox, line));
@@ -206,7 +205,7 @@ final class Tour {
         return finished.output();
     }
 
-    /// The end of a peer explains a failure better than its consequences do.
+    /// Reports a peer that has exited, because that explains a failure better than its symptoms do.
     private void checkPeers() throws IOException, DemoException {
         for (BackgroundProcess peer : peers.values()) {
             peer.checkAlive();

@@ -39,7 +39,7 @@ record Transcript(PrintStream out, boolean styled) {
         out.println(INDENT + style(FAINT, prompt) + " " + style(CYAN, line));
     }
 
-    /// Prints what a command has printed. Long sentences are wrapped, tables are not.
+    /// Prints a command's output. Long sentences are wrapped, tables are not.
     void output(String text) {
         text.lines()
                 .map(line -> line.contains("  ") ? line : line.replaceAll(WRAP, "$1\n"))
@@ -47,7 +47,7 @@ record Transcript(PrintStream out, boolean styled) {
                 .forEach(line -> out.println(INDENT + line));
     }
 
-    /// Prints words of the demo's own, which no command has printed.
+    /// Prints a comment from the demo itself, styled so that it does not look like output.
     void remark(String text) {
         out.println(INDENT + style(FAINT, "# " + text));
     }

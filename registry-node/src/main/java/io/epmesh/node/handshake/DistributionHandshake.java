@@ -33,25 +33,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Asks Erlang nodes for their full names and creations. It connects to a node's distribution port,
-/// greets it as a hidden node, reads both from the challenge, and disconnects. The cookie is only
-/// needed after that, and the node logs nothing.
+/// sends `send_name` as a hidden node, reads both values from the challenge, and disconnects. The
+/// cookie is only needed after that point, and the node logs nothing.
 ///
-/// Two kinds of node do log each greeting (OTP 25): those that use TLS
-/// ([HandshakeResult.Encrypted]) and those that admit only some others
-/// ([HandshakeResult.NotAllowed]). Greet them only once, then use [#reach].
+/// Two kinds of node do log each attempt (OTP 25): those that use TLS ([HandshakeResult.Encrypted])
+/// and those with an allow list ([HandshakeResult.NotAllowed]). Call [#ask] only once for them,
+/// then use [#reach].
 ///
-/// Each greeting has its own name: two at once under one name would conflict, and a node logs an
-/// error if it is greeted with its own. But a node keeps every name it hears as an atom until it
-/// stops. So each instance reuses [#NAME_POOL_SIZE] names with a random prefix, and a node can be
-/// asked every few seconds for a year without running out of atoms.
+/// Each handshake uses a different node name: two at once under one name would conflict, and a node
+/// logs an error if it receives its own name. But a node keeps every name it receives as an atom
+/// until it stops. So each instance cycles through [#NAME_POOL_SIZE] names with a random prefix,
+/// and can query a node every few seconds for a year without filling its atom table.
 ///
-/// One thread per instance, `handshake`, owns all connections. Any thread may ask.
+/// One thread per instance, `handshake`, owns all connections. Thread-safe.
 public final class DistributionHandshake implements AutoCloseable {
-    /// The default deadline for a node: two seconds, from the first packet to the challenge. A node
-    /// on the same host needs less than a millisecond.
+    /// The time from the first packet to the challenge. A node on the same host needs less than a
+    /// millisecond.
     public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(2);
 
-    /// How many names one instance reuses. No node is ever asked so many times at once.
+    /// Far more than the handshakes that ever run with one node at the same time.
     static final int NAME_POOL_SIZE = 1_024;
 
     private final EventLoopGroup group =
@@ -63,9 +63,7 @@ public final class DistributionHandshake implements AutoCloseable {
     private final String namePrefix;
     private final AtomicInteger nameCounter = new AtomicInteger();
 
-    /// Starts the thread.
-    ///
-    /// @param deadline total time for one node, from 1 ms; slower nodes are not identified
+    /// @param deadline the total time for one node, at least 1 ms; slower nodes are not identified
     /// @throws IllegalArgumentException if the deadline is shorter
     public DistributionHandshake(Duration deadline) {
         this(deadline, NioSocketChannel::new);
@@ -82,14 +80,12 @@ public final class DistributionHandshake implements AutoCloseable {
         this.namePrefix = "epmesh-" + HexFormat.of().formatHex(random);
     }
 
-    /// Asks the node at `address` who it is. Returns at once. The stage completes within the
+    /// Identifies the node at a distribution port, without blocking. The stage completes within the
     /// deadline, on the `handshake` thread, which callbacks must not block. If no socket is
-    /// available, it is already complete. It never fails.
+    /// available, it is already complete. It never fails, and cancelling it has no effect.
     ///
-    /// @param address the resolved address of a distribution port
     /// @param highestVersion the node's `HighestVersion` as registered with EPMD; below 6 the
-    ///   greeting is that of OTP 22 and older, and the answer has no creation
-    /// @return the answer; cancelling it has no effect
+    ///   handshake is that of OTP 22 and older, and the result has no creation
     /// @throws IllegalArgumentException if the address is not resolved
     /// @throws RejectedExecutionException after [#close]
     public CompletionStage<HandshakeResult> ask(InetSocketAddress address, int highestVersion) {
@@ -108,13 +104,10 @@ public final class DistributionHandshake implements AutoCloseable {
                 handler);
     }
 
-    /// Connects to `address` and disconnects without a greeting, which a node does not log. Use it
-    /// after a result that [HandshakeResult#isLogged]. Otherwise like [#ask].
+    /// Connects and disconnects without sending anything, which a node does not log. Use it after a
+    /// result that [HandshakeResult#isLogged]. Threads and exceptions are as for [#ask].
     ///
-    /// @param address the resolved address of a distribution port
-    /// @return [Accepts] or [Refused]
-    /// @throws IllegalArgumentException if the address is not resolved
-    /// @throws RejectedExecutionException after [#close]
+    /// @return [Accepts], [Refused] or [Unasked]
     public CompletionStage<HandshakeResult> reach(InetSocketAddress address) {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
         return connect(
@@ -140,7 +133,7 @@ public final class DistributionHandshake implements AutoCloseable {
             throw new RejectedExecutionException("handshake with " + address + " after close");
         }
         ChannelFuture connecting = bootstrap(handlers).connect(address);
-        if (connecting.cause() instanceof ChannelException noSocket) { // it has no channel
+        if (connecting.cause() instanceof ChannelException noSocket) { // no channel was created
             return CompletableFuture.completedStage(new Unasked(reason(noSocket)));
         }
         Channel channel = connecting.channel();
@@ -199,7 +192,7 @@ public final class DistributionHandshake implements AutoCloseable {
     /// at once. A second call does nothing.
     @Override
     public void close() {
-        // Closed here: a loop that is shut down at the wrong moment leaves its channels open.
+        // Close the channels first: a shutdown that races with them can leave them open.
         Future<?> _ = channels.close();
         Future<?> _ = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }

@@ -19,7 +19,7 @@ import java.util.OptionalLong;
 /// send_challenge, 5      'n' version:16 flags:32 challenge:32 name
 /// ```
 ///
-/// A node of OTP 23 or 24 may answer an old greeting with either challenge, so both are read.
+/// A node of OTP 23 or 24 may answer a version 5 `send_name` with either challenge.
 final class HandshakeCodec {
     /// Size of the length field before each message, in bytes.
     static final int LENGTH_BYTES = 2;
@@ -50,14 +50,13 @@ final class HandshakeCodec {
     /// The flags that we send. Without PUBLISHED (1) we are a hidden node.
     static final long FLAGS = MANDATORY_25 | MANDATORY_25_DIGEST | MANDATORY_26;
 
-    /// What a challenge says about its sender.
     record Challenge(String fullName, OptionalLong creation) {}
 
     private HandshakeCodec() {}
 
-    /// Appends the greeting to `out`, including its length.
+    /// Appends `send_name` to `out`, including its length.
     ///
-    /// @param ownName our own name, `name@host` in ASCII
+    /// @param ownName `name@host` in ASCII
     static void writeName(ByteBuf out, String ownName, int highestVersion) {
         byte[] name = ownName.getBytes(StandardCharsets.US_ASCII);
         if (highestVersion >= VERSION_WITH_CREATION) {

@@ -9,8 +9,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.util.concurrent.CompletableFuture;
 
-/// The handshake on one connection: greet, read status and challenge, close. Owned by the event
-/// loop. Receives whole messages without their length.
+/// The handshake on one connection: sends `send_name`, reads the status and the challenge, and
+/// closes. Owned by the event loop. Receives whole messages without their length.
 ///
 /// Any answer but a challenge or `not_allowed` results in [Accepts], since nothing else is known.
 final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
@@ -57,7 +57,7 @@ final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
         result.complete(new Accepts());
     }
 
-    // The message was too long, or a reset came: the other side's fault, not ours.
+    // An oversized message or a reset. Both are the other side's fault, so nothing is logged.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         finish(context, new Accepts());

@@ -4,7 +4,7 @@ import java.util.OptionalLong;
 
 /// What a distribution port revealed about its node. Immutable.
 public sealed interface HandshakeResult {
-    /// Whether the node logs each greeting. Greet such a node only once, then use
+    /// Whether the node logs each handshake attempt. After the first, check such a node with
     /// [DistributionHandshake#reach].
     default boolean isLogged() {
         return switch (this) {
@@ -20,29 +20,30 @@ public sealed interface HandshakeResult {
     ///   and older) or does not know it
     record Identified(String fullName, OptionalLong creation) implements HandshakeResult {}
 
-    /// It speaks TLS and refused the plain greeting. We only know that it accepts connections.
+    /// The node uses TLS and rejected the plain handshake. We only know that it accepts
+    /// connections.
     record Encrypted() implements HandshakeResult {}
 
-    /// The node admits only some others, usually by `net_kernel:allow/1`.
+    /// The node has an allow list, usually from `net_kernel:allow/1`.
     record NotAllowed() implements HandshakeResult {}
 
     /// Something accepted the connection but sent no plain challenge before the deadline: a
     /// suspended node, or another program.
     record Accepts() implements HandshakeResult {}
 
-    /// Nothing accepted the connection before the deadline.
+    /// The connection failed or was not established before the deadline.
     ///
-    /// @param reason why, for people
+    /// @param reason a human-readable message
     record Refused(String reason) implements HandshakeResult {
-        /// Whether the port is known to be closed; otherwise the route may be at fault. Only the
-        /// text tells, since Java uses one exception for several errors.
+        /// Whether the port is known to be closed; otherwise the route may be at fault. This checks
+        /// the message, because Java uses one exception type for several errors.
         public boolean isPortClosed() {
             return reason.contains("refused");
         }
     }
 
-    /// The node was not asked, because this process is out of sockets.
+    /// No connection was attempted, because this process is out of sockets.
     ///
-    /// @param reason the operating system's message, for people
+    /// @param reason the operating system's message
     record Unasked(String reason) implements HandshakeResult {}
 }

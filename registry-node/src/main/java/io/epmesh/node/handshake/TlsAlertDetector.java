@@ -7,7 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.CompletableFuture;
 
-/// Detects a node that speaks TLS: it answers the plain greeting with a TLS alert (RFC 8446,
+/// Detects a node that speaks TLS: it answers the plain handshake with a TLS alert (RFC 8446,
 /// section 5.1). In a plain message, the same first byte would mean an excessive length.
 final class TlsAlertDetector extends ChannelInboundHandlerAdapter {
     private static final int ALERT = 21;

@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 public final class AddressText {
     private AddressText() {}
 
-    /// An address literal in the form of RFC 5952: `2001:db8::7`. Other text is not changed.
+    /// Compresses an IPv6 literal as in RFC 5952: `2001:db8::7`. Other text is returned unchanged.
     public static String brief(String literal) {
         if (literal.indexOf(':') < 0 || literal.contains("::")) {
             return literal;
@@ -21,7 +21,7 @@ public final class AddressText {
         return literal;
     }
 
-    /// An address literal and a port, IPv6 in brackets.
+    /// Formats `ADDRESS:PORT`, with an IPv6 address in brackets.
     public static String text(InetSocketAddress address) {
         String host = brief(address.getAddress().getHostAddress());
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();

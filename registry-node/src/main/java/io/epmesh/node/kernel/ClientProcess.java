@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Finds out which of some servers on this host has opened a connection. Linux only.
+/// Finds out which local server process has opened a connection. Linux only.
 ///
 /// The exact answer is the process that holds both the connection and a listening socket. But only
-/// root may see the descriptors of other users, and a broker has hundreds of thousands. So if a
-/// glance at each process does not find the connection, it is attributed to the only server with
-/// the same user and control group. If there are several, all descriptors are searched.
+/// root may see other users' descriptors, and a broker may have hundreds of thousands. So a quick
+/// scan of each process comes first. If it misses, the connection is attributed to the only server
+/// with the same user and control group. Failing that, all descriptors are scanned.
 public final class ClientProcess {
-    /// Descriptors of each process in the first search.
+    /// How many descriptors of each process the quick scan reads.
     private static final int QUICK_SCAN_DESCRIPTORS = 1_024;
 
     private ClientProcess() {}
@@ -21,7 +21,7 @@ public final class ClientProcess {
     ///
     /// @param client the client's end of the connection
     /// @param server the other end
-    /// @param ports those in question
+    /// @param ports the candidates
     /// @return empty also if the client is on another host or cannot be identified
     public static Set<Integer> listensAt(
             InetSocketAddress client, InetSocketAddress server, Set<Integer> ports) {

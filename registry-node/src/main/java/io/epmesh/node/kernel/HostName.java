@@ -12,7 +12,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The name of this host, as `hostname` prints it. Java's own method would ask DNS.
+/// The name of this host, as `hostname` prints it. `InetAddress.getLocalHost` would query DNS.
 public final class HostName {
     private static final int MAX_BYTES = 256;
 

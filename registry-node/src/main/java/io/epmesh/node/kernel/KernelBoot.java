@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Identifies the current boot of the kernel. What proves that a node is the same, above all its
-/// socket, is void after a reboot.
+/// Identifies the current boot of the kernel. A node is recognized mainly by the inode of its
+/// socket, which means nothing after a reboot.
 public final class KernelBoot {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 

@@ -8,12 +8,8 @@ import java.lang.invoke.MethodHandle;
 public final class Libc {
     private Libc() {}
 
-    /// {@return a function of the C library}
-    ///
-    /// @param name its name
-    /// @param signature its parameters and result
-    /// @param options for example that there is a variable number of arguments
-    // Restricted, since a wrong signature would crash the JVM. Callers use those of the manual.
+    /// Links a function of the C library.
+    // Restricted, since a wrong signature would crash the JVM. Callers follow the man pages.
     @SuppressWarnings("restricted")
     public static MethodHandle function(
             String name, FunctionDescriptor signature, Linker.Option... options) {

@@ -42,7 +42,7 @@ public final class ListeningSockets {
         private static final InetAddress LOOPBACK_V4 = InetAddress.ofLiteral("127.0.0.1");
         private static final InetAddress LOOPBACK_V6 = InetAddress.ofLiteral("::1");
 
-        /// Where this host connects to it.
+        /// The address at which this host reaches the socket: loopback if it has the wildcard.
         public InetAddress dialled() {
             if (!address.isAnyLocalAddress()) {
                 return address;
@@ -51,19 +51,16 @@ public final class ListeningSockets {
         }
     }
 
-    /// Says what listens now.
+    /// Supplies the listening sockets, so that tests can replace the kernel's tables.
     public interface Source {
-        /// {@return the sockets; empty if the system does not list them}
-        ///
-        /// @param ports those of interest
+        /// The sockets that listen on `ports` now; empty if the system does not list them.
         Optional<ListeningSockets> read(Set<Integer> ports);
     }
 
-    /// Reads the kernel's tables. The time depends on the number of listening sockets, not of
-    /// connections, because the kernel lists the former first.
+    /// Reads the kernel's tables, and keeps only the sockets on `ports`. The time does not grow
+    /// with the number of connections, because the kernel lists listening sockets first.
     ///
-    /// @param ports those of interest; others take no memory
-    /// @return the sockets; empty if the system does not list them
+    /// @return empty if the system does not list its sockets
     public static Optional<ListeningSockets> read(Set<Integer> ports) {
         return read(TABLES, ports);
     }
@@ -110,7 +107,7 @@ public final class ListeningSockets {
         }
     }
 
-    /// 32-bit words in hex, each in the machine's byte order.
+    /// Parses an address of the table: 32-bit words in hex, each in the machine's byte order.
     private static InetAddress address(String hex) throws UnknownHostException {
         ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
         for (int i = 0; i < hex.length(); i += 8) {
@@ -120,16 +117,12 @@ public final class ListeningSockets {
     }
 
     /// {@return the sockets that listen on a port, on any address}
-    ///
-    /// @param port 0..65535
     public List<Listener> at(int port) {
         return byPort.getOrDefault(port, List.of());
     }
 
     /// {@return the inode of the only socket that listens on a port; empty if there are none or
     /// several}
-    ///
-    /// @param port 0..65535
     public OptionalLong onlyOneAt(int port) {
         List<Listener> listeners = at(port);
         return listeners.size() == 1
@@ -144,7 +137,6 @@ public final class ListeningSockets {
                 .collect(Collectors.toSet());
     }
 
-    /// The ports that have a listener which meets a condition.
     Set<Integer> ports(BiPredicate<Integer, Listener> condition) {
         Set<Integer> ports = new HashSet<>();
         byPort.forEach((port, listeners) -> {

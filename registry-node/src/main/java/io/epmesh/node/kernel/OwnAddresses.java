@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 
 /// The addresses of this host.
 public final class OwnAddresses {
-    /// In a network that does not exist, so only the default route leads there.
+    /// A documentation address (RFC 5737), so only the default route leads to it.
     private static final InetAddress DEFAULT_ROUTE_TARGET = InetAddress.ofLiteral("192.0.2.1");
 
-    /// Most addresses that count as names of this host. They must fit into one gossiped value.
+    /// Addresses also serve as host names, which must all fit into one gossiped value.
     private static final int MAX_ADDRESSES = 64;
 
     private static final int DISCARD_PORT = 9;
@@ -63,8 +63,8 @@ public final class OwnAddresses {
         }
     }
 
-    /// Rules out an address without listing all of them. It proves nothing the other way, since a
-    /// host may allow binding to any address.
+    /// A cheap way to rule out an address without listing all interfaces. Success proves nothing,
+    /// since a host may allow binding to any address.
     private static boolean canBind(InetAddress address) {
         try (DatagramChannel channel = DatagramChannel.open()) {
             channel.bind(new InetSocketAddress(address, 0));
@@ -96,7 +96,7 @@ public final class OwnAddresses {
                 .filter(a -> !a.isLoopbackAddress())
                 .ifPresent(addresses::add);
         try {
-            // Written out, since Comparator.comparing would generate classes at each start.
+            // Plain lambdas, since Comparator.comparing would generate classes at each start.
             NetworkInterface.networkInterfaces()
                     .sorted((a, b) -> Integer.compare(a.getIndex(), b.getIndex()))
                     .flatMap(OwnAddresses::hostAddresses)
@@ -110,8 +110,8 @@ public final class OwnAddresses {
         return List.copyOf(addresses);
     }
 
-    /// An interface with very many addresses holds those of services, as with IPVS. Only its oldest
-    /// may be the host's, and Java lists that last.
+    /// An interface with very many addresses holds service addresses, as with IPVS. Only the oldest
+    /// can be the host's own, and Java lists it last.
     private static Stream<InetAddress> hostAddresses(NetworkInterface network) {
         List<InetAddress> all =
                 network.inetAddresses()

@@ -15,7 +15,7 @@ public final class ProcessFacts {
 
     private ProcessFacts() {}
 
-    /// Uptime, memory and clock, which other peers may ask for.
+    /// Uptime, memory and clock, which other peers may request.
     public static Vitals vitals() {
         return new Vitals(
                 ManagementFactory.getRuntimeMXBean().getUptime(),

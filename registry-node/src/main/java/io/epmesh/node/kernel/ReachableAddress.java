@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// The address at which other hosts reach this one: the one from which it reaches them. Call
-/// [#find] regularly, since a network may come up late or change.
+/// Chooses the address at which other hosts reach this one: the source address of its route to the
+/// seeds. Call [#find] regularly, since a network may come up late or change.
 ///
-/// If the seeds name an address on the interface that leads to the others, they connect there, so
-/// that one is used. A VPN that takes over the default route changes nothing, and neither does a
-/// new temporary IPv6 address. One thread at a time may call [#find]; any thread may call
-/// [#current()].
+/// If a seed is itself an address of this host on that route's interface, it is preferred, because
+/// the other peers connect to it. A VPN that takes over the default route changes nothing, and
+/// neither does a new temporary IPv6 address. One thread at a time may call [#find]; any thread may
+/// call [#current()].
 public final class ReachableAddress {
-    /// What the kernel knows about this host's networks.
+    /// The kernel's interfaces and routes, which tests replace.
     interface Routes {
         /// The interface that has an address of this host.
         Optional<String> interfaceOf(InetAddress address);
@@ -53,7 +53,7 @@ public final class ReachableAddress {
     private volatile InetAddress current;
 
     /// @param initial the address until [#find] is called
-    /// @param seeds currently known addresses of other hosts; may include this host's
+    /// @param seeds the currently known addresses of the hosts to join; may include this host's
     public ReachableAddress(InetAddress initial, Supplier<List<InetAddress>> seeds) {
         this(initial, seeds, new SystemRoutes());
     }
@@ -64,7 +64,7 @@ public final class ReachableAddress {
         this.routes = routes;
     }
 
-    /// The address found last.
+    /// The result of the last [#find].
     public InetAddress current() {
         return current;
     }

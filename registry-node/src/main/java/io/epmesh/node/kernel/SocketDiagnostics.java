@@ -16,14 +16,14 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Asks Linux about one TCP socket, by `sock_diag(7)`. Any user may ask, and the cost does not
-/// depend on how many sockets the host has. Thread-safe.
+/// Queries Linux for one TCP socket through `sock_diag(7)`. This needs no privileges, and the cost
+/// does not depend on how many sockets the host has. Thread-safe.
 ///
 /// ```
 /// header:  | length 32 | type 16 | flags 16 | sequence 32 | sender 32 |
-/// ends:    | own port 16 | other port 16 | own 128 | other 128 | interface 32 | cookie 64 |
-/// request: | header | family 8 | protocol 8 | unused 16 | states 32 | ends |
-/// answer:  | header | family 8 | state 8 | 16 | ends | 96 | user 32 | inode 32 | attributes |
+/// id:      | local port 16 | remote port 16 | local 128 | remote 128 | interface 32 | cookie 64 |
+/// request: | header | family 8 | protocol 8 | unused 16 | states 32 | id |
+/// reply:   | header | family 8 | state 8 | 16 | id | 96 | user 32 | inode 32 | attributes |
 /// ```
 ///
 /// Ports and addresses are big-endian. Other numbers are in the machine's order.
@@ -123,9 +123,9 @@ final class SocketDiagnostics {
         return OptionalLong.empty();
     }
 
-    /// Replaces the request by the answer, which the kernel queues before `send` returns.
+    /// Overwrites the request with the reply, which the kernel queues before `send` returns.
     ///
-    /// @return the size of the answer; negative if there is none
+    /// @return the size of the reply; negative if there is none
     private static long exchange(MemorySegment memory) {
         try {
             int socket = (int) SOCKET.invokeExact(AF_NETLINK, SOCK_RAW, NETLINK_SOCK_DIAG);

@@ -29,8 +29,7 @@ public final class SocketHolders {
 
     /// A process that holds one of the sockets.
     ///
-    /// @param pid its id
-    /// @param program the file name of its program; empty if we may not see it
+    /// @param program the file name of its executable; empty if we may not see it
     public record Holder(long pid, String program) {
         /// {@return whether it is Erlang's epmd, which packages may rename while it runs}
         public boolean isEpmd() {
@@ -60,7 +59,7 @@ public final class SocketHolders {
         return of(inodes, ALL);
     }
 
-    /// The same, by the lowest descriptors of each process.
+    /// Like [#of(Set)], but scans only the first `descriptors` descriptors of each process.
     static List<Holder> of(Set<Long> inodes, int descriptors) {
         List<Holder> holders = new ArrayList<>();
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[1-9]*")) {
@@ -76,8 +75,8 @@ public final class SocketHolders {
         return holders;
     }
 
-    /// A process' sockets: descriptors by inode. Empty if we may not see them or the process has
-    /// ended.
+    /// The descriptors of a process's sockets, by inode. Empty if we may not see them or the
+    /// process has exited.
     public static Map<Long, Integer> descriptors(Holder holder) {
         Map<Long, Integer> found = new HashMap<>();
         Path directory = PROCESSES.resolve(holder.pid() + "/fd");
@@ -96,7 +95,7 @@ public final class SocketHolders {
         return found;
     }
 
-    /// Those of the sockets that a process holds, by its lowest descriptors.
+    /// The subset of `inodes` among the first `descriptors` descriptors of a process.
     static Set<Long> held(Holder holder, Set<Long> inodes, int descriptors) {
         return held(PROCESSES.resolve(Long.toString(holder.pid())), inodes, descriptors);
     }

@@ -12,11 +12,10 @@ import java.lang.invoke.MethodHandle;
 import java.time.Duration;
 import java.util.Optional;
 
-/// What Linux has counted on one TCP connection (`struct tcp_info`, since Linux 4.6).
+/// Linux's counters for one TCP connection (`struct tcp_info`, since Linux 4.6).
 ///
-/// @param silence since data last arrived, or since the connection was opened
+/// @param silence the time since data last arrived, or since the connection was opened
 /// @param received bytes, whether they were read or not; a FIN counts as one
-/// @param hasSent whether any data was sent
 public record TcpInfo(Duration silence, long received, boolean hasSent) {
     private static final int IPPROTO_TCP = 6;
     private static final int TCP_INFO = 11;
@@ -35,10 +34,7 @@ public record TcpInfo(Duration silence, long received, boolean hasSent) {
                     FunctionDescriptor.of(
                             JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
 
-    /// Reads the counters of a socket.
-    ///
-    /// @param descriptor of this process
-    /// @return empty if the socket listens, or is not a TCP socket
+    /// Reads the counters of a socket of this process; empty if it listens or is not a TCP socket.
     public static Optional<TcpInfo> of(int descriptor) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment info = arena.allocate(SIZE, Long.BYTES);

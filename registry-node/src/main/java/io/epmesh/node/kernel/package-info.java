@@ -1,4 +1,4 @@
-/// What the operating system knows: sockets and their processes, addresses, and this process.
+/// Queries to the operating system: sockets and their processes, addresses, and this process.
 @NullMarked
 package io.epmesh.node.kernel;
 

@@ -12,7 +12,7 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 
-/// The daemon's log: one line per message on standard error or in a file. No thread waits for it.
+/// The daemon's log: one line per message, on standard error or in a file. Logging never blocks.
 public final class DaemonLog {
     private static final java.util.logging.Logger ROOT = java.util.logging.Logger.getLogger("");
 
@@ -25,13 +25,11 @@ public final class DaemonLog {
     /// Replaces the log manager's handlers. Libraries log only warnings and errors, unless `level`
     /// is TRACE or ALL.
     ///
-    /// @param level lowest level that is written
-    /// @param format of the lines
-    /// @param file where they go; empty: to standard error
+    /// @param file empty: log to standard error
     /// @throws IOException if the file cannot be opened; the message says what to do
     public static void setUp(Logger.Level level, LogFormat format, Optional<Path> file)
             throws IOException {
-        // Not System.err: threads that print there take its lock.
+        // Not System.err: a blocked write would hold its lock, and stall other threads.
         OutputStream out =
                 file.isPresent()
                         ? new LogFile(file.get(), LogFile.MAX_BYTES)
@@ -64,7 +62,7 @@ public final class DaemonLog {
         queues().forEach(LogQueue::flush);
     }
 
-    /// {@return the number of lines dropped because the output did not take them}
+    /// The number of lines dropped because the output was blocked or failed.
     public static long dropped() {
         return queues().mapToLong(LogQueue::dropped).sum();
     }

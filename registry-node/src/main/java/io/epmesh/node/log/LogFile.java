@@ -9,8 +9,8 @@ import java.nio.file.StandardCopyOption;
 
 /// A log file of limited size, with its previous content in `FILE.1`. Owned by the thread `log`.
 ///
-/// A full file is copied and emptied. Renaming it, as the JDK's `FileHandler` does, would lose the
-/// virtual machine's own last words: launchers append standard error to the same file.
+/// A full file is copied and truncated. Launchers append standard error to the same file, so
+/// renaming it, as the JDK's `FileHandler` does, would lose the JVM's crash messages.
 final class LogFile extends OutputStream {
     static final long MAX_BYTES = 8 << 20;
 

@@ -15,12 +15,12 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
 /// Writes the log on its own thread, `log`, because the output may be a pipe that nobody reads, and
-/// threads that log must not wait for it. If the queue is full, lines are dropped and counted, and
-/// the log says so after the queued lines. Thread-safe.
+/// logging must not block. If the queue is full, lines are dropped and counted, and the count is
+/// logged once the queue has drained. Thread-safe.
 final class LogQueue extends Handler {
     static final int MAX_LINES = 8_192;
 
-    /// For all queued lines together: stack traces are long.
+    /// Limits the total size of the queue, since one stack trace can be very long.
     static final long MAX_CHARACTERS = 1 << 20;
 
     /// How long a stopping peer waits for its last lines.
@@ -31,22 +31,20 @@ final class LogQueue extends Handler {
     private final AtomicLong characters = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
 
-    /// How many of `dropped` the log has reported. Owned by the thread `log`.
+    /// Owned by the thread `log`.
     private long reportedDrops;
 
     /// @param onDone called once the line is written or dropped
     private record Line(String text, Runnable onDone) {}
 
-    /// Starts the thread.
-    ///
-    /// @param out owned by that thread
+    /// Starts the thread `log`, which owns `out` from then on.
     LogQueue(OutputStream out, Formatter formatter) {
         this.out = out;
         setFormatter(formatter);
         Thread.ofPlatform().name("log").daemon().start(this::run);
     }
 
-    /// Formats the entry here, since its parameters may change later.
+    /// Formats the entry on the caller's thread, since its parameters may change later.
     @Override
     public void publish(LogRecord entry) {
         if (!isLoggable(entry)) {
@@ -60,7 +58,6 @@ final class LogQueue extends Handler {
         }
     }
 
-    /// The number of lines dropped so far.
     long dropped() {
         return dropped.get();
     }

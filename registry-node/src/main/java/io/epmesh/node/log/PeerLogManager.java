@@ -2,8 +2,8 @@ package io.epmesh.node.log;
 
 import java.util.logging.LogManager;
 
-/// Keeps the log open until the JVM exits. The JDK's own log manager removes all handlers as soon
-/// as a signal arrives, which would lose what a peer logs while it stops.
+/// Keeps the log open until the JVM exits. The JDK's log manager removes all handlers as soon as a
+/// signal arrives, which would lose the messages logged during shutdown.
 public final class PeerLogManager extends LogManager {
     /// Called by the JVM.
     public PeerLogManager() {}

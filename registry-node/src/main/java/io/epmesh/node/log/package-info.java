@@ -1,4 +1,4 @@
-/// The log of a peer: lines on standard error. No thread of the peer waits for the output.
+/// A peer's log, as text or JSON, on standard error or in a file.
 @NullMarked
 package io.epmesh.node.log;
 

@@ -7,31 +7,20 @@ import java.util.Locale;
 /// Names of counters end in `_total`, times are in seconds, sizes in bytes. Each label has a fixed
 /// set of values, so the number of series does not grow with the mesh.
 public final class Exposition {
-    /// The content type of the text.
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final StringBuilder text = new StringBuilder();
     private String name = "";
 
-    /// Starts empty.
     public Exposition() {}
 
-    /// The type of a metric.
     public enum MetricType {
-        /// Only rises, or restarts at 0.
         COUNTER,
-        /// Goes up and down.
         GAUGE,
-        /// Counts values in buckets.
         HISTOGRAM
     }
 
-    /// Starts a metric. Its samples follow.
-    ///
-    /// @param metric its name
-    /// @param type its type
-    /// @param help one sentence
-    /// @return this
+    /// Starts a metric, to which the following samples belong.
     public Exposition metric(String metric, MetricType type, String help) {
         name = metric;
         text.append("# HELP ").append(metric).append(' ').append(escaped(help, false));
@@ -40,21 +29,15 @@ public final class Exposition {
         return this;
     }
 
-    /// Adds a sample of the metric.
-    ///
-    /// @param value the value
     /// @param labels alternating names and values
-    /// @return this
     public Exposition sample(Number value, String... labels) {
         return sample("", value, labels);
     }
 
-    /// Adds a sample of one part of the metric.
+    /// Adds a sample to one series of a histogram.
     ///
-    /// @param suffix of the name, such as `_sum`
-    /// @param value the value
+    /// @param suffix appended to the metric's name, such as `_sum`
     /// @param labels alternating names and values
-    /// @return this
     public Exposition sample(String suffix, Number value, String... labels) {
         text.append(name).append(suffix);
         for (int i = 0; i < labels.length; i += 2) {
@@ -70,7 +53,6 @@ public final class Exposition {
         return quoted ? plain.replace("\"", "\\\"") : plain;
     }
 
-    /// {@return the text so far}
     @Override
     public String toString() {
         return text.toString();

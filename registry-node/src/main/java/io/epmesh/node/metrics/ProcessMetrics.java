@@ -7,11 +7,10 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.lang.management.OperatingSystemMXBean;
 
-/// Memory, time and threads of this process, under the names that Prometheus' own clients use.
+/// Memory, CPU time and threads of this process, under the names that Prometheus' clients use.
 public final class ProcessMetrics {
     private ProcessMetrics() {}
 
-    /// Adds them to `out`.
     public static void write(Exposition out) {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         if (system instanceof com.sun.management.OperatingSystemMXBean extended) {

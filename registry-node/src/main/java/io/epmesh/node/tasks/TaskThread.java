@@ -5,9 +5,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
 
-/// A thread that runs tasks one at a time, now, later or repeatedly, and reports each one that
-/// throws. The JDK's executors leave the exception in a future that nobody reads, and stop
-/// repeating the task. Any thread may submit tasks.
+/// A single-threaded scheduled executor that reports every task that throws. The JDK's executors
+/// leave the exception in a future that nobody reads, and stop repeating the task. Thread-safe.
 public final class TaskThread extends ScheduledThreadPoolExecutor {
     private static final System.Logger LOG = System.getLogger(TaskThread.class.getName());
 
@@ -16,9 +15,8 @@ public final class TaskThread extends ScheduledThreadPoolExecutor {
 
     /// The thread starts with the first task.
     ///
-    /// @param name of the thread
-    /// @param onBug called on that thread with what a task threw. After [#shutdown] it is only
-    ///   logged, because what the task needs may be closed already
+    /// @param onBug receives a task's exception, on that thread. After [#shutdown] the exception is
+    ///   only logged, because the task's resources may already be closed
     public TaskThread(String name, Consumer<Throwable> onBug) {
         super(1, task -> Thread.ofPlatform().name(name).daemon().unstarted(task));
         this.name = name;

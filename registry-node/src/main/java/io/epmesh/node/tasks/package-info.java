@@ -1,4 +1,4 @@
-/// The peer's threads that run one task at a time.
+/// Single-threaded executors that report failed tasks.
 @NullMarked
 package io.epmesh.node.tasks;
 

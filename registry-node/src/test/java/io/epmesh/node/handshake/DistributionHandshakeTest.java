@@ -53,8 +53,8 @@ final class DistributionHandshakeTest {
         }
     }
 
-    /// Asking once threw if the process had no file descriptors left. That stopped a peer that was
-    /// checking orphans, and in time kept it from learning names.
+    /// An exception here, when the process has no file descriptors left, would stop a peer that is
+    /// checking orphans, and keep it from learning names.
     @Test
     void ask_outOfSockets_isNoVerdictOnTheNode() throws Exception {
         InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 1);

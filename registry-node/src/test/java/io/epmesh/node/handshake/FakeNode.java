@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// A listening socket that reads one greeting, sends the answer of a test, and waits for the end.
+/// A listening socket that reads one `send_name`, sends the test's answer, and waits for EOF.
 final class FakeNode implements AutoCloseable {
     private final ServerSocket server;
     private final CompletableFuture<byte[]> sendName = new CompletableFuture<>();
@@ -40,12 +40,12 @@ final class FakeNode implements AutoCloseable {
         return (InetSocketAddress) server.getLocalSocketAddress();
     }
 
-    /// The greeting without its length.
+    /// The received `send_name`, without its length.
     byte[] sendName() throws Exception {
         return sendName.get(60, TimeUnit.SECONDS);
     }
 
-    /// Whether the client closed without sending a byte more than its greeting.
+    /// Whether the client closed without sending anything after `send_name`.
     boolean hungUp() throws Exception {
         return hungUp.get(60, TimeUnit.SECONDS);
     }

@@ -12,8 +12,8 @@ import java.util.logging.LogRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Tests a log whose output nobody reads. Threads once wrote it themselves: Ctrl-S in a terminal or
-/// a hanging log driver stopped them, and other hosts showed the peer as orphaned.
+/// Tests a log whose output nobody reads. If threads wrote it themselves, Ctrl-S in a terminal or a
+/// hanging log driver would block them, and other hosts would show the peer as orphaned.
 @Timeout(60)
 class LogQueueTest {
     private final Pipe pipe = new Pipe();
