@@ -97,23 +97,16 @@ public record HostFacts(
                 : Path.of(home, ".local", "state", "epmesh");
     }
 
+    /// Skips lines without a valid address, as the resolver does.
     static Map<String, List<InetAddress>> addressesByName(List<String> hostsFile) {
         Map<String, List<InetAddress>> byName = new HashMap<>();
         for (String[] words : words(hostsFile).toList()) {
-            Optional<InetAddress> address = literal(words[0]);
+            Optional<InetAddress> address = Syntax.literal(words[0]);
             for (int i = 1; i < words.length && address.isPresent(); i++) {
                 byName.computeIfAbsent(words[i], _ -> new ArrayList<>()).add(address.get());
             }
         }
         return byName;
-    }
-
-    private static Optional<InetAddress> literal(String text) {
-        try {
-            return Syntax.literal(text);
-        } catch (IllegalArgumentException e) {
-            return Optional.empty(); // the resolver ignores such a line
-        }
     }
 
     private static Stream<String[]> words(List<String> lines) {

@@ -63,7 +63,7 @@ public final class Operator {
         return new IOException("operator-file: %s: %s".formatted(file, why));
     }
 
-    /// Whether a client may write. The comparison takes constant time.
+    /// Whether a client may write. All wrong tokens take the same time to reject.
     ///
     /// @param presented the client's token; empty if it has none
     public boolean admits(String presented) {

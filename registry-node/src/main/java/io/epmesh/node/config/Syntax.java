@@ -38,17 +38,12 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     static final Syntax<Boolean> BOOLEAN = new Syntax<>("true or false", Syntax::bool);
 
     static final Syntax<InetAddress> ADDRESS =
-            new Syntax<>(
-                    "an IPv4 or IPv6 address of this host",
-                    text -> literal(text).filter(address -> !isUnbindable(address)));
+            new Syntax<>("an IPv4 or IPv6 address of this host", Syntax::bindable);
 
     static final Syntax<List<InetAddress>> ADDRESSES =
             new Syntax<>(
                     "all, or IPv4 and IPv6 addresses separated by commas",
-                    text ->
-                            text.equals(ALL)
-                                    ? Optional.of(List.of())
-                                    : list(text, Syntax::literal));
+                    emptyOr(ALL, text -> list(text, Syntax::literal)));
 
     static final Syntax<Allowed> LOOKUPS_ALLOWED =
             new Syntax<>(
@@ -70,8 +65,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
             new Syntax<>(
                     "at most one IPv4 and one IPv6 address, separated by a comma",
                     text ->
-                            list(text, Syntax::literal)
-                                    .filter(l -> l.stream().noneMatch(Syntax::isUnbindable))
+                            list(text, Syntax::bindable)
                                     .filter(l -> distinctFamilies(l) == l.size()));
 
     static final Syntax<List<String>> HOST_NAMES =
@@ -104,34 +98,27 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     public static final Syntax<List<Path>> FILE =
             new Syntax<>(
                     "a file, or none",
-                    text ->
-                            text.equals(NONE)
-                                    ? Optional.of(List.of())
-                                    : Optional.of(text)
+                    emptyOr(
+                            NONE,
+                            text ->
+                                    Optional.of(text)
                                             .filter(t -> !t.isEmpty())
-                                            .map(t -> List.of(Path.of(t).toAbsolutePath())));
+                                            .map(t -> List.of(Path.of(t).toAbsolutePath()))));
 
     /// A loopback address with a port, or an empty list for `off`.
     public static final Syntax<List<InetSocketAddress>> LOOPBACK_PORT =
             new Syntax<>(
-                    "off, or ADDRESS:PORT with a loopback address",
-                    text -> text.equals(OFF) ? Optional.of(List.of()) : loopback(text));
+                    "off, or ADDRESS:PORT with a loopback address", emptyOr(OFF, Syntax::loopback));
 
     static final Syntax<List<InetSocketAddress>> METRICS =
             new Syntax<>(
                     "off, or ADDRESS:PORT such as 10.0.0.5:4374, 0.0.0.0:4374 or [::]:4374",
-                    text ->
-                            text.equals(OFF)
-                                    ? Optional.of(List.of())
-                                    : listenAddress(text).map(List::of));
+                    emptyOr(OFF, text -> listenAddress(text).map(List::of)));
 
     static final Syntax<List<StaticPort>> STATIC_PORTS =
             new Syntax<>(
                     "none, PORT, or a list of GLOB=PORT separated by commas, ports 1..65535",
-                    text ->
-                            text.equals(NONE)
-                                    ? Optional.of(List.of())
-                                    : list(text, Syntax::staticPort));
+                    emptyOr(NONE, text -> list(text, Syntax::staticPort)));
 
     static final Syntax<RelayMode> RELAY_MODE =
             new Syntax<>(
@@ -151,10 +138,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     static final Syntax<List<String>> MESH_HOST =
             new Syntax<>(
                     "none, or SHORT[,DOTTED]: a host part without a dot, then one with a dot",
-                    text ->
-                            text.equals(NONE)
-                                    ? Optional.of(List.of())
-                                    : list(text, Syntax::hostPart).filter(Syntax::isMeshHost));
+                    emptyOr(NONE, text -> list(text, Syntax::hostPart).filter(Syntax::isMeshHost)));
 
     static final Syntax<Level> LEVEL =
             new Syntax<>(
@@ -169,6 +153,12 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     private static final Pattern TIME_TEXT = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
     private static final Pattern HOST_PORT =
             Pattern.compile("(?:\\[([^\\]]*)\\]|([^:\\[\\]]+))(?::([0-9]+))?");
+
+    /// A reader that returns an empty list for `keyword`, and passes other text to `reader`.
+    private static <E> Function<String, Optional<List<E>>> emptyOr(
+            String keyword, Function<String, Optional<List<E>>> reader) {
+        return text -> text.equals(keyword) ? Optional.of(List.of()) : reader.apply(text);
+    }
 
     private static Optional<Boolean> bool(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
@@ -192,29 +182,22 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
 
     static Syntax<List<JoinTarget>> join(int gossipPort, Optional<Path> passwordFile) {
         int defaultPort = gossipPort == 0 ? Configuration.GOSSIP_PORT : gossipPort;
+        Function<String, Optional<JoinTarget>> target =
+                item ->
+                        discoveryTarget(item, passwordFile)
+                                .or(() -> addressTarget(item, defaultPort));
         return new Syntax<>(
                 "none, or HOST[:PORT], dns:NAME[:PORT], srv:NAME, file:/DIRECTORY,"
                         + " jdbc:postgresql://HOST[:PORT]/DATABASE[?user=NAME] or"
                         + " multicast[:PORT], separated by commas",
-                text ->
-                        text.equals(NONE)
-                                ? Optional.of(List.of())
-                                : list(
-                                        text,
-                                        item ->
-                                                discoveryTarget(item, passwordFile)
-                                                        .or(() ->
-                                                                addressTarget(item, defaultPort))));
+                emptyOr(NONE, text -> list(text, target)));
     }
 
     /// The syntax of `gossip-advertise`. A `gossipPort` of 0 stands for the port that gets bound.
     static Syntax<List<InetSocketAddress>> gossipAdvertise(int gossipPort) {
         return new Syntax<>(
                 "gossip-address, or ADDRESS[:PORT] where other peers can connect",
-                text ->
-                        text.equals(GOSSIP_ADDRESS)
-                                ? Optional.of(List.of())
-                                : advertisedAddress(text, gossipPort).map(List::of));
+                emptyOr(GOSSIP_ADDRESS, text -> advertisedAddress(text, gossipPort).map(List::of)));
     }
 
     Optional<T> read(String text) {
@@ -236,9 +219,13 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     /// rejected.
     static Optional<InetAddress> literal(String text) {
         boolean isDottedQuad = text.chars().filter(c -> c == '.').count() == 3;
-        return isDottedQuad || text.indexOf(':') >= 0
-                ? Optional.of(InetAddress.ofLiteral(text))
-                : Optional.empty();
+        try {
+            return isDottedQuad || text.indexOf(':') >= 0
+                    ? Optional.of(InetAddress.ofLiteral(text))
+                    : Optional.empty();
+        } catch (IllegalArgumentException notAnAddress) {
+            return Optional.empty();
+        }
     }
 
     private static <E> Optional<List<E>> list(String text, Function<String, Optional<E>> item) {
@@ -251,10 +238,6 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
             items.add(read.get());
         }
         return Optional.of(List.copyOf(items));
-    }
-
-    private static boolean isUnbindable(InetAddress address) {
-        return address.isAnyLocalAddress() || address.isMulticastAddress();
     }
 
     private static long distinctFamilies(List<InetAddress> addresses) {
@@ -305,7 +288,8 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     }
 
     private static Optional<InetSocketAddress> advertisedAddress(String text, int defaultPort) {
-        Optional<InetAddress> bare = text.startsWith("[") ? Optional.empty() : literalOnly(text);
+        // An IPv6 address needs no brackets if no port follows.
+        Optional<InetAddress> bare = text.startsWith("[") ? Optional.empty() : bindable(text);
         Matcher matcher = HOST_PORT.matcher(text);
         if (bare.isPresent() || !matcher.matches()) {
             return bare.map(address -> new InetSocketAddress(address, defaultPort));
@@ -313,18 +297,11 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
         String host = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
         Optional<Integer> port =
                 matcher.group(3) == null ? Optional.of(defaultPort) : port(matcher.group(3), 1);
-        return literal(host)
-                .filter(address -> !isUnbindable(address))
-                .flatMap(address -> port.map(p -> new InetSocketAddress(address, p)));
+        return bindable(host).flatMap(address -> port.map(p -> new InetSocketAddress(address, p)));
     }
 
-    /// An IPv6 address needs no brackets if no port follows.
-    private static Optional<InetAddress> literalOnly(String text) {
-        try {
-            return literal(text).filter(address -> !isUnbindable(address));
-        } catch (IllegalArgumentException notAnAddress) {
-            return Optional.empty();
-        }
+    private static Optional<InetAddress> bindable(String text) {
+        return literal(text).filter(it -> !it.isAnyLocalAddress() && !it.isMulticastAddress());
     }
 
     /// Parses `srv:`, `file:` and `jdbc:` targets. `srv:4370` and `file:4370` do not match, because
