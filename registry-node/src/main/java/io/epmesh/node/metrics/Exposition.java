@@ -29,6 +29,8 @@ public final class Exposition {
         return this;
     }
 
+    /// Adds a sample to the current metric.
+    ///
     /// @param labels alternating names and values
     public Exposition sample(Number value, String... labels) {
         return sample("", value, labels);
