@@ -53,9 +53,9 @@ final class DnsServer implements AutoCloseable {
     /// Opens the port.
     ///
     /// @param wanted port 0 takes any free one
-    /// @param resolver called once, for the first query
-    DnsServer(InetSocketAddress wanted, Supplier<Resolver> resolver) throws IOException {
-        handler = new QueryHandler(resolver);
+    /// @param responder called once, for the first query
+    DnsServer(InetSocketAddress wanted, Supplier<Responder> responder) throws IOException {
+        handler = new QueryHandler(responder);
         address = bind(wanted);
     }
 

@@ -50,7 +50,7 @@ final class Forwarder {
     private record Question(String bytesAfterId, Query.Transport transport) {}
 
     private final Supplier<List<InetSocketAddress>> servers;
-    private final Cache<Question, CompletableFuture<Outcome>> slow = Resolver.shortMemory();
+    private final Cache<Question, CompletableFuture<Outcome>> slow = Responder.shortMemory();
 
     /// @param servers as they are now; may block
     Forwarder(Supplier<List<InetSocketAddress>> servers) {

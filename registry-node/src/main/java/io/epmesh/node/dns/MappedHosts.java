@@ -20,7 +20,7 @@ final class MappedHosts {
 
     private final HostAliases aliases;
     private final int epmdPort;
-    private final Cache<HostRoute.Mapped, Boolean> direct = Resolver.shortMemory();
+    private final Cache<HostRoute.Mapped, Boolean> direct = Responder.shortMemory();
 
     /// @param epmdPort of all hosts
     MappedHosts(HostAliases aliases, int epmdPort) {

@@ -54,7 +54,7 @@ public final class PeerDns implements AutoCloseable {
                 listen(
                         configuration,
                         () ->
-                                new Resolver(
+                                new Responder(
                                         mesh,
                                         this::selection,
                                         new Forwarder(() -> systemServers(configuration)),
@@ -63,13 +63,13 @@ public final class PeerDns implements AutoCloseable {
     }
 
     private static Optional<DnsServer> listen(
-            Configuration configuration, Supplier<Resolver> resolver) throws IOException {
+            Configuration configuration, Supplier<Responder> responder) throws IOException {
         if (configuration.dns().isEmpty()) {
             return Optional.empty();
         }
         InetSocketAddress address = configuration.dns().get();
         try {
-            return Optional.of(new DnsServer(address, resolver));
+            return Optional.of(new DnsServer(address, responder));
         } catch (IOException e) {
             String sentence =
                     "dns: cannot listen on %s: %s (expected: a free port, or dns = off)"

@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
 final class QueryHandler extends SimpleChannelInboundHandler<Object> {
     private static final System.Logger LOG = System.getLogger(QueryHandler.class.getName());
 
-    private final Supplier<Resolver> resolvers;
+    private final Supplier<Responder> responders;
     private final AtomicLong queries = new AtomicLong();
     private final AtomicLong malformed = new AtomicLong();
 
     /// Null until the first query.
-    private @Nullable Resolver resolver;
+    private @Nullable Responder responder;
 
-    QueryHandler(Supplier<Resolver> resolvers) {
-        this.resolvers = resolvers;
+    QueryHandler(Supplier<Responder> responders) {
+        this.responders = responders;
     }
 
     DnsStatistics statistics() {
@@ -69,10 +69,10 @@ final class QueryHandler extends SimpleChannelInboundHandler<Object> {
             return;
         }
         queries.incrementAndGet();
-        if (resolver == null) {
-            resolver = resolvers.get();
+        if (responder == null) {
+            responder = responders.get();
         }
-        CompletableFuture<Optional<ByteBuf>> response = resolver.resolve(query.get(), transport);
+        CompletableFuture<Optional<ByteBuf>> response = responder.respond(query.get(), transport);
         if (response.isDone()) {
             response.join()
                     .map(addressed)

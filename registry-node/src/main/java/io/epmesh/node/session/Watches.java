@@ -16,12 +16,12 @@ final class Watches {
 
     private final ChangeNotifier notifier;
     private final SessionOutput output;
-    private final Map<Long, Told> watches = new LinkedHashMap<>();
+    private final Map<Long, Subscription> watches = new LinkedHashMap<>();
 
     /// A single object, as the notifier compares identities.
     private final Runnable tellAll = this::tellAll;
 
-    private static final class Told {
+    private static final class Subscription {
         /// The next message; empty while the client knows all, but never the first time.
         private final Supplier<Optional<Answer>> watch;
 
@@ -30,7 +30,7 @@ final class Watches {
 
         private boolean telling;
 
-        Told(Supplier<Optional<Answer>> watch, Frame request) {
+        Subscription(Supplier<Optional<Answer>> watch, Frame request) {
             this.watch = watch;
             this.request = request;
         }
@@ -56,7 +56,7 @@ final class Watches {
                             .formatted(frame.request()));
         }
         Frame header = new Frame(frame.type(), frame.request(), ByteBuffer.allocate(0));
-        watches.put(frame.request(), new Told(watch, header));
+        watches.put(frame.request(), new Subscription(watch, header));
         notifier.add(tellAll, loop);
         tell(frame.request());
     }
@@ -81,10 +81,11 @@ final class Watches {
 
     /// Sends a watch's news until there are none.
     private void tell(long request) {
-        Told told = watches.get(request);
-        if (told != null && !told.telling) {
-            told.telling = true;
-            output.send(told.request, told.watch, () -> told.telling = false);
+        Subscription subscription = watches.get(request);
+        if (subscription != null && !subscription.telling) {
+            subscription.telling = true;
+            output.send(
+                    subscription.request, subscription.watch, () -> subscription.telling = false);
         }
     }
 }

@@ -214,7 +214,7 @@ class DnsServerTest {
     @Test
     void mutatedQueries_areDroppedOrAnswered() {
         mapMany(3);
-        Resolver resolver = resolver(view.publish(), List.of());
+        Responder responder = responder(view.publish(), List.of());
         Random random = new Random(29);
         List<String> seeds =
                 List.of(
@@ -232,7 +232,7 @@ class DnsServerTest {
             Optional<Query> query = DnsCodec.decode(bytes);
             if (query.isPresent()) {
                 ByteBuf response =
-                        resolver.resolve(query.get(), Query.Transport.UDP).join().orElseThrow();
+                        responder.respond(query.get(), Query.Transport.UDP).join().orElseThrow();
                 assertThat(DnsCodec.isResponse(response, query.get())).isTrue();
                 answered++;
             }
@@ -247,11 +247,11 @@ class DnsServerTest {
     }
 
     private DnsServer serve(FakeView of, List<InetSocketAddress> servers) throws IOException {
-        return new DnsServer(ANY_PORT, () -> resolver(of, servers));
+        return new DnsServer(ANY_PORT, () -> responder(of, servers));
     }
 
-    private Resolver resolver(FakeView of, List<InetSocketAddress> servers) {
-        return new Resolver(
+    private Responder responder(FakeView of, List<InetSocketAddress> servers) {
+        return new Responder(
                 of,
                 () -> HostsKeeper.State.of(listed).selection(),
                 new Forwarder(() -> servers),

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /// A node that has this peer as its name server no longer follows `/etc/resolv.conf`. So its
 /// queries outside [MeshZone] go to the servers that the file names now, and the mesh only fills in
 /// hosts that those do not know. A refusal makes the node ask the system's servers itself.
-final class Resolver {
+final class Responder {
     /// Queries that may wait for the network at a time. Further ones are refused.
     static final int MAX_WAITING = 128;
 
@@ -42,7 +42,7 @@ final class Resolver {
     private record Own(Supplier<Answer> answer, boolean mayBlock) {}
 
     /// @param hosts what the system's resolver has said about the hosts of the mesh
-    Resolver(
+    Responder(
             PeerDns.View mesh,
             Supplier<HostsSelection.Result> hosts,
             Forwarder system,
@@ -65,7 +65,7 @@ final class Resolver {
 
     /// Returns the response; none if the system's servers are silent, so that the client reports a
     /// timeout as it would without this peer. A stage that fails reports a bug.
-    CompletableFuture<Optional<ByteBuf>> resolve(Query query, Query.Transport transport) {
+    CompletableFuture<Optional<ByteBuf>> respond(Query query, Query.Transport transport) {
         if (!query.isStandard()) {
             return now(query, Answer.REFUSED, transport);
         }
