@@ -1,8 +1,8 @@
 package io.epmesh.node;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.log.DaemonLog;
 import io.epmesh.node.mesh.Mesh;
-import io.epmesh.node.naming.WriteResult;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -46,7 +46,7 @@ final class Lifetime {
         var _ = exitCode.completeOnTimeout(0, LEAVE_SECONDS, TimeUnit.SECONDS);
         mesh.leave()
                 .thenAccept(result -> {
-                    if (!(result instanceof WriteResult.Done)) {
+                    if (!(result instanceof WriteOutcome.Done)) {
                         LOG.log(Level.WARNING, "leave-on-stop: could not leave: {0}", result);
                     }
                 });

@@ -7,12 +7,12 @@ import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.local.Nodes;
 import io.epmesh.node.naming.NameUpdate;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
-import io.epmesh.node.naming.WriteResult;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import io.epmesh.node.session.RegisteringClient;
@@ -80,7 +80,7 @@ class DaemonTest {
             assertThat(lookup("a@here")).hasValue(9001);
             assertThat(namesHere(session)).extracting(NodeEntry::port).containsExactly(9001);
             assertThat(session.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
-                    .isEqualTo(new WriteResult.Done());
+                    .isEqualTo(new WriteOutcome.Done());
             assertThat(lookup("d@elsewhere")).hasValue(8001);
             assertThat(session.status().converged()).isTrue();
             // The ports that were bound; the configuration asked for any free ones.
@@ -93,7 +93,7 @@ class DaemonTest {
             assertThat(get("/api/v1/nodes/nobody@here")).isEqualTo(404);
             assertThat(epmd().kill()).isEqualTo(new EpmdResult.LivingNodes());
 
-            assertThat(session.leave()).isEqualTo(new WriteResult.Done());
+            assertThat(session.leave()).isEqualTo(new WriteOutcome.Done());
         }
         peer.orElseThrow().awaitEnd();
         assertThat(epmd().names()).isInstanceOf(EpmdResult.Unavailable.class);
@@ -251,10 +251,10 @@ class DaemonTest {
                 MeshClient operator =
                         MeshClient.connect("127.0.0.1", epmdPort, TIMEOUT, "0123456789abcdef")) {
             assertThat(anybody.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
-                    .isInstanceOf(WriteResult.Refused.class);
+                    .isInstanceOf(WriteOutcome.Refused.class);
             assertThat(anybody.mappings()).isEmpty();
             assertThat(operator.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
-                    .isEqualTo(new WriteResult.Done());
+                    .isEqualTo(new WriteOutcome.Done());
             assertThat(anybody.mappings()).hasSize(1);
         }
     }
@@ -269,7 +269,7 @@ class DaemonTest {
         assertThat(epmd().names()).isInstanceOf(EpmdResult.Listed.class);
         try (MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, TIMEOUT)) {
             assertThat(session.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
-                    .isInstanceOf(WriteResult.Refused.class);
+                    .isInstanceOf(WriteOutcome.Refused.class);
         }
     }
 

@@ -246,10 +246,11 @@ public final class MeshCuts implements AutoCloseable {
             case Decision.Refused(String reason) -> refused(reason);
             case Decision.Write(List<MappingChange> none, List<Remark> remarks)
                     when none.isEmpty() ->
-                    CompletableFuture.completedFuture(new CutResult.Done(remarks));
+                    CompletableFuture.completedFuture(CutResult.done(remarks));
             case Decision.Write(List<MappingChange> changes, List<Remark> remarks) ->
                     writeFrom(0, changes)
-                            .thenApplyAsync(outcome -> result(outcome, remarks), this::runAnyway);
+                            .thenApplyAsync(
+                                    outcome -> new CutResult(outcome, remarks), this::runAnyway);
         };
     }
 
@@ -275,16 +276,8 @@ public final class MeshCuts implements AutoCloseable {
                                 .formatted(done, all, reason)));
     }
 
-    private static CutResult result(WriteOutcome outcome, List<Remark> remarks) {
-        return switch (outcome) {
-            case WriteOutcome.Done _ -> new CutResult.Done(remarks);
-            case WriteOutcome.Refused(String reason) -> new CutResult.Refused(reason);
-            case WriteOutcome.Unknown(String reason) -> new CutResult.Unknown(reason);
-        };
-    }
-
     private static CompletionStage<CutResult> refused(String reason) {
-        return CompletableFuture.completedFuture(new CutResult.Refused(reason));
+        return CompletableFuture.completedFuture(CutResult.refused(reason));
     }
 
     /// Orders in progress are still answered; later ones are refused.

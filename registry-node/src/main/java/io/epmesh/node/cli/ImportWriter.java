@@ -1,8 +1,8 @@
 package io.epmesh.node.cli;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.cli.MappingFile.Row;
 import io.epmesh.node.config.ConfigurationException;
-import io.epmesh.node.naming.WriteResult;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import java.util.List;
@@ -52,12 +52,12 @@ final class ImportWriter {
             for (Row row = waiting.poll(); row != null; row = waiting.poll()) {
                 client.extendDeadline();
                 switch (client.importMapping(row.request())) {
-                    case WriteResult.Done _ -> written.incrementAndGet();
-                    case WriteResult.Refused(String reason) ->
+                    case WriteOutcome.Done _ -> written.incrementAndGet();
+                    case WriteOutcome.Refused(String reason) ->
                             stop(
                                     ExitCode.NO,
                                     "line %s: refused: %s".formatted(row.place(), reason));
-                    case WriteResult.Unknown(String reason) ->
+                    case WriteOutcome.Unknown(String reason) ->
                             stop(
                                     ExitCode.NO_PEER,
                                     "line %s: outcome unknown: %s".formatted(row.place(), reason));

@@ -1,6 +1,6 @@
 package io.epmesh.node.cli;
 
-import io.epmesh.node.naming.WriteResult;
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.session.MeshClient;
 import java.io.IOException;
 
@@ -22,9 +22,9 @@ final class LeaveCommand implements Command {
     }
 
     /// Waits until the peer has closed its port: an epmd started earlier finds it taken, and exits.
-    private static WriteResult leave(MeshClient client) {
-        WriteResult result = client.leave();
-        if (result instanceof WriteResult.Done) {
+    private static WriteOutcome leave(MeshClient client) {
+        WriteOutcome result = client.leave();
+        if (result instanceof WriteOutcome.Done) {
             client.awaitEnd();
         }
         return result;

@@ -1,5 +1,6 @@
 package io.epmesh.node.cli;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Operator;
@@ -11,7 +12,6 @@ import io.epmesh.node.cuts.CutResult.Remark;
 import io.epmesh.node.http.CableJson;
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.kernel.OwnAddresses;
-import io.epmesh.node.naming.WriteResult;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import java.io.IOException;
@@ -97,23 +97,23 @@ final class PeerOptions {
     }
 
     /// Asks the peer to write, and prints the outcome.
-    int write(String done, Function<MeshClient, WriteResult> write) throws IOException {
+    int write(String done, Function<MeshClient, WriteOutcome> write) throws IOException {
         return write(_ -> done, write);
     }
 
     /// @param done what to print on success
-    int write(Function<MeshClient, String> done, Function<MeshClient, WriteResult> write)
+    int write(Function<MeshClient, String> done, Function<MeshClient, WriteOutcome> write)
             throws IOException {
         return converse(
                 this::connectToWrite,
                 client ->
                         switch (write.apply(client)) {
-                            case WriteResult.Done _ -> {
+                            case WriteOutcome.Done _ -> {
                                 done(done.apply(client));
                                 yield ExitCode.OK;
                             }
-                            case WriteResult.Refused(String reason) -> refused(reason);
-                            case WriteResult.Unknown(String reason) -> unknown(reason);
+                            case WriteOutcome.Refused(String reason) -> refused(reason);
+                            case WriteOutcome.Unknown(String reason) -> unknown(reason);
                         });
     }
 
@@ -121,15 +121,17 @@ final class PeerOptions {
     int order(String done, Function<MeshClient, CutResult> order) throws IOException {
         return converse(
                 this::connectToWrite,
-                client ->
-                        switch (order.apply(client)) {
-                            case CutResult.Done(List<Remark> remarks) -> {
-                                ordered(done, remarks);
-                                yield remarks.isEmpty() ? ExitCode.OK : ExitCode.NO;
-                            }
-                            case CutResult.Refused(String reason) -> refused(reason);
-                            case CutResult.Unknown(String reason) -> unknown(reason);
-                        });
+                client -> {
+                    CutResult result = order.apply(client);
+                    return switch (result.outcome()) {
+                        case WriteOutcome.Done _ -> {
+                            ordered(done, result.remarks());
+                            yield result.remarks().isEmpty() ? ExitCode.OK : ExitCode.NO;
+                        }
+                        case WriteOutcome.Refused(String reason) -> refused(reason);
+                        case WriteOutcome.Unknown(String reason) -> unknown(reason);
+                    };
+                });
     }
 
     private void ordered(String done, List<Remark> remarks) throws IOException {

@@ -1,34 +1,30 @@
 package io.epmesh.node.cuts;
 
+import io.epmesh.gossip.WriteOutcome;
 import java.util.List;
 
-/// The result of an order for cables. It always says whether the order may have taken effect.
-public sealed interface CutResult {
-    /// The order was carried out.
-    ///
-    /// @param remarks what the order does not do yet
-    record Done(List<Remark> remarks) implements CutResult {
-        /// Copies the list.
-        public Done {
-            remarks = List.copyOf(remarks);
-        }
+/// The result of an order for cables.
+///
+/// @param outcome whether the order was written, was not, or may have been
+/// @param remarks what a written order does not do yet; empty for the other outcomes
+public record CutResult(WriteOutcome outcome, List<Remark> remarks) {
+    public CutResult {
+        remarks = outcome instanceof WriteOutcome.Done ? List.copyOf(remarks) : List.of();
     }
 
-    /// Nothing was changed.
-    ///
-    /// @param reason one sentence with the value and the expectation
-    record Refused(String reason) implements CutResult {}
+    public static CutResult done(List<Remark> remarks) {
+        return new CutResult(new WriteOutcome.Done(), remarks);
+    }
 
-    /// The order may have been carried out, or may still be.
-    ///
-    /// @param reason one sentence: what was waited for
-    record Unknown(String reason) implements CutResult {}
+    public static CutResult refused(String reason) {
+        return new CutResult(new WriteOutcome.Refused(reason), List.of());
+    }
 
     /// What the order does not do yet.
     ///
     /// @param one a side; or the cable's source, or the silent peer
     /// @param other the other side; or the cable's target, or empty
-    record Remark(Kind kind, String one, String other) {
+    public record Remark(Kind kind, String one, String other) {
         /// What a remark is about.
         public enum Kind {
             /// There is no cable between the two sides now.

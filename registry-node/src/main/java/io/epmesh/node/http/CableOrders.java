@@ -1,5 +1,6 @@
 package io.epmesh.node.http;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.cuts.CutSides;
@@ -82,11 +83,11 @@ record CableOrders(Mesh mesh) {
     }
 
     private static Reply reply(CutResult result) {
-        return switch (result) {
-            case CutResult.Done(var remarks) -> Reply.ok(out -> CableJson.done(out, remarks));
-            case CutResult.Refused(String reason) ->
+        return switch (result.outcome()) {
+            case WriteOutcome.Done _ -> Reply.ok(out -> CableJson.done(out, result.remarks()));
+            case WriteOutcome.Refused(String reason) ->
                     Reply.error(HttpResponseStatus.CONFLICT, reason);
-            case CutResult.Unknown(String reason) -> Reply.unknown(reason);
+            case WriteOutcome.Unknown(String reason) -> Reply.unknown(reason);
         };
     }
 }

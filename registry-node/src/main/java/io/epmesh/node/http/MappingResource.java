@@ -1,11 +1,11 @@
 package io.epmesh.node.http;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.MappingChanges;
 import io.epmesh.node.naming.MappingEntry;
 import io.epmesh.node.naming.MappingRequest;
-import io.epmesh.node.naming.WriteResult;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
@@ -74,7 +74,7 @@ final class MappingResource {
 
     /// Waits for earlier writes of the name, so that none comes between a check and its write.
     private CompletionStage<Reply> inTurn(
-            FullName node, Precondition condition, Supplier<CompletionStage<WriteResult>> write) {
+            FullName node, Precondition condition, Supplier<CompletionStage<WriteOutcome>> write) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         return Objects.requireNonNullElse(newest.put(node, ended), IDLE)
                 .thenComposeAsync(_ -> checked(node, condition, write), WRITER)
@@ -85,7 +85,7 @@ final class MappingResource {
     }
 
     private CompletionStage<Reply> checked(
-            FullName node, Precondition condition, Supplier<CompletionStage<WriteResult>> write) {
+            FullName node, Precondition condition, Supplier<CompletionStage<WriteOutcome>> write) {
         Optional<String> objection = condition.objection(find(node).isPresent());
         if (objection.isPresent()) {
             String text = "the mapping of %s %s".formatted(node, objection.get());
@@ -103,13 +103,13 @@ final class MappingResource {
         return FullName.parse(path.substring(PREFIX.length()));
     }
 
-    private static Reply reply(WriteResult result) {
+    private static Reply reply(WriteOutcome result) {
         return switch (result) {
-            case WriteResult.Done _ ->
+            case WriteOutcome.Done _ ->
                     Reply.ok(out -> MeshJson.texts(out, Map.of("result", "done")));
-            case WriteResult.Refused(String reason) ->
+            case WriteOutcome.Refused(String reason) ->
                     Reply.error(HttpResponseStatus.CONFLICT, reason);
-            case WriteResult.Unknown(String reason) -> Reply.unknown(reason);
+            case WriteOutcome.Unknown(String reason) -> Reply.unknown(reason);
         };
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.node.mesh;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.cuts.CableList;
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.CutResult;
@@ -11,7 +12,6 @@ import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.PeerEntry;
 import io.epmesh.node.naming.Scope;
-import io.epmesh.node.naming.WriteResult;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -77,13 +77,13 @@ public interface Mesh {
     /// to now.
     ///
     /// @return the outcome
-    CompletionStage<WriteResult> addMapping(MappingRequest request);
+    CompletionStage<WriteOutcome> addMapping(MappingRequest request);
 
-    /// Removes a mapping. If there is none, that is [WriteResult.Done] too.
+    /// Removes a mapping. If there is none, that is [WriteOutcome.Done] too.
     ///
     /// @param node a valid full node name
     /// @return the outcome
-    CompletionStage<WriteResult> removeMapping(String node);
+    CompletionStage<WriteOutcome> removeMapping(String node);
 
     /// {@return the orders for cables, and the cables of all peers, within about 1 s}
     CompletionStage<CableList> cables();
@@ -104,10 +104,10 @@ public interface Mesh {
     ///
     /// @param peer its id, a unique prefix of it, or one of its host names
     /// @return the outcome
-    CompletionStage<WriteResult> forget(String peer);
+    CompletionStage<WriteOutcome> forget(String peer);
 
     /// Tells the mesh that this peer leaves, withdraws its names and then stops the daemon.
     ///
     /// @return the outcome, before the daemon stops
-    CompletionStage<WriteResult> leave();
+    CompletionStage<WriteOutcome> leave();
 }

@@ -26,7 +26,6 @@ import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.node.naming.PeerEntry;
 import io.epmesh.node.naming.Scope;
 import io.epmesh.node.naming.Walk;
-import io.epmesh.node.naming.WriteResult;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -186,7 +185,7 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<WriteResult> addMapping(MappingRequest request) {
+    public CompletionStage<WriteOutcome> addMapping(MappingRequest request) {
         return CompletableFuture.supplyAsync(
                         () -> request.address().or(() -> address(request.node(), request.host())),
                         self.resolver())
@@ -194,7 +193,7 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<WriteResult> removeMapping(String node) {
+    public CompletionStage<WriteOutcome> removeMapping(String node) {
         return write(MappingChanges.remove(FullName.parse(node), table()));
     }
 
@@ -214,7 +213,7 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<WriteResult> forget(String peer) {
+    public CompletionStage<WriteOutcome> forget(String peer) {
         Map<PeerId, RememberedMember> absent = new HashMap<>();
         published.absent().get().stream()
                 .filter(it -> isMeant(it.id(), Optional.of(it.description()), peer))
@@ -230,7 +229,7 @@ public final class ReplicatedMesh implements Mesh {
                         .toList();
         if (meant.size() != 1) {
             return CompletableFuture.completedFuture(
-                    new WriteResult.Refused(
+                    new WriteOutcome.Refused(
                             meant.isEmpty()
                                     ? "peer '%s' is not known here".formatted(peer)
                                     : "peer '%s' is ambiguous, it matches %s. Give the full id"
@@ -238,26 +237,25 @@ public final class ReplicatedMesh implements Mesh {
         }
         if (meant.getFirst().equals(table().snapshot().self())) {
             return CompletableFuture.completedFuture(
-                    new WriteResult.Refused(
+                    new WriteOutcome.Refused(
                             "peer '%s' is this one. To remove it from the mesh, run `epmesh leave`"
                                     .formatted(peer)));
         }
         return Optional.ofNullable(absent.get(meant.getFirst()))
                 .map(it ->
                         gossip.get().forget(it.id(), it.incarnation(), it.description().encode()))
-                .orElseGet(() -> gossip.get().forget(meant.getFirst()))
-                .thenApply(ReplicatedMesh::result);
+                .orElseGet(() -> gossip.get().forget(meant.getFirst()));
     }
 
     @Override
-    public CompletionStage<WriteResult> leave() {
+    public CompletionStage<WriteOutcome> leave() {
         return gossip.get()
                 .leave()
                 .thenApply(outcome -> {
                     if (outcome instanceof WriteOutcome.Done) {
                         self.stop().run();
                     }
-                    return result(outcome);
+                    return outcome;
                 });
     }
 
@@ -341,12 +339,12 @@ public final class ReplicatedMesh implements Mesh {
         }
     }
 
-    private CompletionStage<WriteResult> put(MappingRequest request, Optional<String> address) {
+    private CompletionStage<WriteOutcome> put(MappingRequest request, Optional<String> address) {
         FullName name = request.node();
         Optional<String> host = request.host();
         if (address.isEmpty()) {
             return CompletableFuture.completedFuture(
-                    new WriteResult.Refused(
+                    new WriteOutcome.Refused(
                             "nxdomain: host '%s' does not resolve here"
                                     .formatted(host.orElse(name.host()))));
         }
@@ -361,15 +359,7 @@ public final class ReplicatedMesh implements Mesh {
         return write(MappingChanges.put(mapping, table()));
     }
 
-    private CompletionStage<WriteResult> write(List<MappingChange> changes) {
-        return gossip.get().write(changes).thenApply(ReplicatedMesh::result);
-    }
-
-    private static WriteResult result(WriteOutcome outcome) {
-        return switch (outcome) {
-            case WriteOutcome.Done _ -> new WriteResult.Done();
-            case WriteOutcome.Refused(String reason) -> new WriteResult.Refused(reason);
-            case WriteOutcome.Unknown(String reason) -> new WriteResult.Unknown(reason);
-        };
+    private CompletionStage<WriteOutcome> write(List<MappingChange> changes) {
+        return gossip.get().write(changes);
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.cuts.CableList;
 import io.epmesh.node.cuts.CutRequest;
@@ -16,7 +17,6 @@ import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.NodePattern;
 import io.epmesh.node.naming.PeerEntry;
 import io.epmesh.node.naming.Scope;
-import io.epmesh.node.naming.WriteResult;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -224,12 +224,12 @@ public final class MeshClient implements AutoCloseable {
     /// @param host where it listens; empty: the peer finds out
     /// @param port distribution port, 1..65535
     /// @return the outcome
-    public WriteResult addMapping(String node, Optional<String> host, int port) {
+    public WriteOutcome addMapping(String node, Optional<String> host, int port) {
         return write(new Request.AddMapping(node, host, port));
     }
 
     /// Adds a mapping that other hosts prefer to the node's registration, as [#addMapping].
-    public WriteResult overrideMapping(String node, Optional<String> host, int port) {
+    public WriteOutcome overrideMapping(String node, Optional<String> host, int port) {
         return write(new Request.AddMapping(node, host, port, true, Optional.empty()));
     }
 
@@ -239,14 +239,14 @@ public final class MeshClient implements AutoCloseable {
     }
 
     /// Adds a mapping that may have its address already.
-    public WriteResult importMapping(MappingRequest it) {
+    public WriteOutcome importMapping(MappingRequest it) {
         String node = it.node().toString();
         return write(
                 new Request.AddMapping(node, it.host(), it.port(), it.override(), it.address()));
     }
 
     /// Removes the mapping of a full name.
-    public WriteResult removeMapping(String node) {
+    public WriteOutcome removeMapping(String node) {
         return write(new Request.RemoveMapping(node));
     }
 
@@ -254,7 +254,7 @@ public final class MeshClient implements AutoCloseable {
     ///
     /// @param peer id, unique prefix of an id, or host name
     /// @return the outcome
-    public WriteResult forget(String peer) {
+    public WriteOutcome forget(String peer) {
         return write(new Request.Forget(peer));
     }
 
@@ -310,27 +310,19 @@ public final class MeshClient implements AutoCloseable {
 
     private CutResult order(Request request) {
         List<CutResult.Remark> remarks = new ArrayList<>();
-        try {
-            Optional<Answer.Failure> failure =
-                    exchanged(
-                            request,
-                            answer -> {
-                                Answer.Ordered part = expect(Answer.Ordered.class, answer);
-                                remarks.addAll(part.remarks());
-                                return part.more();
-                            });
-            return failure.<CutResult>map(error ->
-                            error.definite()
-                                    ? new CutResult.Refused(error.text())
-                                    : new CutResult.Unknown(error.text()))
-                    .orElseGet(() -> new CutResult.Done(remarks));
-        } catch (IOException | MalformedException e) {
-            return new CutResult.Unknown("no answer from %s: %s".formatted(where, reason(e)));
-        }
+        WriteOutcome outcome =
+                write(
+                        request,
+                        answer -> {
+                            Answer.Ordered part = expect(Answer.Ordered.class, answer);
+                            remarks.addAll(part.remarks());
+                            return part.more();
+                        });
+        return new CutResult(outcome, remarks);
     }
 
     /// Makes the peer leave.
-    public WriteResult leave() {
+    public WriteOutcome leave() {
         return write(new Request.Leave());
     }
 
@@ -367,22 +359,25 @@ public final class MeshClient implements AutoCloseable {
         return MeshCodec.decodeWelcome(frame);
     }
 
-    private WriteResult write(Request request) {
+    private WriteOutcome write(Request request) {
+        return write(
+                request,
+                answer -> {
+                    var _ = expect(Answer.Done.class, answer);
+                    return false;
+                });
+    }
+
+    private WriteOutcome write(Request request, Predicate<Answer> parts) {
         try {
-            Optional<Answer.Failure> failure =
-                    exchanged(
-                            request,
-                            answer -> {
-                                var _ = expect(Answer.Done.class, answer);
-                                return false;
-                            });
-            return failure.<WriteResult>map(error ->
+            return exchanged(request, parts)
+                    .<WriteOutcome>map(error ->
                             error.definite()
-                                    ? new WriteResult.Refused(error.text())
-                                    : new WriteResult.Unknown(error.text()))
-                    .orElseGet(WriteResult.Done::new);
+                                    ? new WriteOutcome.Refused(error.text())
+                                    : new WriteOutcome.Unknown(error.text()))
+                    .orElseGet(WriteOutcome.Done::new);
         } catch (IOException | MalformedException e) {
-            return new WriteResult.Unknown("no answer from %s: %s".formatted(where, reason(e)));
+            return new WriteOutcome.Unknown("no answer from %s: %s".formatted(where, reason(e)));
         }
     }
 

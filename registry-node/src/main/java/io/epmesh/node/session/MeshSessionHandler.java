@@ -3,6 +3,7 @@ package io.epmesh.node.session;
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.RegistrationHolder;
 import io.epmesh.gossip.UnavailableException;
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.CutResult;
@@ -14,7 +15,6 @@ import io.epmesh.node.naming.Glob;
 import io.epmesh.node.naming.MappingRequest;
 import io.epmesh.node.naming.NameWatch;
 import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.WriteResult;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -248,20 +248,18 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         return CutSides.parse(sides.left(), sides.right());
     }
 
-    private void order(ChannelHandlerContext ctx, Frame frame, CompletionStage<CutResult> result) {
+    private void order(ChannelHandlerContext ctx, Frame frame, CompletionStage<CutResult> stage) {
         awaitParts(
                 ctx,
                 frame,
-                result,
-                outcome ->
-                        switch (outcome) {
-                            case CutResult.Done(var remarks) ->
-                                    parts(remarks.iterator(), CABLES_PER_PART, Answer.Ordered::new);
-                            case CutResult.Refused(String reason) ->
-                                    one(Answer.Failure.of(ErrorCode.REFUSED, reason));
-                            case CutResult.Unknown(String reason) ->
-                                    one(Answer.Failure.of(ErrorCode.OUTCOME_UNKNOWN, reason));
-                        });
+                stage,
+                result ->
+                        result.outcome() instanceof WriteOutcome.Done
+                                ? parts(
+                                        result.remarks().iterator(),
+                                        CABLES_PER_PART,
+                                        Answer.Ordered::new)
+                                : one(answer(result.outcome())));
     }
 
     private static <T> Supplier<Optional<Answer>> parts(
@@ -273,11 +271,12 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         return parts(List.of(answer).iterator(), 1, (_, only) -> only.getFirst());
     }
 
-    private static Answer answer(WriteResult result) {
+    private static Answer answer(WriteOutcome result) {
         return switch (result) {
-            case WriteResult.Done _ -> new Answer.Done();
-            case WriteResult.Refused(String reason) -> Answer.Failure.of(ErrorCode.REFUSED, reason);
-            case WriteResult.Unknown(String reason) ->
+            case WriteOutcome.Done _ -> new Answer.Done();
+            case WriteOutcome.Refused(String reason) ->
+                    Answer.Failure.of(ErrorCode.REFUSED, reason);
+            case WriteOutcome.Unknown(String reason) ->
                     Answer.Failure.of(ErrorCode.OUTCOME_UNKNOWN, reason);
         };
     }
@@ -358,7 +357,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         resume(ctx);
     }
 
-    private CompletionStage<WriteResult> add(Request.AddMapping add) {
+    private CompletionStage<WriteOutcome> add(Request.AddMapping add) {
         return mesh.addMapping(
                 new MappingRequest(
                         FullName.parse(add.node()),

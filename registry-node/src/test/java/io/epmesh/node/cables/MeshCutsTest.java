@@ -211,18 +211,18 @@ class MeshCutsTest {
     @Test
     void orders_thatCannotBe_areRefusedAndChangeNothing() {
         String unknown = "node x@h2 is not known (expected: a node in the mesh, or a pattern)";
-        assertThat(outcome(cut("a@h1", "b@h2,x@h2"))).isEqualTo(new CutResult.Refused(unknown));
+        assertThat(outcome(cut("a@h1", "b@h2,x@h2"))).isEqualTo(CutResult.refused(unknown));
         assertThat(outcome(cut("a@h1", "b")))
                 .isEqualTo(
-                        new CutResult.Refused(
+                        CutResult.refused(
                                 "host b is not known (expected: a host in the mesh, a full name or"
                                         + " a pattern)"));
-        assertThat(outcome(fix("a@h1", "x@h2"))).isEqualTo(new CutResult.Refused(unknown));
+        assertThat(outcome(fix("a@h1", "x@h2"))).isEqualTo(CutResult.refused(unknown));
         assertThat(done(cut("a@h1", "x@h2*"))).as("to come").hasSize(1);
         done(cut("h1", "h2"));
         assertThat(outcome(fix("a@h1", "h2")))
                 .isEqualTo(
-                        new CutResult.Refused(
+                        CutResult.refused(
                                 "'a@h1 | *@h2' is only part of these cuts: *@h1 *@h2; a@h1 x@h2*"
                                         + " (expected: whole cuts)"));
         assertThat(outcome(cuts.cables()).cuts()).hasSize(2);
@@ -231,7 +231,7 @@ class MeshCutsTest {
         relay.on = false;
         assertThat(outcome(cut("a@h1", "b@h2")))
                 .isEqualTo(
-                        new CutResult.Refused(
+                        CutResult.refused(
                                 "relay: off (expected: relay = all or module on the hosts"
                                         + " concerned)"));
         assertThat(done(fix("a@h1", "b@h2"))).as("in doubt open").isEmpty();
@@ -246,7 +246,7 @@ class MeshCutsTest {
         }
         assertThat(outcome(cut(many, "h2")))
                 .isEqualTo(
-                        new CutResult.Refused(
+                        CutResult.refused(
                                 "cuts: 999 new, 9990 already in the mesh (expected: at most 10000"
                                         + " in total)"));
         assertThat(outcome(cuts.cables()).cuts().size()).isEqualTo(9_990);
@@ -274,7 +274,7 @@ class MeshCutsTest {
     void orders_whereNothingCanBeKept_areRefused() {
         replication.close();
         assertThat(outcome(cut("a@h1", "b@h2")))
-                .isEqualTo(new CutResult.Refused("this peer has stopped"));
+                .isEqualTo(CutResult.refused("this peer has stopped"));
     }
 
     @Test
@@ -285,8 +285,8 @@ class MeshCutsTest {
         List<CompletionStage<CutResult>> inWork =
                 Stream.generate(() -> cut("a@h1", "b@h2")).limit(256).toList();
         String reason = "256 orders are already in progress. Try again later";
-        assertThat(outcome(cut("a@h1", "b@h2"))).isEqualTo(new CutResult.Refused(reason));
-        assertThat(outcome(cuts.fix(Optional.empty()))).isEqualTo(new CutResult.Refused(reason));
+        assertThat(outcome(cut("a@h1", "b@h2"))).isEqualTo(CutResult.refused(reason));
+        assertThat(outcome(cuts.fix(Optional.empty()))).isEqualTo(CutResult.refused(reason));
 
         slow.complete(outcome(quick));
         inWork.forEach(MeshCutsTest::done);
@@ -302,7 +302,7 @@ class MeshCutsTest {
         CompletionStage<CutResult> inWork = cut("a@h1", "b@h2");
         cuts.close();
         slow.complete(outcome(quick));
-        CutResult.Refused stopped = new CutResult.Refused("this peer has stopped");
+        CutResult stopped = CutResult.refused("this peer has stopped");
         assertThat(outcome(inWork)).isEqualTo(stopped);
         assertThat(outcome(cuts.fix(Optional.empty()))).isEqualTo(stopped);
     }
@@ -411,8 +411,8 @@ class MeshCutsTest {
 
     private static List<Remark> done(CompletionStage<CutResult> result) {
         CutResult outcome = outcome(result);
-        assertThat(outcome).isInstanceOf(CutResult.Done.class);
-        return ((CutResult.Done) outcome).remarks();
+        assertThat(outcome.outcome()).isInstanceOf(WriteOutcome.Done.class);
+        return outcome.remarks();
     }
 
     private static <T> T outcome(CompletionStage<T> stage) {

@@ -3,13 +3,13 @@ package io.epmesh.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.naming.Samples;
-import io.epmesh.node.naming.WriteResult;
 import io.epmesh.node.session.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -164,10 +164,10 @@ class EpmeshTest {
 
     @Test
     void writes_refusedOrUnknown_haveTheirExitCodes() {
-        mesh.result = CompletableFuture.completedFuture(new WriteResult.Refused("disk full"));
+        mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Refused("disk full"));
         assertThat(run("remove-node", "b@h2")).isEqualTo(1);
         assertThat(err()).isEqualTo("epmesh: refused: disk full\n");
-        mesh.result = CompletableFuture.completedFuture(new WriteResult.Unknown("slow disk"));
+        mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Unknown("slow disk"));
         assertThat(run("remove-node", "b@h2")).isEqualTo(3);
         assertThat(err())
                 .isEqualTo(
@@ -190,7 +190,7 @@ class EpmeshTest {
                         Name unknown@h1 as a side to include such connections. A peer can tell \
                         nodes with TLS apart if each has its own user or systemd unit.
                         """);
-        mesh.ordered = CompletableFuture.completedFuture(new CutResult.Done(List.of()));
+        mesh.ordered = CompletableFuture.completedFuture(CutResult.done(List.of()));
         assertThat(run("cut", "a@h1", "b@h2", "--one-way", "--for", "ever")).isZero();
         assertThat(out()).isEqualTo("cut 1 pair until fixed\n");
         assertThat(run("cut", "a@h1", "b@h2", "--reset", "--format", "json")).isZero();
@@ -236,10 +236,12 @@ class EpmeshTest {
 
     @Test
     void orders_refusedOrUnknown_haveTheirExitCodes() {
-        mesh.ordered = CompletableFuture.completedFuture(new CutResult.Refused("relay: off"));
+        mesh.ordered = CompletableFuture.completedFuture(CutResult.refused("relay: off"));
         assertThat(run("cut", "a@h1", "b@h2")).isEqualTo(1);
         assertThat(err()).isEqualTo("epmesh: refused: relay: off\n");
-        mesh.ordered = CompletableFuture.completedFuture(new CutResult.Unknown("slow disk"));
+        mesh.ordered =
+                CompletableFuture.completedFuture(
+                        new CutResult(new WriteOutcome.Unknown("slow disk"), List.of()));
         assertThat(run("fix", "--all")).isEqualTo(3);
         assertThat(err())
                 .isEqualTo(

@@ -7,12 +7,12 @@ import io.epmesh.epmd.AliveConnection;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.CutSides;
 import io.epmesh.node.cuts.Effect;
-import io.epmesh.node.naming.WriteResult;
 import io.epmesh.node.session.MeshClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -418,7 +418,7 @@ class DashboardTest {
         browser.forgive(); // the browser logs the answers 403
         try (MeshClient session =
                 MeshClient.connect("127.0.0.1", guarded.epmdPort(), TIMEOUT, "0123456789abcdef")) {
-            assertThat(session.leave()).isEqualTo(new WriteResult.Done());
+            assertThat(session.leave()).isEqualTo(new WriteOutcome.Done());
         }
         guarded.awaitEnd();
     }
@@ -467,7 +467,7 @@ class DashboardTest {
         browser.open("about:blank");
         browser.forgive(); // the browser logs that the peer is away
         try (MeshClient session = MeshClient.connect("127.0.0.1", again.epmdPort(), TIMEOUT)) {
-            assertThat(session.leave()).isEqualTo(new WriteResult.Done());
+            assertThat(session.leave()).isEqualTo(new WriteOutcome.Done());
         }
         again.awaitEnd();
     }

@@ -3,6 +3,7 @@ package io.epmesh.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.mesh.FakeMesh;
@@ -350,9 +351,11 @@ class HttpInterfaceTest {
                         "slow 50 ms a@h1 | b@h2 <-> PT10M",
                         "fix a@h1 | b@h2",
                         "fix all");
-        mesh.ordered = CompletableFuture.completedFuture(new CutResult.Refused("relay: off"));
+        mesh.ordered = CompletableFuture.completedFuture(CutResult.refused("relay: off"));
         assertError(post("fix", "{\"all\":true}"), 409, "relay: off");
-        mesh.ordered = CompletableFuture.completedFuture(new CutResult.Unknown("slow disk"));
+        mesh.ordered =
+                CompletableFuture.completedFuture(
+                        new CutResult(new WriteOutcome.Unknown("slow disk"), List.of()));
         assertError(
                 post("fix", "{\"all\":true}"),
                 504,

@@ -1,5 +1,6 @@
 package io.epmesh.node.mesh;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.cuts.CableList;
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.CutResult;
@@ -16,7 +17,6 @@ import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.PeerEntry;
 import io.epmesh.node.naming.Samples;
 import io.epmesh.node.naming.Scope;
-import io.epmesh.node.naming.WriteResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -41,12 +41,12 @@ public final class FakeMesh implements Mesh {
             CompletableFuture.completedFuture(Samples.DIVERGED);
 
     /// The result of all writes.
-    public volatile CompletionStage<WriteResult> result =
-            CompletableFuture.completedFuture(new WriteResult.Done());
+    public volatile CompletionStage<WriteOutcome> result =
+            CompletableFuture.completedFuture(new WriteOutcome.Done());
 
     /// The result of orders for cables.
     public volatile CompletionStage<CutResult> ordered =
-            CompletableFuture.completedFuture(new CutResult.Done(Samples.REMARKS));
+            CompletableFuture.completedFuture(CutResult.done(Samples.REMARKS));
 
     /// The result of [#history()].
     public volatile NameHistory history = NameHistory.begin(7, NameTable.empty(MeshState.id(1)));
@@ -142,13 +142,13 @@ public final class FakeMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<WriteResult> addMapping(MappingRequest it) {
+    public CompletionStage<WriteOutcome> addMapping(MappingRequest it) {
         String verb = it.override() ? "override" : "add";
         return write("%s %s %s %d".formatted(verb, it.node(), it.host().orElse("-"), it.port()));
     }
 
     @Override
-    public CompletionStage<WriteResult> removeMapping(String node) {
+    public CompletionStage<WriteOutcome> removeMapping(String node) {
         return write("remove " + node);
     }
 
@@ -176,12 +176,12 @@ public final class FakeMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<WriteResult> forget(String peer) {
+    public CompletionStage<WriteOutcome> forget(String peer) {
         return write("forget " + peer);
     }
 
     @Override
-    public CompletionStage<WriteResult> leave() {
+    public CompletionStage<WriteOutcome> leave() {
         left.run();
         return write("leave");
     }
@@ -211,7 +211,7 @@ public final class FakeMesh implements Mesh {
         return List.copyOf(nodes);
     }
 
-    private CompletionStage<WriteResult> write(String what) {
+    private CompletionStage<WriteOutcome> write(String what) {
         writes.add(what);
         return result;
     }

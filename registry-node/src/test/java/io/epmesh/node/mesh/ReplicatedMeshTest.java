@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.epmesh.epmd.Registration;
 import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.config.StaticPort;
 import io.epmesh.node.local.LocalNodes;
@@ -23,7 +24,6 @@ import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.node.naming.PeerEntry;
 import io.epmesh.node.naming.Scope;
-import io.epmesh.node.naming.WriteResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -229,7 +229,7 @@ class ReplicatedMeshTest {
                         .formatted(id(1)));
         assertThat(outcome(view.forget("h2")))
                 .isInstanceOfSatisfying(
-                        WriteResult.Refused.class,
+                        WriteOutcome.Refused.class,
                         refused ->
                                 assertThat(refused.reason())
                                         .contains(
@@ -302,7 +302,7 @@ class ReplicatedMeshTest {
         replication.start();
         replication.close();
 
-        assertThat(outcome(view.leave())).isInstanceOf(WriteResult.Refused.class);
+        assertThat(outcome(view.leave())).isInstanceOf(WriteOutcome.Refused.class);
         assertThat(stops).hasValue(0);
     }
 
@@ -336,15 +336,15 @@ class ReplicatedMeshTest {
         return view.lookup(node).map(NodeEntry::port);
     }
 
-    private static void assertRefused(CompletionStage<WriteResult> write, String reason) {
-        assertThat(outcome(write)).isEqualTo(new WriteResult.Refused(reason));
+    private static void assertRefused(CompletionStage<WriteOutcome> write, String reason) {
+        assertThat(outcome(write)).isEqualTo(new WriteOutcome.Refused(reason));
     }
 
-    private static void assertDone(CompletionStage<WriteResult> write) {
-        assertThat(outcome(write)).isEqualTo(new WriteResult.Done());
+    private static void assertDone(CompletionStage<WriteOutcome> write) {
+        assertThat(outcome(write)).isEqualTo(new WriteOutcome.Done());
     }
 
-    private static WriteResult outcome(CompletionStage<WriteResult> write) {
+    private static WriteOutcome outcome(CompletionStage<WriteOutcome> write) {
         return write.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
     }
 

@@ -3,11 +3,11 @@ package io.epmesh.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.naming.Samples;
 import io.epmesh.node.naming.Scope;
-import io.epmesh.node.naming.WriteResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -42,10 +42,10 @@ class MeshClientTest {
             assertThat(client.settings()).containsExactly(SETTING);
             client.ping();
             assertThat(client.addMapping("b@h2", Optional.of("db"), 8002))
-                    .isEqualTo(new WriteResult.Done());
-            assertThat(client.removeMapping("b@h2")).isEqualTo(new WriteResult.Done());
-            assertThat(client.forget("h3")).isEqualTo(new WriteResult.Done());
-            assertThat(client.leave()).isEqualTo(new WriteResult.Done());
+                    .isEqualTo(new WriteOutcome.Done());
+            assertThat(client.removeMapping("b@h2")).isEqualTo(new WriteOutcome.Done());
+            assertThat(client.forget("h3")).isEqualTo(new WriteOutcome.Done());
+            assertThat(client.leave()).isEqualTo(new WriteOutcome.Done());
             assertThat(mesh.writes)
                     .containsExactly("add b@h2 db 8002", "remove b@h2", "forget h3", "leave");
         }
@@ -58,10 +58,10 @@ class MeshClientTest {
             assertThatExceptionOfType(MeshClientException.Refused.class)
                     .isThrownBy(() -> client.names(Scope.MESH, Optional.of("")))
                     .withMessageContaining("expected: 1..1024");
-            mesh.result = CompletableFuture.completedFuture(new WriteResult.Refused("no"));
-            assertThat(client.leave()).isEqualTo(new WriteResult.Refused("no"));
-            mesh.result = CompletableFuture.completedFuture(new WriteResult.Unknown("maybe"));
-            assertThat(client.leave()).isEqualTo(new WriteResult.Unknown("maybe"));
+            mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Refused("no"));
+            assertThat(client.leave()).isEqualTo(new WriteOutcome.Refused("no"));
+            mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Unknown("maybe"));
+            assertThat(client.leave()).isEqualTo(new WriteOutcome.Unknown("maybe"));
         }
     }
 
@@ -72,7 +72,7 @@ class MeshClientTest {
                 MeshClient client = connect(server.port(), Duration.ofSeconds(3))) {
             assertThat(client.removeMapping("b@h2"))
                     .isEqualTo(
-                            new WriteResult.Unknown(
+                            new WriteOutcome.Unknown(
                                     "no answer from 127.0.0.1:%d: timed out"
                                             .formatted(server.port())));
         }

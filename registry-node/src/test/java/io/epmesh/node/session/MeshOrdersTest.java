@@ -2,6 +2,7 @@ package io.epmesh.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.naming.Samples;
 import java.util.Collections;
@@ -35,15 +36,16 @@ class MeshOrdersTest extends SessionFixture {
         welcome();
         CutResult.Remark remark = Samples.REMARKS.getFirst();
         mesh.ordered =
-                CompletableFuture.completedFuture(
-                        new CutResult.Done(Collections.nCopies(150, remark)));
+                CompletableFuture.completedFuture(CutResult.done(Collections.nCopies(150, remark)));
         send(1, new Request.Fix(Optional.empty()));
         assertThat(answer(1)).isEqualTo(new Answer.Ordered(true, Collections.nCopies(100, remark)));
         assertThat(answer(1)).isEqualTo(new Answer.Ordered(false, Collections.nCopies(50, remark)));
-        mesh.ordered = CompletableFuture.completedFuture(new CutResult.Refused("no"));
+        mesh.ordered = CompletableFuture.completedFuture(CutResult.refused("no"));
         send(2, new Request.Fix(Optional.empty()));
         assertFailure(read(), 2, ErrorCode.REFUSED, "no");
-        mesh.ordered = CompletableFuture.completedFuture(new CutResult.Unknown("slow"));
+        mesh.ordered =
+                CompletableFuture.completedFuture(
+                        new CutResult(new WriteOutcome.Unknown("slow"), List.of()));
         send(3, new Request.Fix(Optional.empty()));
         assertFailure(read(), 3, ErrorCode.OUTCOME_UNKNOWN, "slow");
     }

@@ -2,12 +2,12 @@ package io.epmesh.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.naming.Samples;
 import io.epmesh.node.naming.Scope;
-import io.epmesh.node.naming.WriteResult;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -232,10 +232,10 @@ class MeshSessionHandlerTest extends SessionFixture {
     @Test
     void writes_refusedOrUnknown_sayWhetherTheyMayHaveHappened() {
         welcome();
-        mesh.result = CompletableFuture.completedFuture(new WriteResult.Refused("disk full"));
+        mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Refused("disk full"));
         send(1, new Request.RemoveMapping("b@h2"));
         assertFailure(read(), 1, ErrorCode.REFUSED, "disk full");
-        mesh.result = CompletableFuture.completedFuture(new WriteResult.Unknown("slow disk"));
+        mesh.result = CompletableFuture.completedFuture(new WriteOutcome.Unknown("slow disk"));
         send(2, new Request.RemoveMapping("b@h2"));
         assertFailure(read(), 2, ErrorCode.OUTCOME_UNKNOWN, "slow disk");
         mesh.result =
@@ -331,7 +331,7 @@ class MeshSessionHandlerTest extends SessionFixture {
 
     @Test
     void requestsInFlight_areBoundedAndTheRestWaits() {
-        CompletableFuture<WriteResult> slow = new CompletableFuture<>();
+        CompletableFuture<WriteOutcome> slow = new CompletableFuture<>();
         mesh.result = slow;
         welcome();
         for (int i = 0; i < 20; i++) {
@@ -340,7 +340,7 @@ class MeshSessionHandlerTest extends SessionFixture {
         assertThat(mesh.writes).hasSize(MeshSessionHandler.MAX_IN_FLIGHT);
         assertThat(channel.config().isAutoRead()).isFalse();
 
-        slow.complete(new WriteResult.Done());
+        slow.complete(new WriteOutcome.Done());
         channel.runPendingTasks();
 
         assertThat(mesh.writes).hasSize(20);
