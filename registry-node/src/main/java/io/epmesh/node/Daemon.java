@@ -199,7 +199,6 @@ public final class Daemon {
                                 replication::running,
                                 task -> later(task, Convergence.AGAIN_MILLIS),
                                 this::joinProblems),
-                        cuts,
                         new ReplicatedMesh.ThisPeer(
                                 configuration.staticPorts(),
                                 resolver,
@@ -249,7 +248,9 @@ public final class Daemon {
                                     aliases,
                                     epmd.get().port(),
                                     lifetime::stopForBug));
-            http = HttpPorts.start(configuration, mesh, operator, health(epmd.get(), sessions));
+            http =
+                    HttpPorts.start(
+                            configuration, mesh, cuts, operator, health(epmd.get(), sessions));
         } catch (IOException e) {
             LOG.log(Level.ERROR, e.getMessage());
             close(List.of(epmd.get()));
@@ -330,6 +331,7 @@ public final class Daemon {
         MeshSessions sessions =
                 new MeshSessions(
                         mesh,
+                        cuts,
                         () -> replication.identity().peer().toString(),
                         configuration.gossip().meshName(),
                         SoftwareVersion.text(),

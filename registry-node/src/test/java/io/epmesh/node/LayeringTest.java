@@ -52,18 +52,8 @@ class LayeringTest {
         mayKnow("metrics", "kernel");
         mayKnow("local", "config", "handshake", "kernel", "naming");
         mayKnow("dns", "config", "kernel", "local", "naming", "tasks");
-        mayKnow("cables", "config", "cuts", "kernel", "local", "naming", "tasks");
-        mayKnow(
-                "mesh",
-                "cables",
-                "config",
-                "cuts",
-                "dns",
-                "handshake",
-                "kernel",
-                "local",
-                "naming",
-                "tasks");
+        mayKnow("cables", "config", "cuts", "kernel", "local", "mesh", "naming", "tasks");
+        mayKnow("mesh", "config", "dns", "handshake", "kernel", "local", "naming", "tasks");
         mayKnow("adoption", "config", "handshake", "kernel", "local", "mesh", "session", "tasks");
         mayKnow("session", "cables", "config", "cuts", "mesh", "naming");
         mayKnow("http", "config", "cuts", "mesh", "metrics", "naming", "session");
@@ -80,6 +70,17 @@ class LayeringTest {
                 "mesh",
                 "naming",
                 "session");
+    }
+
+    @Test
+    void registry_knowsNothingOfCutsAndCables() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(ROOT + ".mesh", ROOT + ".naming", ROOT + ".local")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(ROOT + ".cuts", ROOT + ".cables", "io.epmesh.relay..")
+                .check(CLASSES);
     }
 
     @Test

@@ -15,9 +15,11 @@ import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.cuts.CutResult.Remark;
 import io.epmesh.node.cuts.CutSides;
+import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.cuts.EffectiveCuts;
 import io.epmesh.node.cuts.KnownCuts;
 import io.epmesh.node.cuts.NodePair;
+import io.epmesh.node.mesh.SharedQuery;
 import io.epmesh.node.naming.Event;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NameTable;
@@ -43,7 +45,7 @@ import java.util.function.Supplier;
 
 /// The cuts of the mesh as this peer knows them. Applies them to its relay, and removes those that
 /// have ended. The thread `cuts` owns the book; any thread may call.
-public final class MeshCuts implements AutoCloseable {
+public final class MeshCuts implements Cuts, AutoCloseable {
     private static final Logger LOG = System.getLogger(MeshCuts.class.getName());
     private static final long TICK_MILLIS = 1_000;
     private static final int SWEEP_TICKS = 30;
@@ -57,6 +59,7 @@ public final class MeshCuts implements AutoCloseable {
     private final Supplier<NameTable> names;
     private final Function<List<MappingChange>, CompletionStage<WriteOutcome>> write;
     private final Consumer<List<Event.Draft>> events;
+    private final SharedQuery<CableList> listing = new SharedQuery<>(this::list);
 
     /// One for each order that may still start. Further ones are refused, which bounds the thread's
     /// queue.
@@ -166,8 +169,12 @@ public final class MeshCuts implements AutoCloseable {
         }
     }
 
-    /// {@return the orders and the cables of the mesh, within about 1 s}
+    @Override
     public CompletionStage<CableList> cables() {
+        return listing.ask();
+    }
+
+    private CompletionStage<CableList> list() {
         return meshCables()
                 .thenApply(
                         cables -> new CableList(table.entries(), cables.cables(), cables.silent()));
@@ -192,17 +199,12 @@ public final class MeshCuts implements AutoCloseable {
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
     }
 
-    /// Cuts or slows cables.
-    ///
-    /// @param request which cables, and how
+    @Override
     public CompletionStage<CutResult> cut(CutRequest request) {
         return order(this::meshCables, commands -> commands.cut(request));
     }
 
-    /// Opens cables.
-    ///
-    /// @param sides the cables between them are opened, and all cuts within them, but no part of a
-    ///   larger cut; empty: everything
+    @Override
     public CompletionStage<CutResult> fix(Optional<CutSides> sides) {
         return sides.isPresent()
                 ? order(this::meshCables, commands -> commands.fix(sides.get()))

@@ -2,6 +2,7 @@ package io.epmesh.node.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.metrics.Exposition;
@@ -29,13 +30,15 @@ final class Api {
     private static final Executor WRITER = Thread.ofVirtual().name("http-writer")::start;
 
     private final Mesh mesh;
+    private final Cuts cuts;
     private final CableOrders orders;
     private final MappingResource mappings;
     private final Health health;
 
-    Api(Mesh mesh, Health health) {
+    Api(Mesh mesh, Cuts cuts, Health health) {
         this.mesh = mesh;
-        this.orders = new CableOrders(mesh);
+        this.cuts = cuts;
+        this.orders = new CableOrders(cuts);
         this.mappings = new MappingResource(mesh);
         this.health = health;
     }
@@ -136,7 +139,7 @@ final class Api {
             case "/api/v1/mappings" ->
                     done(Reply.list("mappings", mesh.mappings(), _ -> true, MeshJson::mapping));
             case "/api/v1/cables" ->
-                    mesh.cables()
+                    cuts.cables()
                             .thenApplyAsync(
                                     list -> Reply.ok(out -> CableJson.cables(out, list)), WRITER);
             case "/api/v1/services" ->

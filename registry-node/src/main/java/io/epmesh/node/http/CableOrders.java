@@ -4,17 +4,16 @@ import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.cuts.CutSides;
+import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.cuts.Effect;
-import io.epmesh.node.mesh.Mesh;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /// The resources that cut, slow and fix cables. Thread-safe.
-///
-/// @param mesh carries out the orders
-record CableOrders(Mesh mesh) {
+
+record CableOrders(Cuts cuts) {
     static final String CUT = "/api/v1/cables/cut";
     static final String FIX = "/api/v1/cables/fix";
     static final String SLOW = "/api/v1/cables/slow";
@@ -28,9 +27,9 @@ record CableOrders(Mesh mesh) {
     CompletionStage<Reply> post(String path, String body) {
         CompletionStage<CutResult> result =
                 switch (path) {
-                    case CUT -> mesh.cut(cut(body));
-                    case SLOW -> mesh.cut(slow(body));
-                    default -> mesh.fix(fix(body));
+                    case CUT -> cuts.cut(cut(body));
+                    case SLOW -> cuts.cut(slow(body));
+                    default -> cuts.fix(fix(body));
                 };
         return result.thenApply(CableOrders::reply);
     }

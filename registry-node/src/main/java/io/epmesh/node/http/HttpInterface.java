@@ -1,6 +1,7 @@
 package io.epmesh.node.http;
 
 import io.epmesh.node.config.Operator;
+import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.session.MeshSessions;
 import io.epmesh.node.session.Patience;
@@ -60,14 +61,19 @@ public final class HttpInterface implements AutoCloseable {
     /// @return the running server
     /// @throws IOException if the address cannot be bound
     public static HttpInterface start(
-            InetSocketAddress address, Mesh mesh, Operator operator, Health health)
+            InetSocketAddress address, Mesh mesh, Cuts cuts, Operator operator, Health health)
             throws IOException {
         AllowedHosts hosts = new AllowedHosts(address.getAddress());
-        return start(address, mesh, new Audience.ThisHost(hosts, new WriteGuard(operator)), health);
+        return start(
+                address,
+                mesh,
+                cuts,
+                new Audience.ThisHost(hosts, new WriteGuard(operator)),
+                health);
     }
 
     static HttpInterface start(
-            InetSocketAddress address, Mesh mesh, Audience audience, Health health)
+            InetSocketAddress address, Mesh mesh, Cuts cuts, Audience audience, Health health)
             throws IOException {
         // Without the family, Java would open 0.0.0.0 for IPv6 too.
         SocketProtocolFamily family =
@@ -83,7 +89,8 @@ public final class HttpInterface implements AutoCloseable {
                         NioIoHandler.newFactory());
         ChannelGroup accepted = new DefaultChannelGroup(group.next(), true);
         Connections connections =
-                new Connections(accepted, new Api(mesh, health), new EventStreams(mesh), audience);
+                new Connections(
+                        accepted, new Api(mesh, cuts, health), new EventStreams(mesh), audience);
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(group)

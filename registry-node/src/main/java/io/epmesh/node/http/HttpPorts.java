@@ -2,6 +2,7 @@ package io.epmesh.node.http;
 
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
+import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.mesh.Mesh;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -19,12 +20,12 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
     ///
     /// @throws IOException if an address cannot be bound; neither runs then
     public static HttpPorts start(
-            Configuration configuration, Mesh mesh, Operator operator, Health health)
+            Configuration configuration, Mesh mesh, Cuts cuts, Operator operator, Health health)
             throws IOException {
         Optional<HttpInterface> http = Optional.empty();
         if (configuration.http().isPresent()) {
             InetSocketAddress address = configuration.http().get();
-            http = Optional.of(HttpInterface.start(address, mesh, operator, health));
+            http = Optional.of(HttpInterface.start(address, mesh, cuts, operator, health));
         }
         if (configuration.metrics().isEmpty()) {
             return new HttpPorts(http, Optional.empty());
@@ -32,7 +33,11 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
         try {
             HttpInterface metrics =
                     HttpInterface.start(
-                            configuration.metrics().get(), mesh, new Audience.Monitors(), health);
+                            configuration.metrics().get(),
+                            mesh,
+                            cuts,
+                            new Audience.Monitors(),
+                            health);
             System.getLogger(HttpPorts.class.getName())
                     .log(Level.INFO, "metrics are on port " + metrics.address().getPort());
             return new HttpPorts(http, Optional.of(metrics));

@@ -1,10 +1,6 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.node.cuts.CableList;
-import io.epmesh.node.cuts.CutRequest;
-import io.epmesh.node.cuts.CutResult;
-import io.epmesh.node.cuts.CutSides;
 import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.MappingEntry;
 import io.epmesh.node.naming.MappingRequest;
@@ -16,8 +12,7 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/// What a peer offers its users: the mesh session, the HTTP interface and the command line use
-/// nothing else.
+/// The registry as the mesh session and the HTTP interface see it: names, mappings and peers.
 ///
 /// Any thread may call. Reads use the published immutable snapshot and never block. Writes and
 /// [#status()] return stages that may complete on any thread, with a result that says what
@@ -84,21 +79,6 @@ public interface Mesh {
     /// @param node a valid full node name
     /// @return the outcome
     CompletionStage<WriteOutcome> removeMapping(String node);
-
-    /// {@return the orders for cables, and the cables of all peers, within about 1 s}
-    CompletionStage<CableList> cables();
-
-    /// Cuts or slows the cables between two groups of nodes, including future ones.
-    ///
-    /// @param request which nodes, and how
-    /// @return the outcome
-    CompletionStage<CutResult> cut(CutRequest request);
-
-    /// Opens the cables between two groups of nodes.
-    ///
-    /// @param sides the groups, which must cover whole cuts; empty: all that is cut or slowed
-    /// @return the outcome
-    CompletionStage<CutResult> fix(Optional<CutSides> sides);
 
     /// Forgets a peer that is gone for good, with all of its registrations.
     ///

@@ -6,12 +6,7 @@ import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.runtime.Gossip;
-import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.config.StaticPort;
-import io.epmesh.node.cuts.CableList;
-import io.epmesh.node.cuts.CutRequest;
-import io.epmesh.node.cuts.CutResult;
-import io.epmesh.node.cuts.CutSides;
 import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.MappingChanges;
@@ -40,7 +35,6 @@ import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -54,8 +48,7 @@ public final class ReplicatedMesh implements Mesh {
     private final Supplier<Gossip> gossip;
     private final SharedQuery<Status> statuses;
     private final SharedQuery<Status> statusesNearby;
-    private final SharedQuery<CableList> cables;
-    private final MeshCuts cuts;
+
     private final ThisPeer self;
 
     /// Access to what is published.
@@ -88,17 +81,14 @@ public final class ReplicatedMesh implements Mesh {
             NameLookup lookup,
             Supplier<Gossip> gossip,
             Convergence convergence,
-            MeshCuts cuts,
             ThisPeer self) {
         this.published = published;
         this.lookup = lookup;
         this.gossip = gossip;
-        Executor afterRest =
-                CompletableFuture.delayedExecutor(SharedQuery.REST_MILLIS, TimeUnit.MILLISECONDS);
-        this.statuses = new SharedQuery<>(convergence::ask, afterRest);
-        this.statusesNearby = new SharedQuery<>(convergence::askNearby, afterRest);
-        this.cables = new SharedQuery<>(cuts::cables, afterRest);
-        this.cuts = cuts;
+
+        this.statuses = new SharedQuery<>(convergence::ask);
+        this.statusesNearby = new SharedQuery<>(convergence::askNearby);
+
         this.self = self;
     }
 
@@ -195,21 +185,6 @@ public final class ReplicatedMesh implements Mesh {
     @Override
     public CompletionStage<WriteOutcome> removeMapping(String node) {
         return write(MappingChanges.remove(FullName.parse(node), table()));
-    }
-
-    @Override
-    public CompletionStage<CableList> cables() {
-        return cables.ask();
-    }
-
-    @Override
-    public CompletionStage<CutResult> cut(CutRequest request) {
-        return cuts.cut(request);
-    }
-
-    @Override
-    public CompletionStage<CutResult> fix(Optional<CutSides> sides) {
-        return cuts.fix(sides);
     }
 
     @Override

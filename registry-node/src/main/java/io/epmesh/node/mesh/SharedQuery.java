@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -13,7 +14,7 @@ import java.util.function.Supplier;
 /// waits for the next, so no answer is older than its question. Thread-safe.
 ///
 /// @param <T> type of the answer
-final class SharedQuery<T> {
+public final class SharedQuery<T> {
     /// Too short to notice, and long enough for at most ten queries a second.
     static final long REST_MILLIS = 100;
 
@@ -26,13 +27,17 @@ final class SharedQuery<T> {
             new AtomicReference<>(Optional.empty());
 
     /// @param question asks the other peers
+    public SharedQuery(Supplier<CompletionStage<T>> question) {
+        this(question, CompletableFuture.delayedExecutor(REST_MILLIS, TimeUnit.MILLISECONDS));
+    }
+
     /// @param afterRest runs a task after the pause
     SharedQuery(Supplier<CompletionStage<T>> question, Executor afterRest) {
         this.question = question;
         this.afterRest = afterRest;
     }
 
-    CompletionStage<T> ask() {
+    public CompletionStage<T> ask() {
         CompletableFuture<T> answer =
                 next.updateAndGet(it -> it.or(() -> Optional.of(new CompletableFuture<>())))
                         .orElseThrow();

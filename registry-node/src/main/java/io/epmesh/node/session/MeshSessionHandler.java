@@ -8,6 +8,7 @@ import io.epmesh.node.config.Setting;
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.cuts.CutSides;
+import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.cuts.Effect;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.naming.FullName;
@@ -52,6 +53,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     private static final System.Logger LOG = System.getLogger(MeshSessionHandler.class.getName());
 
     private final Mesh mesh;
+    private final Cuts cuts;
     private final List<Setting> settings;
     private final Rights rights;
     private final EndpointFinder endpoints;
@@ -72,6 +74,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
 
     MeshSessionHandler(
             Mesh mesh,
+            Cuts cuts,
             List<Setting> settings,
             Rights rights,
             EndpointFinder endpoints,
@@ -79,6 +82,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             Registrar registrar,
             SessionOutput output) {
         this.mesh = mesh;
+        this.cuts = cuts;
         this.settings = settings;
         this.rights = rights;
         this.endpoints = endpoints;
@@ -184,7 +188,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                     order(
                             ctx,
                             frame,
-                            mesh.cut(
+                            cuts.cut(
                                     new CutRequest(
                                             sides(cut.sides()),
                                             switch (cut.treatment()) {
@@ -197,7 +201,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                     order(
                             ctx,
                             frame,
-                            mesh.cut(
+                            cuts.cut(
                                     new CutRequest(
                                             sides(slow.sides()),
                                             new Effect.Slow(
@@ -206,12 +210,12 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                                             slow.oneWay(),
                                             slow.lastsMillis().map(Duration::ofMillis))));
             case Request.Fix(var sides) ->
-                    order(ctx, frame, mesh.fix(sides.map(MeshSessionHandler::sides)));
+                    order(ctx, frame, cuts.fix(sides.map(MeshSessionHandler::sides)));
             case Request.Cables _ ->
                     awaitHeld(
                             ctx,
                             frame,
-                            mesh.cables(),
+                            cuts.cables(),
                             cables ->
                                     parts(
                                             CableRow.rows(cables).iterator(),

@@ -5,6 +5,7 @@ import io.epmesh.epmd.SourceShares;
 import io.epmesh.node.cables.RelayRoutes;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.Setting;
+import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.naming.FullName;
 import io.netty.buffer.ByteBuf;
@@ -58,6 +59,7 @@ public final class MeshSessions {
     public static final int SEND_BUFFER = 128 << 10;
 
     private final Mesh mesh;
+    private final Cuts cuts;
     private final Supplier<Welcome> welcome;
     private final Supplier<List<Setting>> settings;
     private final Predicate<Channel> local;
@@ -82,6 +84,7 @@ public final class MeshSessions {
     /// @param operator decides who may write
     public MeshSessions(
             Mesh mesh,
+            Cuts cuts,
             Supplier<String> peer,
             String meshName,
             String software,
@@ -90,6 +93,7 @@ public final class MeshSessions {
             Operator operator) {
         this(
                 mesh,
+                cuts,
                 () -> new Welcome(MeshCodec.VERSION, peer.get(), meshName, software, 0),
                 settings,
                 local,
@@ -99,12 +103,14 @@ public final class MeshSessions {
 
     private MeshSessions(
             Mesh mesh,
+            Cuts cuts,
             Supplier<Welcome> welcome,
             Supplier<List<Setting>> settings,
             Predicate<Channel> local,
             Operator operator,
             Optional<RelayRoutes> routes) {
         this.mesh = mesh;
+        this.cuts = cuts;
         this.welcome = welcome;
         this.settings = settings;
         this.local = local;
@@ -119,6 +125,7 @@ public final class MeshSessions {
     public MeshSessions ledBy(RelayRoutes relayed) {
         return new MeshSessions(
                 mesh,
+                cuts,
                 () -> welcome.get().with(Welcome.ASK_THE_WAY),
                 settings,
                 local,
@@ -172,6 +179,7 @@ public final class MeshSessions {
                         new Patience(),
                         new MeshSessionHandler(
                                 mesh,
+                                cuts,
                                 settings.get(),
                                 rights(fromHere, hello.token()),
                                 endpoints(fromHere, hello.node()),

@@ -161,7 +161,7 @@ class EventStreamTest {
         opened.freezeTime();
         ApiHandler handler =
                 new ApiHandler(
-                        new Api(mesh, new FakeHealth(new AtomicBoolean(true))),
+                        new Api(mesh, mesh, new FakeHealth(new AtomicBoolean(true))),
                         streams,
                         new Audience.ThisHost(
                                 new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),

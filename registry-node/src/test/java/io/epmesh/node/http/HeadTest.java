@@ -26,6 +26,7 @@ class HeadTest {
                         HttpInterface.start(
                                 ANY_PORT,
                                 new FakeMesh(),
+                                new FakeMesh(),
                                 Operator.ANY_USER,
                                 new FakeHealth(new AtomicBoolean(true)));
                 HttpClient client = HttpClient.newHttpClient()) {

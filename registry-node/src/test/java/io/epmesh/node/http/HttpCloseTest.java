@@ -27,6 +27,7 @@ class HttpCloseTest {
                     HttpInterface.start(
                             new InetSocketAddress(loopback, 0),
                             new FakeMesh(),
+                            new FakeMesh(),
                             Operator.ANY_USER,
                             new FakeHealth(new AtomicBoolean(true)));
             try (Socket client = new Socket(loopback, http.address().getPort())) {

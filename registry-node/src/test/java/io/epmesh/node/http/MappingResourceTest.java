@@ -91,6 +91,7 @@ class MappingResourceTest {
                         HttpInterface.start(
                                 new InetSocketAddress(loopback, 0),
                                 mesh,
+                                mesh,
                                 Operator.read(token),
                                 new FakeHealth(new AtomicBoolean(true)));
                 Socket socket = new Socket(loopback, server.address().getPort())) {

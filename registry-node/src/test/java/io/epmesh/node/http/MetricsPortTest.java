@@ -28,6 +28,7 @@ class MetricsPortTest {
         return HttpInterface.start(
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port),
                 mesh,
+                mesh,
                 new Audience.Monitors(),
                 new FakeHealth(new AtomicBoolean(true)));
     }

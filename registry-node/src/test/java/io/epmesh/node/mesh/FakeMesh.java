@@ -5,6 +5,7 @@ import io.epmesh.node.cuts.CableList;
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.cuts.CutSides;
+import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.naming.Event;
 import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.FullName;
@@ -29,7 +30,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// A mesh that answers what a test sets, and records what is written.
-public final class FakeMesh implements Mesh {
+public final class FakeMesh implements Mesh, Cuts {
     /// Names of the mesh; those of host h1 are local.
     public volatile List<NodeEntry> names = List.of(Samples.LIVE, Samples.MAPPED);
 

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.epmesh.epmd.Registration;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.config.StaticPort;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.naming.EventHistory;
@@ -52,9 +51,6 @@ class ReplicatedMeshTest {
     private Replication replication;
 
     @SuppressWarnings("NullAway.Init") // set before each test
-    private MeshCuts cuts;
-
-    @SuppressWarnings("NullAway.Init") // set before each test
     private ReplicatedMesh view;
 
     @BeforeEach
@@ -69,19 +65,13 @@ class ReplicatedMeshTest {
                         nodes,
                         _ -> new FakeNetwork(),
                         ReplicatedMeshTest::failOnBug);
-        cuts =
-                new MeshCuts(
-                        () -> mesh.table(1),
-                        changes -> replication.running().write(changes),
-                        _ -> {},
-                        ReplicatedMeshTest::failOnBug);
+
         view = view(List.of(), mesh.lookup(1));
     }
 
     @AfterEach
     void close() {
         replication.close();
-        cuts.close();
     }
 
     @Test
@@ -275,7 +265,6 @@ class ReplicatedMeshTest {
                         replication.lookup(),
                         replication::running,
                         convergence(replication::table),
-                        cuts,
                         thisPeer(List.of()));
         assertThat(list(written.mappings()))
                 .extracting(entry -> entry.node() + " " + entry.address() + " " + entry.host())
@@ -316,7 +305,6 @@ class ReplicatedMeshTest {
                 lookup,
                 replication::running,
                 convergence(() -> mesh.table(1)),
-                cuts,
                 thisPeer(rules));
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.Registrar;
 import io.epmesh.node.config.Operator;
-import io.epmesh.node.mesh.Mesh;
+import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.naming.NameUpdate;
 import io.epmesh.node.naming.Samples;
 import io.netty.buffer.ByteBuf;
@@ -18,9 +18,10 @@ final class SessionClient {
     private final EmbeddedChannel channel = new AddressedChannel("127.0.0.9");
 
     /// Opens a session as any user of this host.
-    SessionClient(Mesh mesh) {
+    SessionClient(FakeMesh mesh) {
         this(
                 new MeshSessions(
+                        mesh,
                         mesh,
                         () -> Samples.ID_1,
                         "epmesh",

@@ -47,14 +47,21 @@ abstract class SessionFixture {
         }
         accept(
                 new MeshSessions(
-                        mesh, () -> peer, "epmesh", "0.1.0", () -> many, _ -> true, operator),
+                        mesh, mesh, () -> peer, "epmesh", "0.1.0", () -> many, _ -> true, operator),
                 channel,
                 SessionHello.OURS);
     }
 
     MeshSessions sessions() {
         return new MeshSessions(
-                mesh, () -> peer, "epmesh", "0.1.0", () -> List.of(SETTING), _ -> local, operator);
+                mesh,
+                mesh,
+                () -> peer,
+                "epmesh",
+                "0.1.0",
+                () -> List.of(SETTING),
+                _ -> local,
+                operator);
     }
 
     void open(SessionHello hello) {

@@ -18,6 +18,7 @@ class SessionRegistrationTest {
     private final MeshSessions sessions =
             new MeshSessions(
                     new FakeMesh(),
+                    new FakeMesh(),
                     () -> Samples.ID_1,
                     "epmesh",
                     "0.1.0",

@@ -2,7 +2,7 @@ package io.epmesh.node.session;
 
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.mesh.Mesh;
+import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.naming.Samples;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -32,7 +32,7 @@ public final class SessionServer implements AutoCloseable {
     ///
     /// @param mesh the mesh to serve
     /// @param settings what `config show` prints
-    public SessionServer(Mesh mesh, List<Setting> settings) {
+    public SessionServer(FakeMesh mesh, List<Setting> settings) {
         this(mesh, settings, Operator.ANY_USER);
     }
 
@@ -41,9 +41,10 @@ public final class SessionServer implements AutoCloseable {
     /// @param mesh the mesh to serve
     /// @param settings what `config show` prints
     /// @param operator decides who may write
-    public SessionServer(Mesh mesh, List<Setting> settings, Operator operator) {
+    public SessionServer(FakeMesh mesh, List<Setting> settings, Operator operator) {
         MeshSessions sessions =
                 new MeshSessions(
+                        mesh,
                         mesh,
                         () -> Samples.ID_1,
                         "epmesh",

@@ -166,6 +166,7 @@ class UnreadSessionTest {
         SessionFixture.accept(
                 new MeshSessions(
                         mesh.mesh,
+                        mesh.mesh,
                         () -> "1",
                         "epmesh",
                         "0.1.0",
