@@ -1,21 +1,11 @@
 package io.epmesh.node;
 
-import io.epmesh.epmd.Directory;
 import io.epmesh.epmd.EpmdServer;
-import io.epmesh.gossip.Network;
-import io.epmesh.gossip.discovery.JoinProblem;
-import io.epmesh.gossip.discovery.NetworkSettings;
-import io.epmesh.gossip.jgroups.JGroupsNetwork;
-import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.adoption.RestartRecovery;
 import io.epmesh.node.cables.ConnectionSources;
-import io.epmesh.node.cables.MappedDirectory;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.cables.PeerRelay;
-import io.epmesh.node.cables.RelayCables;
-import io.epmesh.node.cables.RelayedDirectory;
-import io.epmesh.node.cables.StandbyRelay;
 import io.epmesh.node.cables.TunnelKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
@@ -26,19 +16,22 @@ import io.epmesh.node.http.Health;
 import io.epmesh.node.http.HttpPorts;
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.kernel.OwnAddresses;
-import io.epmesh.node.kernel.ReachableAddress;
+import io.epmesh.node.local.AccessRules;
 import io.epmesh.node.local.BoundAddresses;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameLearner;
+import io.epmesh.node.local.PeerAddresses;
+import io.epmesh.node.lookup.Resolver;
+import io.epmesh.node.lookup.ThisHost;
 import io.epmesh.node.mesh.Convergence;
 import io.epmesh.node.mesh.DataDirectory;
 import io.epmesh.node.mesh.OrphanVerification;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.ReplicatedMesh;
 import io.epmesh.node.mesh.Replication;
-import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.node.session.MeshSessions;
+import io.epmesh.node.session.Welcome;
 import io.epmesh.node.tasks.TaskThread;
 import io.netty.util.internal.PlatformDependent;
 import io.netty.util.internal.logging.InternalLoggerFactory;
@@ -46,13 +39,11 @@ import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.security.Security;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -70,33 +61,22 @@ public final class Daemon {
     }
 
     private final Configuration configuration;
-    private final TunnelKey key;
     private final Operator operator;
     private final Lifetime lifetime = new Lifetime();
     private final TaskThread scheduler = new TaskThread("verify", lifetime::stopForBug);
     private final DistributionHandshake handshake =
             new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE);
     private final LocalNodes nodes;
-    private final ReachableAddress reachable;
-    private final HostAliases aliases = new HostAliases();
-    private final RestartRecovery adoption;
+    private final PeerNetwork network;
     private final Replication replication;
-    private final MeshCuts cuts;
-    private final ReplicatedMesh mesh;
+    private final RestartRecovery adoption;
     private final ConnectionSources sources;
-    private final StandbyRelay standby;
-
-    /// The configuration, with defaults that follow this host's addresses.
-    private volatile Configuration present;
-
-    /// Set once, if at all, before anything that uses it starts.
-    private volatile Optional<PeerRelay> relay = Optional.empty();
-
-    /// Set once, as soon as the EPMD port is known.
-    private volatile Optional<PeerDns> dns = Optional.empty();
-
-    /// The network of the current identity.
-    private volatile Optional<JGroupsNetwork> network = Optional.empty();
+    private final PeerRelay relay;
+    private final MeshCuts cuts;
+    private final PeerDns dns;
+    private final ReplicatedMesh mesh;
+    private final MeshSessions sessions;
+    private final EpmdStarter epmdStarter;
 
     /// Loads what a peer needs first, on its own thread, mostly while the configuration is still
     /// being read.
@@ -142,125 +122,152 @@ public final class Daemon {
                     configuration.operatorFile().isPresent()
                             ? Operator.read(configuration.operatorFile().get())
                             : Operator.ANY_USER;
-            return new Daemon(configuration, key, operator).run(up);
+            return new Daemon(configuration, TunnelKey.of(key), operator).run(up);
         } catch (DataDirectory.InUseException | IOException e) {
             LOG.log(Level.ERROR, e.getMessage());
             return 1;
         }
     }
 
-    private Daemon(Configuration configuration, Optional<MeshKey> key, Operator operator)
+    /// Builds each part once, after the parts that it uses. No port is opened yet.
+    private Daemon(Configuration configuration, TunnelKey key, Operator operator)
             throws DataDirectory.InUseException, IOException {
         this.configuration = configuration;
-        this.present = configuration;
         this.operator = operator;
-        this.key = TunnelKey.of(key);
-        this.nodes = new LocalNodes(description());
-        this.reachable =
-                new ReachableAddress(
-                        configuration.gossip().address(),
-                        () -> network.map(JGroupsNetwork::namedHosts).orElse(List.of()));
-        this.replication =
-                new Replication(
-                        configuration.dataDir(),
-                        configuration.gossip().meshName(),
-                        nodes,
-                        this::network,
-                        lifetime::stopForBug);
-        this.sources =
+        Consumer<Throwable> onBug = lifetime::stopForBug;
+        String meshName = configuration.gossip().meshName();
+        Configuration.Epmd epmd = configuration.epmd();
+
+        // The registry.
+        nodes = new LocalNodes(PeerNetwork.description(configuration));
+        network = new PeerNetwork(configuration, nodes, key);
+        replication =
+                new Replication(configuration.dataDir(), meshName, nodes, network::create, onBug);
+        adoption =
+                new RestartRecovery(
+                        configuration, nodes, handshake, epmd.registrations()::contains, onBug);
+
+        // Lookups.
+        PeerAddresses peers = new PeerAddresses(replication::table);
+        AccessRules access =
+                new AccessRules(
+                        epmd.lookups(), epmd.registrations(), peers::contains, System::nanoTime);
+        HostAliases aliases = new HostAliases();
+        Resolver resolver =
+                new Resolver(
+                        configuration.host().names().getFirst(),
+                        configuration.staticPorts(),
+                        configuration.relay(),
+                        ThisHost.of(
+                                nodes,
+                                aliases,
+                                it -> peers.contains(it) || access.mayRegister(it)));
+
+        // Cables and cuts.
+        sources =
                 new ConnectionSources(
                         nodes::all, configuration.relay().meshAddresses(), replication::table);
-        this.standby = new StandbyRelay(sources);
-        this.adoption =
-                new RestartRecovery(
-                        configuration,
-                        nodes,
-                        handshake,
-                        configuration.epmd().registrations()::contains,
-                        lifetime::stopForBug);
-        Executor resolver = task -> Thread.ofVirtual().name("resolve").start(task);
-        this.cuts =
+        relay = new PeerRelay(configuration, key, resolver, replication::table, sources);
+        cuts =
                 new MeshCuts(
                         replication::table,
                         changes -> replication.running().write(changes),
                         replication.events()::add,
-                        lifetime::stopForBug);
-        replication.onPublished(cuts::published);
-        replication.onPublished((_, _) -> dns.ifPresent(PeerDns::changed));
-        replication.onPublished((snapshot, changes) ->
-                network.ifPresent(it -> PeerPlaces.learn(snapshot, changes, it::learn)));
-        this.mesh =
+                        onBug);
+
+        // What clients talk to.
+        dns = new PeerDns(configuration, replication, aliases, onBug);
+        mesh =
                 new ReplicatedMesh(
                         replication.published(),
-                        replication.lookup(),
+                        resolver,
                         replication::running,
                         new Convergence(
                                 replication::table,
                                 replication::running,
                                 task -> later(task, Convergence.AGAIN_MILLIS),
-                                this::joinProblems),
+                                network::joinProblems),
                         new ReplicatedMesh.ThisPeer(
-                                configuration.staticPorts(),
-                                resolver,
+                                task -> Thread.ofVirtual().name("resolve").start(task),
                                 this::readiness,
                                 () -> later(lifetime::stop, FAREWELL_MILLIS)));
+        sessions =
+                new MeshSessions(
+                        mesh,
+                        cuts,
+                        Optional.of(relay).filter(PeerRelay::isOn),
+                        () ->
+                                Welcome.of(
+                                        replication.identity().peer().toString(),
+                                        meshName,
+                                        SoftwareVersion.text()),
+                        () -> dns.asBound(network.settings()),
+                        channel ->
+                                channel.remoteAddress() instanceof InetSocketAddress remote
+                                        && OwnAddresses.contains(remote.getAddress()),
+                        operator);
+        EpmdDirectory directory =
+                new EpmdDirectory(
+                        resolver,
+                        replication::table,
+                        relay::open,
+                        nodes,
+                        adoption.recorder(),
+                        lifetime::stopRequested);
+        epmdStarter =
+                new EpmdStarter(
+                        configuration,
+                        handshake,
+                        adoption,
+                        replication,
+                        sessions,
+                        directory,
+                        access);
+    }
+
+    /// Subscribes the parts to the changes of those that were built before them.
+    private void addListeners() {
         NameLearner learner = new NameLearner(handshake, scheduler, nodes);
         BoundAddresses bound = new BoundAddresses(scheduler, nodes, learner);
         nodes.announceTo(new NodeFollowers(replication, learner, bound, adoption));
+        network.onBound(relay::moveTo);
+        replication.onPublished(cuts::published);
+        replication.onPublished((_, _) -> dns.changed());
+        replication.onPublished(network::published);
     }
 
     private int run(Consumer<Ports> up) throws InterruptedException, IOException {
-        if (configuration.relay().isOn()) {
-            try {
-                startRelay();
-            } catch (IOException e) {
-                LOG.log(Level.ERROR, e.getMessage());
-                close(List.of());
-                return 1;
-            }
-        } else {
-            cuts.attach(new RelayCables(standby, key, replication::table));
+        addListeners();
+        try {
+            relay.start();
+        } catch (IOException e) {
+            return failed(e, List.of());
         }
-        MeshSessions sessions = sessions();
-        Optional<EpmdServer> epmd =
-                new EpmdStarter(
-                                configuration,
-                                handshake,
-                                nodes,
-                                adoption,
-                                replication,
-                                sessions,
-                                lifetime::stopRequested,
-                                this::withDetours)
-                        .start();
-        if (epmd.isEmpty()) {
+        cuts.attach(relay.control());
+        relay.address()
+                .ifPresent(tunnel -> nodes.describe(it -> it.withRelayPort(tunnel.getPort())));
+
+        Optional<EpmdServer> started = epmdStarter.start();
+        if (started.isEmpty()) {
             close(List.of());
             return 1;
         }
-        nodes.describe(it -> it.withEpmdPort(epmd.get().port()));
+        EpmdServer epmd = started.get();
+        nodes.describe(it -> it.withEpmdPort(epmd.port()));
+
         HttpPorts http;
         try {
-            dns =
-                    Optional.of(
-                            new PeerDns(
-                                    configuration,
-                                    replication,
-                                    aliases,
-                                    epmd.get().port(),
-                                    lifetime::stopForBug));
-            http =
-                    HttpPorts.start(
-                            configuration, mesh, cuts, operator, health(epmd.get(), sessions));
+            dns.start(epmd.port());
+            http = HttpPorts.start(configuration, mesh, cuts, operator, health(epmd));
         } catch (IOException e) {
-            LOG.log(Level.ERROR, e.getMessage());
-            close(List.of(epmd.get()));
-            return 1;
+            return failed(e, List.of(epmd));
         }
         lifetime.onSignal(
                 configuration.leavesOnStop() ? () -> lifetime.leave(mesh) : lifetime::stop);
-        epmd.get().ready();
+        epmd.ready();
+
         replication.start();
-        adoption.start(epmd.get(), scheduler);
+        adoption.start(epmd, scheduler);
         new OrphanVerification(
                         handshake,
                         scheduler,
@@ -273,16 +280,16 @@ public final class Daemon {
                 Level.INFO,
                 "epmesh {0} is up: epmd port {1}, gossip {2}, http {3}, relay {4}, peer {5}",
                 SoftwareVersion.text(),
-                Integer.toString(epmd.get().port()),
-                gossipAddress(),
+                Integer.toString(epmd.port()),
+                PeerNetwork.gossipAddress(configuration),
                 http.address().map(AddressText::text).orElse("off"),
-                relay.map(PeerRelay::address).map(AddressText::text).orElse("off"),
+                relay.address().map(AddressText::text).orElse("off"),
                 replication.identity().peer());
-        up.accept(new Ports(epmd.get().port(), http.address()));
-        return lifetime.await(() -> close(List.of(http, epmd.get())));
+        up.accept(new Ports(epmd.port(), http.address()));
+        return lifetime.await(() -> close(List.of(http, epmd)));
     }
 
-    private Health health(EpmdServer epmd, MeshSessions sessions) {
+    private Health health(EpmdServer epmd) {
         PeerMetrics metrics =
                 new PeerMetrics(
                         new PeerMetrics.Sources(
@@ -290,130 +297,25 @@ public final class Daemon {
                                 cuts,
                                 epmd::statistics,
                                 () -> replication.running().statistics(),
-                                () -> network,
+                                network::current,
                                 sessions::open,
-                                dns.orElseThrow()::statistics));
-        Optional<String> names = dns.flatMap(PeerDns::address).map(AddressText::text);
-        return new PeerHealth(epmd.port(), configuration.epmd().replyDelay(), metrics, names);
-    }
-
-    private List<JoinProblem> joinProblems() {
-        return network.map(JGroupsNetwork::problems).orElse(List.of());
+                                dns::statistics));
+        Optional<String> nameServer = dns.address().map(AddressText::text);
+        return new PeerHealth(epmd.port(), configuration.epmd().replyDelay(), metrics, nameServer);
     }
 
     private Readiness readiness(Optional<String> host) {
         return new Readiness(
                 replication.hasJoined(),
-                joinProblems(),
-                dns.map(it -> it.isPending(host)).orElse(true),
-                dns.map(PeerDns::omittedHosts).orElse(0));
+                network.joinProblems(),
+                dns.isPending(host),
+                dns.omittedHosts());
     }
 
-    private void startRelay() throws IOException {
-        PeerRelay started =
-                PeerRelay.start(configuration, key, replication.lookup(), nodes::find, sources);
-        relay = Optional.of(started);
-        cuts.attach(started.control());
-        nodes.describe(it -> it.withRelayPort(started.port()));
-    }
-
-    private Directory withDetours(Directory known) {
-        if (relay.isEmpty()) {
-            return new MappedDirectory(known, replication::table, aliases, standby::open);
-        }
-        String host = configuration.host().names().getFirst();
-        Directory relayed =
-                new RelayedDirectory(known, relay.get().routes(), replication.lookup(), host);
-        return new MappedDirectory(relayed, replication::table, aliases, relay.get()::open);
-    }
-
-    private MeshSessions sessions() {
-        MeshSessions sessions =
-                new MeshSessions(
-                        mesh,
-                        cuts,
-                        () -> replication.identity().peer().toString(),
-                        configuration.gossip().meshName(),
-                        SoftwareVersion.text(),
-                        () ->
-                                dns.map(it -> it.asBound(present.settings()))
-                                        .orElse(present.settings()),
-                        channel ->
-                                channel.remoteAddress() instanceof InetSocketAddress remote
-                                        && OwnAddresses.contains(remote.getAddress()),
-                        operator);
-        return relay.map(it -> sessions.ledBy(it.routes())).orElse(sessions);
-    }
-
-    private Network network(Identity identity) {
-        Configuration.Gossip gossip = configuration.gossip();
-        JGroupsNetwork made =
-                new JGroupsNetwork(
-                        new NetworkSettings(
-                                gossip.meshName(),
-                                identity.peer(),
-                                identity.incarnation(),
-                                this::place,
-                                new NetworkSettings.Join(
-                                        gossip.join(),
-                                        Optional.of(configuration.dataDir().resolve("peers"))),
-                                gossip.keyFile()),
-                        this::gossipBound,
-                        key::use);
-        network = Optional.of(made);
-        return made;
-    }
-
-    private NetworkSettings.Place place() {
-        Configuration.Gossip gossip = configuration.gossip();
-        return new NetworkSettings.Place(
-                gossip.follows() ? reachable.find() : gossip.address(),
-                gossip.port(),
-                gossip.advertised());
-    }
-
-    /// The port may be any free one, and the address may have changed since the start.
-    private void gossipBound(InetSocketAddress listens) {
-        Configuration.Gossip gossip = configuration.gossip();
-        InetAddress address = gossip.follows() ? reachable.current() : gossip.address();
-        if (!address.equals(present.gossip().address())) {
-            LOG.log(
-                    Level.INFO,
-                    "other hosts reach this one at {0}, not at {1}",
-                    AddressText.brief(address.getHostAddress()),
-                    AddressText.brief(present.gossip().address().getHostAddress()));
-        }
-        present = present.movedTo(address, OwnAddresses.beyondThisHost());
-        nodes.describe(it ->
-                it.withGossipAddress(AddressText.text(listens))
-                        .withHost(present.host().names(), advertised(present)));
-        try {
-            if (relay.isPresent()) {
-                relay.get().moveTo(address);
-            }
-        } catch (IOException e) {
-            LOG.log(Level.ERROR, e.getMessage());
-        }
-    }
-
-    private PeerDescription description() {
-        return new PeerDescription(
-                configuration.epmd().port(),
-                SoftwareVersion.text(),
-                gossipAddress(),
-                configuration.host().names(),
-                advertised(configuration));
-    }
-
-    private static List<String> advertised(Configuration configuration) {
-        return configuration.host().advertise().stream().map(InetAddress::getHostAddress).toList();
-    }
-
-    private String gossipAddress() {
-        Configuration.Gossip gossip = configuration.gossip();
-        return AddressText.text(
-                gossip.advertised()
-                        .orElseGet(() -> new InetSocketAddress(gossip.address(), gossip.port())));
+    private int failed(IOException cannotListen, List<AutoCloseable> servers) {
+        LOG.log(Level.ERROR, cannotListen.getMessage());
+        close(servers);
+        return 1;
     }
 
     private void later(Runnable task, long millis) {
@@ -432,9 +334,8 @@ public final class Daemon {
                 LOG.log(Level.WARNING, "error while shutting down: {0}", e.toString());
             }
         }
-        dns.ifPresent(PeerDns::close);
-        relay.ifPresent(PeerRelay::close);
-        standby.close();
+        dns.close();
+        relay.close();
         sources.close();
         scheduler.shutdownNow();
         handshake.close();

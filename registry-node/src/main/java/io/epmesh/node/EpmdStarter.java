@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.epmd.Access;
 import io.epmesh.epmd.Adoptions;
 import io.epmesh.epmd.Directory;
 import io.epmesh.epmd.EpmdClient;
@@ -21,10 +22,6 @@ import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.kernel.SocketHolders;
-import io.epmesh.node.local.AccessRules;
-import io.epmesh.node.local.LocalDirectory;
-import io.epmesh.node.local.LocalNodes;
-import io.epmesh.node.local.PeerAddresses;
 import io.epmesh.node.mesh.Replication;
 import io.epmesh.node.session.MeshSessions;
 import java.io.IOException;
@@ -38,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /// Starts this host's EPMD server, if need be in place of a running epmd. Registrations from before
 /// a restart are published before the port is bound.
@@ -51,33 +47,30 @@ final class EpmdStarter {
 
     private final Configuration configuration;
     private final DistributionHandshake handshake;
-    private final LocalNodes nodes;
+
     private final RestartRecovery adoption;
     private final Replication replication;
     private final MeshSessions sessions;
-    private final Runnable stopRequested;
-    private final UnaryOperator<Directory> detours;
+    private final Directory directory;
+    private final Access access;
     private final KeptPort kept;
 
-    /// @param stopRequested run when an epmd client stops this peer
-    /// @param detours adds the answers that mappings and the relay change
     EpmdStarter(
             Configuration configuration,
             DistributionHandshake handshake,
-            LocalNodes nodes,
             RestartRecovery adoption,
             Replication replication,
             MeshSessions sessions,
-            Runnable stopRequested,
-            UnaryOperator<Directory> detours) {
+            Directory directory,
+            Access access) {
         this.configuration = configuration;
         this.handshake = handshake;
-        this.nodes = nodes;
+
         this.adoption = adoption;
         this.replication = replication;
         this.sessions = sessions;
-        this.stopRequested = stopRequested;
-        this.detours = detours;
+        this.directory = directory;
+        this.access = access;
         this.kept = new KeptPort(configuration);
     }
 
@@ -207,13 +200,7 @@ final class EpmdStarter {
     private StartResult listen(int port, Adoptions adoptions, List<Integer> sockets) {
         Map<Integer, Extension> extensions = Map.of(MeshSessions.OPCODE, sessions::accepted);
         Configuration.Epmd wanted = configuration.epmd();
-        PeerAddresses peers = new PeerAddresses(replication::table);
-        AccessRules access =
-                new AccessRules(
-                        wanted.lookups(),
-                        wanted.registrations(),
-                        peers::contains,
-                        System::nanoTime);
+
         EpmdSettings settings =
                 new EpmdSettings(
                         port,
@@ -223,17 +210,8 @@ final class EpmdStarter {
                         access,
                         wanted.replyDelay(),
                         EpmdLimits.DEFAULTS.withPacketTimeout(wanted.packetTimeout()));
-        Directory directory =
-                adoption.remembering(
-                        new LocalDirectory(
-                                nodes,
-                                replication.lookup(),
-                                configuration.staticPorts(),
-                                configuration.host().names().getFirst(),
-                                source -> peers.contains(source) || access.mayRegister(source),
-                                stopRequested));
-        Directory relayed = detours.apply(directory);
-        return EpmdServer.start(settings, relayed, extensions, adoptions, sockets);
+
+        return EpmdServer.start(settings, directory, extensions, adoptions, sockets);
     }
 
     private static Optional<EpmdServer> started(StartResult result) {

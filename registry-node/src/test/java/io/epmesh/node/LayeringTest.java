@@ -1,5 +1,7 @@
 package io.epmesh.node;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -8,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.epmesh.relay.Relay;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -51,9 +54,19 @@ class LayeringTest {
         mayKnow("handshake");
         mayKnow("metrics", "kernel");
         mayKnow("local", "config", "handshake", "kernel", "naming");
-        mayKnow("dns", "config", "kernel", "local", "naming", "tasks");
-        mayKnow("cables", "config", "cuts", "kernel", "local", "mesh", "naming", "tasks");
-        mayKnow("mesh", "config", "dns", "handshake", "kernel", "local", "naming", "tasks");
+        mayKnow("lookup", "config", "kernel", "local", "naming");
+        mayKnow("dns", "config", "kernel", "local", "lookup", "naming", "tasks");
+        mayKnow("cables", "config", "cuts", "kernel", "local", "lookup", "mesh", "naming", "tasks");
+        mayKnow(
+                "mesh",
+                "config",
+                "dns",
+                "handshake",
+                "kernel",
+                "local",
+                "lookup",
+                "naming",
+                "tasks");
         mayKnow("adoption", "config", "handshake", "kernel", "local", "mesh", "session", "tasks");
         mayKnow("session", "cables", "config", "cuts", "mesh", "naming");
         mayKnow("http", "config", "cuts", "mesh", "metrics", "naming", "session");
@@ -70,6 +83,22 @@ class LayeringTest {
                 "mesh",
                 "naming",
                 "session");
+    }
+
+    @Test
+    void resolver_opensNothing() {
+        noClasses()
+                .that()
+                .resideInAPackage(ROOT + ".lookup")
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage(
+                                        "io.netty.channel..",
+                                        "java.nio.channels..",
+                                        "java.nio.file..",
+                                        "java.util.concurrent..")
+                                .or(type(Relay.class)))
+                .check(CLASSES);
     }
 
     @Test

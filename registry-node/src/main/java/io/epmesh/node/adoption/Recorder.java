@@ -3,6 +3,7 @@ package io.epmesh.node.adoption;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.Registration;
 import io.epmesh.node.kernel.ListeningSockets;
+import io.epmesh.node.local.RegistrationListener;
 import io.epmesh.node.local.SelfDescription;
 import io.epmesh.node.tasks.TaskThread;
 import java.io.IOException;
@@ -35,7 +36,7 @@ import java.util.stream.Collectors;
 /// remembered for too long does no harm: it has to be proven alive.
 ///
 /// The thread `registrations` owns the log. Any thread may call the methods.
-public final class Recorder implements AutoCloseable {
+public final class Recorder implements RegistrationListener, AutoCloseable {
     private static final Logger LOG = System.getLogger(Recorder.class.getName());
     private static final long CLOSE_SECONDS = 2;
     private static final long REPAIR_SECONDS = 5;
@@ -99,17 +100,13 @@ public final class Recorder implements AutoCloseable {
         this.thread = new TaskThread("registrations", onBug);
     }
 
-    /// Remembers a new registration.
-    ///
-    /// @param registration of a node
+    @Override
     public void registered(Registration registration) {
         changes.put(registration.name(), new Change(Optional.of(registration), System.nanoTime()));
         schedule();
     }
 
-    /// Forgets a registration.
-    ///
-    /// @param registration that has ended
+    @Override
     public void unregistered(Registration registration) {
         long due = System.nanoTime() + endNanos;
         changes.put(registration.name(), new Change(Optional.empty(), due));

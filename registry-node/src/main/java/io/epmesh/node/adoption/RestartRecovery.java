@@ -1,7 +1,6 @@
 package io.epmesh.node.adoption;
 
 import io.epmesh.epmd.Adoptions;
-import io.epmesh.epmd.Directory;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.Registration;
@@ -11,6 +10,7 @@ import io.epmesh.node.kernel.KernelBoot;
 import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.RegistrationListener;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -175,9 +175,9 @@ public final class RestartRecovery implements AutoCloseable {
         nodes.handedOver(before, successor);
     }
 
-    /// Wraps a directory so that its registrations are remembered.
-    public Directory remembering(Directory directory) {
-        return new RecordedDirectory(directory, recorder);
+    /// {@return the listener that remembers registrations for the next start}
+    public RegistrationListener recorder() {
+        return recorder;
     }
 
     /// Call this when a node has said who it is.

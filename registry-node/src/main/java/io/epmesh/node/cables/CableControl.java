@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 ///
 /// A cable between two hosts is in the relays of both, under the same two names. It is cut as soon
 /// as one of them cuts it.
-public interface CableControl extends AutoCloseable {
+public interface CableControl {
     /// {@return whether this peer is configured to have a relay}
     boolean isOn();
 
@@ -28,8 +28,4 @@ public interface CableControl extends AutoCloseable {
 
     /// {@return the cables of all peers that have a relay, within about 1 s}
     CompletionStage<MeshCables> meshCables();
-
-    /// Stops what it started itself. The relay's owner closes the relay.
-    @Override
-    default void close() {}
 }

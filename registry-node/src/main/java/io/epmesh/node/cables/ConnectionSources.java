@@ -4,6 +4,7 @@ import io.epmesh.node.kernel.ClientProcess;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.local.LocalNode;
 import io.epmesh.node.local.PeerAddresses;
+import io.epmesh.node.lookup.TargetLocator;
 import io.epmesh.node.naming.NameTable;
 import io.epmesh.relay.SourceFinder;
 import java.net.InetAddress;

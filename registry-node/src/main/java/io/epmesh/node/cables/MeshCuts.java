@@ -286,7 +286,6 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     @Override
     public void close() {
         thread.shutdown();
-        control.ifPresent(CableControl::close);
     }
 
     private void take() {

@@ -2,118 +2,228 @@ package io.epmesh.node.cables;
 
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.kernel.OwnAddresses;
-import io.epmesh.node.local.LocalNode;
+import io.epmesh.node.lookup.Question;
+import io.epmesh.node.lookup.Resolution;
+import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.NameLookup;
+import io.epmesh.node.naming.NameTable;
+import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.relay.CableListing;
+import io.epmesh.relay.CableView;
+import io.epmesh.relay.Onlooker;
 import io.epmesh.relay.OpenResult;
+import io.epmesh.relay.Policy;
+import io.epmesh.relay.PortRange;
 import io.epmesh.relay.Relay;
 import io.epmesh.relay.RelayLimits;
 import io.epmesh.relay.Route;
 import io.epmesh.relay.SourceFinder;
+import io.epmesh.relay.Treatment;
 import io.epmesh.relay.TunnelSettings;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
-/// The relay of a peer, with its tunnel port, routes and cables. Thread-safe.
+/// The relay of a peer. Thread-safe.
+///
+/// Nodes on hosts without an epmd need cables even if the relay is configured off. In that case a
+/// relay without a tunnel port starts when the first of them is looked up.
 public final class PeerRelay implements AutoCloseable {
-    private final Relay relay;
-    private final RelayRoutes routes;
-    private final CableControl control;
+    private static final Logger LOG = System.getLogger(PeerRelay.class.getName());
+    private static final long LOG_INTERVAL_NANOS = 1_000_000_000;
 
-    private PeerRelay(Relay relay, RelayRoutes routes, CableControl control) {
-        this.relay = relay;
-        this.routes = routes;
-        this.control = control;
-    }
+    private final Configuration configuration;
+    private final TunnelKey key;
+    private final Resolver resolver;
+    private final Supplier<NameTable> table;
+    private final SourceFinder sources;
+    private final AtomicLong nextLogAt = new AtomicLong(System.nanoTime());
 
-    /// Starts the relay.
-    ///
-    /// @param configuration with the relay on
-    /// @param key of the mesh
-    /// @param lookup finds nodes of the mesh
-    /// @param nodes finds this host's registered nodes by short name
+    /// Queries the other relays while this one is configured off.
+    private final Optional<Onlooker> onlooker;
+
+    // All three are guarded by this.
+    private Optional<Relay> started = Optional.empty();
+    private Policy policy = (_, _, _) -> Treatment.OPEN;
+    private boolean isClosed;
+
     /// @param sources finds the node that opened a connection
-    /// @return the relay; its tunnel port listens
-    /// @throws IOException if it cannot listen on the port; says why in one sentence
-    public static PeerRelay start(
+    public PeerRelay(
             Configuration configuration,
             TunnelKey key,
-            NameLookup lookup,
-            Function<String, Optional<LocalNode>> nodes,
-            SourceFinder sources)
-            throws IOException {
-        TargetLocator places = new TargetLocator(lookup.table(), nodes, loopbacks(configuration));
-        Configuration.Gossip gossip = configuration.gossip();
+            Resolver resolver,
+            Supplier<NameTable> table,
+            SourceFinder sources) {
+        this.configuration = configuration;
+        this.key = key;
+        this.resolver = resolver;
+        this.table = table;
+        this.sources = sources;
+        this.onlooker =
+                configuration.relay().isOn() ? Optional.empty() : Optional.of(new Onlooker(key));
+    }
+
+    /// Opens the tunnel port if the relay is configured on. Call it before any other method.
+    ///
+    /// @throws IOException if it cannot listen on the port; says why in one sentence
+    public synchronized void start() throws IOException {
+        if (!isOn()) {
+            return;
+        }
+        InetAddress gossip = configuration.gossip().address();
         TunnelSettings tunnel =
                 new TunnelSettings(
                         new InetSocketAddress(
-                                OwnAddresses.contains(gossip.address())
-                                        ? gossip.address()
-                                        : OwnAddresses.loopback(),
+                                OwnAddresses.contains(gossip) ? gossip : OwnAddresses.loopback(),
                                 configuration.relay().port()),
                         key,
-                        target -> FullName.read(target).flatMap(places::here));
-        Relay relay = Relay.start(Optional.of(tunnel), RelayLimits.DEFAULTS, sources);
-        System.getLogger(PeerRelay.class.getName())
-                .log(
-                        System.Logger.Level.INFO,
-                        "the relay is on: connections through it end when this peer stops");
-        String host = configuration.host().names().getFirst();
-        RelayRoutes routes = new RelayRoutes(relay, places, lookup, configuration.relay(), host);
-        return new PeerRelay(relay, routes, new RelayCables(relay, lookup.table()));
+                        target ->
+                                FullName.read(target)
+                                        .flatMap(it -> resolver.placeHere(it, table.get())));
+        started = Optional.of(Relay.start(Optional.of(tunnel), RelayLimits.DEFAULTS, sources));
+        LOG.log(Level.INFO, "the relay is on: connections through it end when this peer stops");
     }
 
-    /// Loopback first: it works without a network, and some nodes listen only there.
-    private static List<InetAddress> loopbacks(Configuration configuration) {
-        Set<InetAddress> own = new LinkedHashSet<>();
-        own.add(InetAddress.ofLiteral("127.0.0.1"));
-        own.addAll(configuration.relay().meshAddresses().keySet());
-        own.add(InetAddress.ofLiteral("::1"));
-        return List.copyOf(own);
+    public boolean isOn() {
+        return configuration.relay().isOn();
     }
 
-    /// {@return the port of the tunnel, 1..65535}
-    public int port() {
-        return address().getPort();
+    /// {@return where the tunnel listens; empty if the relay is configured off}
+    public Optional<InetSocketAddress> address() {
+        return started().flatMap(Relay::tunnelAddress);
     }
 
-    /// {@return where the tunnel listens}
-    public InetSocketAddress address() {
-        return relay.tunnelAddress().orElseThrow();
+    /// Moves the tunnel to this host's new address. Cables stay open. A failure is logged, and the
+    /// old address stays.
+    public void moveTo(InetAddress address) {
+        Optional<Relay> relay = started();
+        try {
+            if (relay.isPresent()) {
+                relay.get().moveTunnel(address);
+            }
+        } catch (IOException e) {
+            LOG.log(Level.ERROR, e.getMessage());
+        }
     }
 
-    /// Listens for other relays at this host's new address. Cables stay open.
+    /// Finds where a node of this host that runs `epmesh_epmd` connects to reach another one.
     ///
-    /// @throws IOException if it cannot, and says why in one sentence; the old address stays
-    public void moveTo(InetAddress address) throws IOException {
-        relay.moveTunnel(address);
+    /// @param source full name of the asking node; empty: its handshake will give it
+    /// @param loopback address of this host at which it can connect
+    /// @return empty if there is no such node, or it cannot be reached now
+    /// @throws IllegalArgumentException if `node` is not a valid name
+    public CompletionStage<Optional<Endpoint>> endpoint(
+            String node, Optional<String> source, InetAddress loopback) {
+        return switch (resolver.resolve(new Question.Connect(node), table.get())) {
+            case Resolution.ViaRelay via ->
+                    open(via, loopback, source)
+                            .thenApply(port ->
+                                    port.map(it -> new Endpoint(loopback.getHostAddress(), it)));
+            case Resolution.Direct(NodeEntry entry) ->
+                    CompletableFuture.completedFuture(Endpoint.of(entry));
+            case Resolution.SameHost _, Resolution.Unknown _ ->
+                    CompletableFuture.completedFuture(Optional.empty());
+        };
     }
 
-    /// Opens a listener, as [Relay#open].
-    public CompletionStage<OpenResult> open(Route route) {
-        return relay.open(route);
+    /// Opens a listener that leads to a node, for a client whose name is not known yet.
+    ///
+    /// @return its port; empty if none can be opened, which is logged
+    public CompletionStage<Optional<Integer>> open(
+            Resolution.ViaRelay target, InetAddress listenOn) {
+        return open(target, listenOn, Optional.empty());
     }
 
-    /// {@return the routes through this relay}
-    public RelayRoutes routes() {
-        return routes;
+    private CompletionStage<Optional<Integer>> open(
+            Resolution.ViaRelay target, InetAddress listenOn, Optional<String> source) {
+        PortRange ports =
+                listenOn.isLoopbackAddress() ? PortRange.ANY : configuration.relay().cablePorts();
+        String unknown = "unknown@" + configuration.host().names().getFirst();
+        Route route =
+                new Route(
+                        listenOn, target.node().toString(), target.place(), source, unknown, ports);
+        return open(route)
+                .thenApply(result ->
+                        switch (result) {
+                            case OpenResult.Opened(int port) -> Optional.of(port);
+                            case OpenResult.Refused(String reason) -> {
+                                logRefusal(target.node(), listenOn, reason);
+                                yield Optional.empty();
+                            }
+                        });
+    }
+
+    private synchronized CompletionStage<OpenResult> open(Route route) {
+        if (isClosed) {
+            return CompletableFuture.completedFuture(
+                    new OpenResult.Refused("the peer is stopping"));
+        }
+        if (started.isEmpty()) {
+            try {
+                started = Optional.of(Relay.start(Optional.empty(), RelayLimits.DEFAULTS, sources));
+            } catch (IOException e) {
+                return CompletableFuture.completedFuture(new OpenResult.Refused(e.toString()));
+            }
+            var _ = govern(policy);
+        }
+        return started.orElseThrow().open(route);
+    }
+
+    private void logRefusal(FullName target, InetAddress listenOn, String reason) {
+        long now = System.nanoTime();
+        long next = nextLogAt.get();
+        if (resolver.aliasedHost(listenOn).isPresent()) {
+            LOG.log(Level.WARNING, "relay: no port for {0}: {1}", target, reason);
+        } else if (now - next >= 0 && nextLogAt.compareAndSet(next, now + LOG_INTERVAL_NANOS)) {
+            LOG.log(
+                    Level.WARNING,
+                    "relay: nodes cannot find {0}, because no port could be opened for it: {1}",
+                    target,
+                    reason);
+        }
     }
 
     /// {@return access to its cables and those of the mesh}
     public CableControl control() {
-        return control;
+        return new RelayCables(this, table);
+    }
+
+    synchronized CompletionStage<Void> govern(Policy newPolicy) {
+        policy = newPolicy;
+        return started.map(relay -> relay.govern(newPolicy))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    CompletionStage<List<CableView>> cables() {
+        return started()
+                .map(Relay::cables)
+                .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
+    }
+
+    CompletionStage<Optional<CableListing>> cablesOf(InetSocketAddress tunnel) {
+        return onlooker.map(it -> it.cablesOf(tunnel))
+                .orElseGet(() -> started().orElseThrow().cablesOf(tunnel));
+    }
+
+    private synchronized Optional<Relay> started() {
+        return started;
     }
 
     /// Resets all cables.
     @Override
     public void close() {
-        relay.close();
+        synchronized (this) {
+            isClosed = true;
+        }
+        started().ifPresent(Relay::close); // outside the lock: it waits for the relay's thread
+        onlooker.ifPresent(Onlooker::close);
     }
 }

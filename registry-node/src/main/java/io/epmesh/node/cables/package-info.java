@@ -1,5 +1,5 @@
-/// Connections between nodes through the relays of the mesh: which lookups lead to them, where they
-/// go, and how cuts apply to them.
+/// Connections between nodes through the relays of the mesh: their listeners, their sources, and
+/// how cuts apply to them.
 @NullMarked
 package io.epmesh.node.cables;
 

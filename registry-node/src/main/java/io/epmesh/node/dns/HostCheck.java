@@ -1,6 +1,7 @@
 package io.epmesh.node.dns;
 
 import io.epmesh.node.dns.BackgroundChecks.Result;
+import io.epmesh.node.lookup.HostRoute;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

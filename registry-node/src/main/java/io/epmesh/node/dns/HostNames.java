@@ -1,5 +1,8 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.node.lookup.HostNodes;
+import io.epmesh.node.lookup.HostRoute;
+import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.naming.PeerDescription;
 import java.net.InetAddress;
 import java.util.Comparator;
@@ -12,8 +15,8 @@ record HostNames(NameIndex index) {
     /// @param name in lower case
     Optional<HostRoute> route(String name) {
         return DomainNames.isHostName(name)
-                ? HostRoute.of(
-                        index.table(), index.peers(name), HostNodes.of(index.onHost(name).stream()))
+                ? Resolver.resolveHost(
+                        index.peers(name), HostNodes.of(index.onHost(name).stream()), index.table())
                 : Optional.empty();
     }
 

@@ -1,6 +1,7 @@
 package io.epmesh.node.dns;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NameHistory;
 import io.epmesh.node.naming.NameTable;

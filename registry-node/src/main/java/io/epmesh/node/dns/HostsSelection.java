@@ -3,6 +3,9 @@ package io.epmesh.node.dns;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.node.dns.HostsFile.Host;
 import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.lookup.HostNodes;
+import io.epmesh.node.lookup.HostRoute;
+import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.naming.NameTable;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.PeerDescription;
@@ -235,10 +238,10 @@ final class HostsSelection {
     }
 
     private Optional<HostRoute> route(String key) {
-        return HostRoute.of(
-                mesh.table(),
+        return Resolver.resolveHost(
                 peersByName.getOrDefault(key, List.of()),
-                nodesByName.getOrDefault(key, HostNodes.NONE));
+                nodesByName.getOrDefault(key, HostNodes.NONE),
+                mesh.table());
     }
 
     private Optional<Boolean> resolves(String name) {

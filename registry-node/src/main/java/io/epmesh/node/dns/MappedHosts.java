@@ -5,6 +5,8 @@ import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.lookup.HostNodes;
+import io.epmesh.node.lookup.HostRoute;
 import io.epmesh.node.naming.NodeEntry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -32,38 +32,50 @@ public final class PeerDns implements AutoCloseable {
         List<PeerDescription> absentPeers();
     }
 
+    private final Configuration configuration;
     private final View mesh;
-    private final ResolverFiles files;
-    private final Optional<DnsServer> server;
+    private final HostAliases aliases;
+    private final Consumer<Throwable> onBug;
 
-    /// Opens the DNS port, if it is configured and free.
-    ///
-    /// @param epmdPort of all hosts
-    /// @throws IOException if a port that the operator chose is not free; says so in one sentence
+    /// Empty until [#start]. The EPMD port opens earlier, and its sessions already ask.
+    private volatile Optional<Running> running = Optional.empty();
+
+    private record Running(ResolverFiles files, Optional<DnsServer> server) {
+        HostsKeeper hosts() {
+            return files.hosts();
+        }
+    }
+
     public PeerDns(
             Configuration configuration,
             View mesh,
             HostAliases aliases,
-            int epmdPort,
-            Consumer<Throwable> onBug)
-            throws IOException {
+            Consumer<Throwable> onBug) {
+        this.configuration = configuration;
         this.mesh = mesh;
-        MappedHosts mapped = new MappedHosts(aliases, epmdPort);
-        files = new ResolverFiles(configuration.dataDir(), mesh, mapped, onBug);
-        server =
-                listen(
-                        configuration,
-                        () ->
-                                new Responder(
-                                        mesh,
-                                        this::selection,
-                                        new Forwarder(() -> systemServers(configuration)),
-                                        mapped));
-        files.start(address());
+        this.aliases = aliases;
+        this.onBug = onBug;
     }
 
-    private static Optional<DnsServer> listen(
-            Configuration configuration, Supplier<Responder> responder) throws IOException {
+    /// Opens the DNS port, if it is configured and free, and starts to write the files.
+    ///
+    /// @param epmdPort of all hosts
+    /// @throws IOException if a port that the operator chose is not free; says so in one sentence
+    public void start(int epmdPort) throws IOException {
+        MappedHosts mapped = new MappedHosts(aliases, epmdPort);
+        ResolverFiles files = new ResolverFiles(configuration.dataDir(), mesh, mapped, onBug);
+        Optional<DnsServer> server =
+                listen(() ->
+                        new Responder(
+                                mesh,
+                                () -> files.hosts().state().selection(),
+                                new Forwarder(this::systemServers),
+                                mapped));
+        files.start(server.map(DnsServer::address));
+        running = Optional.of(new Running(files, server));
+    }
+
+    private Optional<DnsServer> listen(Supplier<Responder> responder) throws IOException {
         if (configuration.dns().isEmpty()) {
             return Optional.empty();
         }
@@ -83,7 +95,7 @@ public final class PeerDns implements AutoCloseable {
     }
 
     /// The system may name this peer, which must not ask itself.
-    private static List<InetSocketAddress> systemServers(Configuration configuration) {
+    private List<InetSocketAddress> systemServers() {
         return ResolvConf.read().servers().stream()
                 .filter(it -> !configuration.dns().equals(Optional.of(it)))
                 .toList();
@@ -91,34 +103,34 @@ public final class PeerDns implements AutoCloseable {
 
     /// The names or the peers of the mesh have changed.
     public void changed() {
-        if (server.isPresent()) {
-            files.hosts().changed();
-        }
+        running.filter(it -> it.server().isPresent()).ifPresent(it -> it.hosts().changed());
     }
 
     /// {@return whether the hosts file may still lack a host}
     ///
     /// @param host empty: that of any peer or registered node
     public boolean isPending(Optional<String> host) {
-        return server.isPresent() && files.hosts().state().isPending(host, mesh.history().table());
+        return running.map(it ->
+                        it.server().isPresent()
+                                && it.hosts().state().isPending(host, mesh.history().table()))
+                .orElse(true);
     }
 
     /// {@return how many hosts the file has no room for}
     public int omittedHosts() {
-        return selection().omitted();
-    }
-
-    private HostsSelection.Result selection() {
-        return files.hosts().state().selection();
+        return running.map(it -> it.hosts().state().selection().omitted()).orElse(0);
     }
 
     /// {@return where the name server listens; empty if it does not run}
     public Optional<InetSocketAddress> address() {
-        return server.map(DnsServer::address);
+        return running.flatMap(Running::server).map(DnsServer::address);
     }
 
     /// {@return settings in which `dns` says where the port really is}
     public List<Setting> asBound(List<Setting> settings) {
+        if (running.isEmpty()) {
+            return settings;
+        }
         String key = ConfigurationKey.DNS.key();
         String bound = address().map(AddressText::text).orElse("off");
         return settings.stream()
@@ -128,12 +140,14 @@ public final class PeerDns implements AutoCloseable {
 
     /// {@return the counters of the port}
     public DnsStatistics statistics() {
-        return server.map(DnsServer::statistics).orElse(DnsStatistics.NONE);
+        return running.flatMap(Running::server)
+                .map(DnsServer::statistics)
+                .orElse(DnsStatistics.NONE);
     }
 
     @Override
     public void close() {
-        server.ifPresent(DnsServer::close);
-        files.close();
+        running.flatMap(Running::server).ifPresent(DnsServer::close);
+        running.map(Running::files).ifPresent(ResolverFiles::close);
     }
 }

@@ -6,14 +6,15 @@ import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.runtime.Gossip;
-import io.epmesh.node.config.StaticPort;
+import io.epmesh.node.lookup.Question;
+import io.epmesh.node.lookup.Resolution;
+import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.MappingChanges;
 import io.epmesh.node.naming.MappingEntry;
 import io.epmesh.node.naming.MappingRequest;
 import io.epmesh.node.naming.NameHistory;
-import io.epmesh.node.naming.NameLookup;
 import io.epmesh.node.naming.NameTable;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.NodeMapping;
@@ -24,13 +25,11 @@ import io.epmesh.node.naming.Walk;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,7 +43,7 @@ import java.util.stream.StreamSupport;
 /// This peer's [Mesh]: reads from the published table, writes to gossip. Thread-safe.
 public final class ReplicatedMesh implements Mesh {
     private final Published published;
-    private final NameLookup lookup;
+    private final Resolver resolver;
     private final Supplier<Gossip> gossip;
     private final SharedQuery<Status> statuses;
     private final SharedQuery<Status> statusesNearby;
@@ -65,25 +64,22 @@ public final class ReplicatedMesh implements Mesh {
 
     /// The parts of this peer that are not replicated.
     ///
-    /// @param resolver looks up host names, which may take seconds
+    /// @param hostLookups looks up host names, which may take seconds
     /// @param readiness see [Mesh#readiness]
     /// @param stop stops the peer, soon
     public record ThisPeer(
-            List<StaticPort> staticPorts,
-            Executor resolver,
-            Function<Optional<String>, Readiness> readiness,
-            Runnable stop) {}
+            Executor hostLookups, Function<Optional<String>, Readiness> readiness, Runnable stop) {}
 
     /// @param gossip the running one: it is replaced when this peer takes a new identity
     /// @param convergence of the peers of that gossip
     public ReplicatedMesh(
             Published published,
-            NameLookup lookup,
+            Resolver resolver,
             Supplier<Gossip> gossip,
             Convergence convergence,
             ThisPeer self) {
         this.published = published;
-        this.lookup = lookup;
+        this.resolver = resolver;
         this.gossip = gossip;
 
         this.statuses = new SharedQuery<>(convergence::ask);
@@ -117,15 +113,10 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public Optional<NodeEntry> lookup(String node) {
-        if (node.contains("@")) {
-            FullName name = FullName.parse(node);
-            return lookup.full(name).or(() -> staticEntry(name));
-        }
-        List<FullName> full =
-                table().hostsHere().stream().map(host -> new FullName(node, host)).toList();
-        return lookup.here(node)
-                .or(() -> full.stream().flatMap(name -> lookup.full(name).stream()).findFirst())
-                .or(() -> staticEntry(full.getFirst()));
+        return resolver.resolve(new Question.Entry(node), table())
+                        instanceof Resolution.Direct(NodeEntry entry)
+                ? Optional.of(entry)
+                : Optional.empty();
     }
 
     @Override
@@ -178,7 +169,7 @@ public final class ReplicatedMesh implements Mesh {
     public CompletionStage<WriteOutcome> addMapping(MappingRequest request) {
         return CompletableFuture.supplyAsync(
                         () -> request.address().or(() -> address(request.node(), request.host())),
-                        self.resolver())
+                        self.hostLookups())
                 .thenCompose(address -> put(request, address));
     }
 
@@ -236,29 +227,6 @@ public final class ReplicatedMesh implements Mesh {
 
     private NameTable table() {
         return history().table();
-    }
-
-    private Optional<NodeEntry> staticEntry(FullName name) {
-        NameTable now = table();
-        return self.staticPorts().stream()
-                .filter(rule -> rule.nodes().matches(name))
-                .findFirst()
-                .map(rule ->
-                        new NodeEntry(
-                                name,
-                                NodeEntry.HostIs.ASSUMED,
-                                now.peerOfHost(name.host())
-                                        .map(peer -> peer.advertise().getFirst())
-                                        .orElse(name.host()),
-                                rule.port(),
-                                NodeEntry.Type.NORMAL,
-                                NodeEntry.Source.STATIC,
-                                NodeEntry.State.UP,
-                                Optional.empty(),
-                                OptionalLong.empty(),
-                                Instant.EPOCH,
-                                NodeEntry.Protocol.UNREGISTERED,
-                                NodeEntry.Standing.SOLE));
     }
 
     private static PeerEntry.State state(OwnerView owner) {

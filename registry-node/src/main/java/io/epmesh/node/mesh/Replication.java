@@ -15,7 +15,6 @@ import io.epmesh.node.kernel.ProcessFacts;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.naming.NameEvents;
 import io.epmesh.node.naming.NameHistory;
-import io.epmesh.node.naming.NameLookup;
 import io.epmesh.node.naming.NameTable;
 import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.node.tasks.TaskThread;
@@ -152,11 +151,6 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
     public boolean hasJoined() {
         Gossip now = gossip;
         return now != null && now.hasJoined();
-    }
-
-    /// Finds names in the table, and this host's nodes even before they are in it.
-    public NameLookup lookup() {
-        return new NameLookup(this::table, nodes::entry);
     }
 
     @Override

@@ -3,14 +3,12 @@ package io.epmesh.node.naming;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.node.naming.NodeEntry.HostIs;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /// Finds the current entry of a name. The table may lag behind what this host's own nodes were told
 /// when they registered, so their entries come from [Own]. Any thread.
 ///
-/// @param table the newest
 /// @param own the nodes that are registered on this host
-public record NameLookup(Supplier<NameTable> table, Own own) {
+public record NameLookup(NameTable table, Own own) {
     /// Finds a node that is registered on this host.
     public interface Own {
         /// {@return its entry as the table will have it; empty if it is not registered}
@@ -25,13 +23,13 @@ public record NameLookup(Supplier<NameTable> table, Own own) {
     /// @param node full name; `localhost` and 127.x mean this host
     /// @return the winner
     public Optional<NodeEntry> full(FullName node) {
-        NameTable now = table.get();
-        Optional<NodeEntry> shown = now.lookup(node);
-        return shown.isPresent() && !isOwn(shown.get(), now)
+
+        Optional<NodeEntry> shown = table.lookup(node);
+        return shown.isPresent() && !isOwn(shown.get())
                 ? shown
-                : own(node.name(), shown, now)
-                        .filter(entry -> answers(entry, node, now))
-                        .or(() -> own(node.toString(), shown, now));
+                : own(node.name(), shown)
+                        .filter(entry -> answers(entry, node))
+                        .or(() -> own(node.toString(), shown));
     }
 
     /// The entry for a short name on this host, as [NameTable#lookupHere].
@@ -39,9 +37,9 @@ public record NameLookup(Supplier<NameTable> table, Own own) {
     /// @param name short name
     /// @return the entry
     public Optional<NodeEntry> here(String name) {
-        NameTable now = table.get();
-        Optional<NodeEntry> shown = now.lookupHere(name);
-        return own(name, shown, now).or(() -> shown.filter(entry -> !isOwn(entry, now)));
+
+        Optional<NodeEntry> shown = table.lookupHere(name);
+        return own(name, shown).or(() -> shown.filter(entry -> !isOwn(entry)));
     }
 
     /// The node with a short name and an assumed host part, as [NameTable#lookupAssumed].
@@ -49,29 +47,29 @@ public record NameLookup(Supplier<NameTable> table, Own own) {
     /// @param name short name
     /// @return the winner if there are several
     public Optional<NodeEntry> assumed(String name) {
-        NameTable now = table.get();
-        Optional<NodeEntry> shown = now.lookupAssumed(name);
-        return shown.isPresent() && !isOwn(shown.get(), now)
+
+        Optional<NodeEntry> shown = table.lookupAssumed(name);
+        return shown.isPresent() && !isOwn(shown.get())
                 ? shown
-                : own(name, shown, now).filter(entry -> entry.hostIs() == HostIs.ASSUMED);
+                : own(name, shown).filter(entry -> entry.hostIs() == HostIs.ASSUMED);
     }
 
     /// Takes the standing from the table.
-    private Optional<NodeEntry> own(String name, Optional<NodeEntry> shown, NameTable now) {
-        return own.entry(name, now.snapshot().self())
+    private Optional<NodeEntry> own(String name, Optional<NodeEntry> shown) {
+        return own.entry(name, table.snapshot().self())
                 .map(entry ->
-                        shown.filter(it -> isOwn(it, now))
+                        shown.filter(it -> isOwn(it))
                                 .map(it -> entry.as(it.standing()))
                                 .orElse(entry));
     }
 
-    private static boolean isOwn(NodeEntry entry, NameTable now) {
-        return entry.peer().equals(Optional.of(now.snapshot().self().toString()));
+    private boolean isOwn(NodeEntry entry) {
+        return entry.peer().equals(Optional.of(table.snapshot().self().toString()));
     }
 
-    private static boolean answers(NodeEntry entry, FullName node, NameTable now) {
+    private boolean answers(NodeEntry entry, FullName node) {
         return entry.node().equals(node)
                 || (entry.hostIs() == HostIs.ASSUMED
-                        && (node.isOfSpeaker() || now.hostsHere().contains(node.host())));
+                        && (node.isOfSpeaker() || table.hostsHere().contains(node.host())));
     }
 }

@@ -2,7 +2,8 @@ package io.epmesh.node.session;
 
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.SourceShares;
-import io.epmesh.node.cables.RelayRoutes;
+import io.epmesh.node.cables.Endpoint;
+import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.cuts.Cuts;
@@ -64,7 +65,7 @@ public final class MeshSessions {
     private final Supplier<List<Setting>> settings;
     private final Predicate<Channel> local;
     private final Operator operator;
-    private final Optional<RelayRoutes> routes;
+    private final Optional<PeerRelay> relay;
     private final ChangeNotifier notifier;
     private final LongAdder open = new LongAdder();
     private final SourceShares guests = new SourceShares(MAX_GUESTS, MAX_GUESTS_OF_A_SOURCE);
@@ -73,64 +74,27 @@ public final class MeshSessions {
     private final Turns turnsElsewhere = new Turns(MAX_UNTAKEN_ELSEWHERE);
     private int localSessions;
 
-    /// Creates the service; nothing starts.
-    ///
-    /// @param mesh what is served
-    /// @param peer current id of this peer, 32 hexadecimal digits
-    /// @param meshName name of the mesh
-    /// @param software version of this software
+    /// @param relay empty if it is configured off
+    /// @param welcome has the current id of this peer
     /// @param settings what `config show` prints now
     /// @param local whether a connection comes from this host; called on its event loop
     /// @param operator decides who may write
     public MeshSessions(
             Mesh mesh,
             Cuts cuts,
-            Supplier<String> peer,
-            String meshName,
-            String software,
-            Supplier<List<Setting>> settings,
-            Predicate<Channel> local,
-            Operator operator) {
-        this(
-                mesh,
-                cuts,
-                () -> new Welcome(MeshCodec.VERSION, peer.get(), meshName, software, 0),
-                settings,
-                local,
-                operator,
-                Optional.empty());
-    }
-
-    private MeshSessions(
-            Mesh mesh,
-            Cuts cuts,
+            Optional<PeerRelay> relay,
             Supplier<Welcome> welcome,
             Supplier<List<Setting>> settings,
             Predicate<Channel> local,
-            Operator operator,
-            Optional<RelayRoutes> routes) {
+            Operator operator) {
         this.mesh = mesh;
         this.cuts = cuts;
-        this.welcome = welcome;
+        this.welcome = relay.isPresent() ? () -> welcome.get().with(Welcome.ASK_THE_WAY) : welcome;
         this.settings = settings;
         this.local = local;
         this.operator = operator;
-        this.routes = routes;
+        this.relay = relay;
         this.notifier = new ChangeNotifier(mesh, ChangeNotifier.PAUSE_NANOS);
-    }
-
-    /// {@return the same service, routing clients through cables}
-    ///
-    /// @param relayed the routes through this peer's relay
-    public MeshSessions ledBy(RelayRoutes relayed) {
-        return new MeshSessions(
-                mesh,
-                cuts,
-                () -> welcome.get().with(Welcome.ASK_THE_WAY),
-                settings,
-                local,
-                operator,
-                Optional.of(relayed));
     }
 
     /// Takes over a connection: answers the hello and serves requests until either side closes.
@@ -229,15 +193,13 @@ public final class MeshSessions {
 
     /// Clients elsewhere cannot reach this host's loopback.
     private EndpointFinder endpoints(boolean fromHere, String client) {
-        if (routes.isEmpty() || !fromHere) {
+        if (relay.isEmpty() || !fromHere) {
             return (node, _) ->
-                    CompletableFuture.completedFuture(
-                            mesh.lookup(node).flatMap(RelayRoutes::direct));
+                    CompletableFuture.completedFuture(mesh.lookup(node).flatMap(Endpoint::of));
         }
         // If it is not a name, the handshake gives it.
         Optional<String> source = FullName.read(client).map(FullName::toString);
-        return (node, family) ->
-                routes.get().between(source, node, mesh.lookup(node), loopback(family));
+        return (node, family) -> relay.get().endpoint(node, source, loopback(family));
     }
 
     private static InetAddress loopback(Request.Family family) {

@@ -11,6 +11,11 @@ public record Welcome(int version, String peer, String mesh, String software, lo
     /// Nodes of the peer's host must ask the way before they connect to others.
     static final long ASK_THE_WAY = 1;
 
+    /// {@return the welcome of this protocol version, without features}
+    public static Welcome of(String peer, String mesh, String software) {
+        return new Welcome(MeshCodec.VERSION, peer, mesh, software, 0);
+    }
+
     /// {@return a copy with one more feature}
     ///
     /// @param feature its bit

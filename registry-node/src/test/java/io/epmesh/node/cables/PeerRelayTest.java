@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.epmesh.epmd.NodeName;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.Await;
@@ -14,6 +15,11 @@ import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.cuts.CableEntry;
 import io.epmesh.node.local.LocalNode;
+import io.epmesh.node.lookup.Question;
+import io.epmesh.node.lookup.Resolution;
+import io.epmesh.node.lookup.Resolution.ViaRelay;
+import io.epmesh.node.lookup.Resolver;
+import io.epmesh.node.lookup.Resolvers;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.MeshState;
 import io.epmesh.node.naming.PeerDescription;
@@ -21,6 +27,7 @@ import io.epmesh.relay.SourceFinder;
 import io.epmesh.relay.Treatment;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -29,10 +36,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +59,7 @@ class PeerRelayTest {
 
     private final MeshState mesh = new MeshState();
     private final List<PeerRelay> running = new ArrayList<>();
+    private final Map<Integer, Resolver> resolvers = new HashMap<>();
     private final List<Socket> open = new ArrayList<>();
     private ServerSocket x;
 
@@ -77,9 +86,8 @@ class PeerRelayTest {
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh"));
         start(2, Map.of(ConfigurationKey.MESH_HOST, "mesh"));
 
-        RelayRoutes.Target target =
-                h1.routes().ofMesh("x", h1.routes().meshNames(MESH)).orElseThrow();
-        assertReached(port(h1.routes().open(target, MESH, Optional.empty())), MESH);
+        ViaRelay target = (ViaRelay) atMeshAddress("x");
+        assertReached(port(h1.open(target, MESH)), MESH);
 
         MeshCables cables = cablesOfAll(h1.control());
         assertThat(cables.cables())
@@ -93,20 +101,19 @@ class PeerRelayTest {
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh,mesh.local"));
         start(2, Map.of(ConfigurationKey.MESH_HOST, "mesh"));
 
-        RelayRoutes.Target target =
-                h1.routes().ofMesh("x", h1.routes().meshNames(MESH)).orElseThrow();
+        ViaRelay target = (ViaRelay) atMeshAddress("x");
         assertThat(target.node()).isEqualTo(FullName.parse("x@mesh"));
-        assertReached(port(h1.routes().open(target, MESH, Optional.empty())), MESH);
+        assertReached(port(h1.open(target, MESH)), MESH);
     }
 
     @Test
     void node_ofAnOrdinaryHost_isNoneOfTheMeshHost() throws Exception {
         mesh.register(2, MeshState.verified("x@h2", x.getLocalPort()));
-        PeerRelay h1 = start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh"));
+        start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh"));
 
-        assertThat(h1.routes().ofMesh("x", List.of("mesh"))).isEmpty();
-        assertThat(h1.routes().ofMesh("no node", List.of("mesh"))).isEmpty();
-        assertThat(h1.routes().meshNames(LOOPBACK)).isEmpty();
+        assertThat(atMeshAddress("x")).isEqualTo(new Resolution.Unknown());
+        assertThat(atMeshAddress("no node")).isEqualTo(new Resolution.Unknown());
+        assertThat(resolverOfH1().meshHostsAt(LOOPBACK)).isEmpty();
     }
 
     @Test
@@ -116,8 +123,8 @@ class PeerRelayTest {
         TunnelKey key = TunnelKey.of(Optional.of(theirs));
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh"), key);
         start(2, Map.of(ConfigurationKey.MESH_HOST, "mesh"), TunnelKey.of(Optional.of(theirs)));
-        RelayRoutes.Target target = h1.routes().ofMesh("x", List.of("mesh")).orElseThrow();
-        int port = port(h1.routes().open(target, MESH, Optional.empty()));
+        ViaRelay target = (ViaRelay) atMeshAddress("x");
+        int port = port(h1.open(target, MESH));
         cablesOfAll(h1.control()); // the first handshake, which may take longer than a cable waits
         assertReached(port, MESH);
 
@@ -141,14 +148,14 @@ class PeerRelayTest {
                         Map.of(ConfigurationKey.MESH_HOST, "mesh"),
                         TunnelKey.of(Optional.of(theirs)));
         start(2, Map.of(ConfigurationKey.MESH_HOST, "mesh"), TunnelKey.of(Optional.of(theirs)));
-        RelayRoutes.Target target = h1.routes().ofMesh("x", List.of("mesh")).orElseThrow();
+        ViaRelay target = (ViaRelay) atMeshAddress("x");
         cablesOfAll(h1.control()); // the first handshake, which may take longer than a cable waits
-        assertReached(port(h1.routes().open(target, MESH, Optional.empty())), MESH);
+        assertReached(port(h1.open(target, MESH)), MESH);
         mesh.describe(3, "127.0.0.1", "h3");
 
         TunnelKey key = TunnelKey.of(Optional.of(newKey("other")));
-        try (CableControl h3 =
-                new RelayCables(new StandbyRelay(SourceFinder.NONE), key, () -> mesh.table(3))) {
+        try (PeerRelay off = start(3, Map.of(), key)) {
+            CableControl h3 = off.control();
             assertThat(get(h3.meshCables()).silent()).hasSize(2);
 
             key.use(theirs);
@@ -164,11 +171,9 @@ class PeerRelayTest {
         mesh.phase(2, Phase.ORPHANED);
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.RELAY, "all"));
 
-        RelayRoutes.Target target =
-                new RelayRoutes.Target(
-                        FullName.parse("x@h2"),
-                        mesh.table(1).lookup(FullName.parse("x@h2")).orElseThrow());
-        assertReached(port(h1.routes().open(target, LOOPBACK, Optional.empty())), LOOPBACK);
+        ViaRelay target =
+                (ViaRelay) resolverOfH1().resolve(new Question.Connect("x@h2"), mesh.table(1));
+        assertReached(port(h1.open(target, LOOPBACK)), LOOPBACK);
     }
 
     @Test
@@ -242,13 +247,19 @@ class PeerRelayTest {
                         List.of(),
                         Map.of("mesh", List.of(MESH), "mesh.local", List.of(MESH)),
                         temp);
+        Configuration configuration =
+                Configuration.of(Sources.read(flags, Optional.empty(), Map.of()), facts);
+        Resolver resolver =
+                Resolvers.of(
+                        configuration,
+                        Resolvers.host(
+                                mesh.own(number),
+                                name -> number == 2 ? local(name) : Optional.empty()));
+        resolvers.put(number, resolver);
         PeerRelay relay =
-                PeerRelay.start(
-                        Configuration.of(Sources.read(flags, Optional.empty(), Map.of()), facts),
-                        key,
-                        mesh.lookup(number),
-                        name -> number == 2 ? local(name) : Optional.empty(),
-                        SourceFinder.NONE);
+                new PeerRelay(
+                        configuration, key, resolver, () -> mesh.table(number), SourceFinder.NONE);
+        relay.start();
         running.add(relay);
         mesh.describe(
                 number,
@@ -258,8 +269,19 @@ class PeerRelayTest {
                         "127.0.0.1:4370",
                         List.of("h" + number),
                         List.of("127.0.0.1"),
-                        relay.port()));
+                        relay.address().map(InetSocketAddress::getPort).orElse(0)));
         return relay;
+    }
+
+    private Resolver resolverOfH1() {
+        return Objects.requireNonNull(resolvers.get(1));
+    }
+
+    private Resolution atMeshAddress(String name) {
+        return resolverOfH1()
+                .resolve(
+                        new Question.Epmd(new NodeName(name), Optional.empty(), LOOPBACK, MESH),
+                        mesh.table(1));
     }
 
     private Optional<LocalNode> local(String name) {
@@ -280,13 +302,7 @@ class PeerRelayTest {
     }
 
     private Endpoint between(PeerRelay relay, String node) throws Exception {
-        return get(relay.routes()
-                        .between(
-                                Optional.of("client@h1"),
-                                node,
-                                mesh.table(1).lookup(FullName.parse(node)),
-                                LOOPBACK))
-                .orElseThrow();
+        return get(relay.endpoint(node, Optional.of("client@h1"), LOOPBACK)).orElseThrow();
     }
 
     /// Connects as a node, and checks that its first message reaches `x`.
@@ -336,7 +352,7 @@ class PeerRelayTest {
         return whole.getFirst();
     }
 
-    private static int port(CompletionStage<OptionalInt> opened) throws Exception {
+    private static int port(CompletionStage<Optional<Integer>> opened) throws Exception {
         return get(opened).orElseThrow();
     }
 

@@ -3,6 +3,7 @@ package io.epmesh.node.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.MeshState;
 import io.epmesh.node.naming.NameTable;

@@ -52,11 +52,13 @@ class PeerDnsTest {
     private static PeerDns start(Path directory, Map<ConfigurationKey, String> flags)
             throws Exception {
         HostFacts facts = new HostFacts(List.of("here"), List.of(), Map.of(), directory);
-        return new PeerDns(
-                Configuration.of(Sources.read(flags, Optional.empty(), Map.of()), facts),
-                new FakeView(),
-                new HostAliases(),
-                1,
-                _ -> {});
+        PeerDns dns =
+                new PeerDns(
+                        Configuration.of(Sources.read(flags, Optional.empty(), Map.of()), facts),
+                        new FakeView(),
+                        new HostAliases(),
+                        _ -> {});
+        dns.start(1);
+        return dns;
     }
 }

@@ -56,7 +56,7 @@ class LocalNodesTest {
         nodes.registered(namesake);
         nodes.verified(namesake, "pod", Optional.of(7L));
         NameTable table = NameTable.empty(PeerId.parse(Samples.ID_1));
-        NameLookup lookup = new NameLookup(() -> table, nodes::entry);
+        NameLookup lookup = new NameLookup(table, nodes::entry);
 
         assertThat(published("a@pod").orElseThrow().shortName()).isEqualTo("a");
         assertThat(nodes.said(namesake)).contains(new SelfDescription("a", "pod", 7));

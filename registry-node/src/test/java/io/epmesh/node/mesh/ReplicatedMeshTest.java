@@ -10,6 +10,8 @@ import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.config.StaticPort;
 import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.lookup.Resolver;
+import io.epmesh.node.lookup.Resolvers;
 import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.Glob;
@@ -66,7 +68,7 @@ class ReplicatedMeshTest {
                         _ -> new FakeNetwork(),
                         ReplicatedMeshTest::failOnBug);
 
-        view = view(List.of(), mesh.lookup(1));
+        view = view(List.of(), mesh.own(1));
     }
 
     @AfterEach
@@ -98,7 +100,7 @@ class ReplicatedMeshTest {
     /// A node that had just registered was once not found.
     @Test
     void lookup_ofANodeHere_isAsItWasRegistered_whateverTheTableShows() {
-        view = view(List.of(), new NameLookup(() -> mesh.table(1), nodes::entry));
+        view = view(List.of(), nodes::entry);
         Registration a = node(1, "a", 9_001);
         nodes.registered(a);
         assertThat(port("a")).hasValue(9_001);
@@ -127,7 +129,7 @@ class ReplicatedMeshTest {
                         List.of(
                                 new StaticPort(Glob.parse("db*"), 8100),
                                 new StaticPort(Glob.parse("*@h3"), 8200)),
-                        mesh.lookup(1));
+                        mesh.own(1));
 
         assertThat(withRules.lookup("db1@h2").map(NodeEntry::port)).hasValue(9002);
         assertThat(withRules.lookup("db2@h2"))
@@ -262,10 +264,10 @@ class ReplicatedMeshTest {
         ReplicatedMesh written =
                 new ReplicatedMesh(
                         replication.published(),
-                        replication.lookup(),
+                        resolver(List.of(), nodes::entry),
                         replication::running,
                         convergence(replication::table),
-                        thisPeer(List.of()));
+                        thisPeer());
         assertThat(list(written.mappings()))
                 .extracting(entry -> entry.node() + " " + entry.address() + " " + entry.host())
                 .containsExactly(
@@ -295,22 +297,25 @@ class ReplicatedMeshTest {
         assertThat(stops).hasValue(0);
     }
 
-    private ReplicatedMesh view(List<StaticPort> rules, NameLookup lookup) {
+    private ReplicatedMesh view(List<StaticPort> rules, NameLookup.Own own) {
         return new ReplicatedMesh(
                 new ReplicatedMesh.Published(
                         () -> NameHistory.begin(1, mesh.table(1)),
                         List::of,
                         () -> EventHistory.begin(1),
                         replication.published().onChange()),
-                lookup,
+                resolver(rules, own),
                 replication::running,
                 convergence(() -> mesh.table(1)),
-                thisPeer(rules));
+                thisPeer());
     }
 
-    private ReplicatedMesh.ThisPeer thisPeer(List<StaticPort> rules) {
+    private Resolver resolver(List<StaticPort> rules, NameLookup.Own own) {
+        return Resolvers.withoutRelay(rules, Resolvers.host(own, nodes::find));
+    }
+
+    private ReplicatedMesh.ThisPeer thisPeer() {
         return new ReplicatedMesh.ThisPeer(
-                rules,
                 Runnable::run,
                 _ -> new Readiness(true, List.of(), false, 0),
                 stops::incrementAndGet);

@@ -270,11 +270,11 @@ public final class MeshState {
         return NameTable.empty(id(self)).next(snapshot(self), all);
     }
 
-    /// {@return lookups by a peer whose own nodes are those of the state}
+    /// {@return the own nodes of a peer, as this state has them}
     ///
     /// @param self number of the peer
-    public NameLookup lookup(int self) {
-        return new NameLookup(() -> table(self), (name, _) -> table(self).lookupHere(name));
+    public NameLookup.Own own(int self) {
+        return (name, _) -> table(self).lookupHere(name);
     }
 
     private OwnerView owner(int peer) {

@@ -21,12 +21,6 @@ class NameLookupTest {
 
     private final MeshState mesh = new MeshState();
     private final Map<String, NodeRegistration> here = new HashMap<>();
-    private final NameLookup lookup =
-            new NameLookup(
-                    () -> mesh.table(1),
-                    (name, self) ->
-                            Optional.ofNullable(here.get(name))
-                                    .flatMap(node -> node.entry(self, NodeEntry.State.UP, H1)));
 
     NameLookupTest() {
         mesh.describe(1, H1);
@@ -62,7 +56,7 @@ class NameLookupTest {
         here.put("a", MeshState.since("a", "mesh", 9001, 2_000));
 
         assertThat(full("a@mesh")).hasValue(9002);
-        assertThat(lookup.here("a"))
+        assertThat(lookup().here("a"))
                 .hasValueSatisfying(entry -> {
                     assertThat(entry.port()).isEqualTo(9001);
                     assertThat(entry.standing()).isEqualTo(Standing.LOSER);
@@ -86,28 +80,36 @@ class NameLookupTest {
         mesh.register(2, assumed("c@h2", 9003));
         mesh.register(1, assumed("d@h1", 9004));
 
-        assertThat(lookup.assumed("a").map(NodeEntry::port)).hasValue(9001);
-        assertThat(lookup.assumed("b")).isEmpty();
-        assertThat(lookup.assumed("c").map(NodeEntry::port)).hasValue(9003);
-        assertThat(lookup.assumed("d")).as("it has ended").isEmpty();
+        assertThat(lookup().assumed("a").map(NodeEntry::port)).hasValue(9001);
+        assertThat(lookup().assumed("b")).isEmpty();
+        assertThat(lookup().assumed("c").map(NodeEntry::port)).hasValue(9003);
+        assertThat(lookup().assumed("d")).as("it has ended").isEmpty();
     }
 
     /// Otherwise the dashboard would show a change where there is none.
     @Test
     void entryOfANodeHere_isTheOneThatTheTableShows() {
         here.put("a", verified("a@h1", 9001));
-        Optional<NodeEntry> before = lookup.full(FullName.parse("a@h1"));
+        Optional<NodeEntry> before = lookup().full(FullName.parse("a@h1"));
         mesh.register(1, verified("a@h1", 9001));
 
         assertThat(before).isEqualTo(mesh.table(1).lookup(FullName.parse("a@h1")));
         assertThat(before.flatMap(NodeEntry::peer)).hasValue(id(1).toString());
     }
 
+    private NameLookup lookup() {
+        return new NameLookup(
+                mesh.table(1),
+                (name, self) ->
+                        Optional.ofNullable(here.get(name))
+                                .flatMap(node -> node.entry(self, NodeEntry.State.UP, H1)));
+    }
+
     private Optional<Integer> full(String name) {
-        return lookup.full(FullName.parse(name)).map(NodeEntry::port);
+        return lookup().full(FullName.parse(name)).map(NodeEntry::port);
     }
 
     private Optional<Integer> here(String name) {
-        return lookup.here(name).map(NodeEntry::port);
+        return lookup().here(name).map(NodeEntry::port);
     }
 }

@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// The client's side of a session, with a channel and a clock that a test controls.
@@ -23,9 +24,8 @@ final class SessionClient {
                 new MeshSessions(
                         mesh,
                         mesh,
-                        () -> Samples.ID_1,
-                        "epmesh",
-                        "0.1.0",
+                        Optional.empty(),
+                        () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                         List::of,
                         _ -> true,
                         Operator.ANY_USER),

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,7 +48,13 @@ abstract class SessionFixture {
         }
         accept(
                 new MeshSessions(
-                        mesh, mesh, () -> peer, "epmesh", "0.1.0", () -> many, _ -> true, operator),
+                        mesh,
+                        mesh,
+                        Optional.empty(),
+                        () -> Welcome.of(peer, "epmesh", "0.1.0"),
+                        () -> many,
+                        _ -> true,
+                        operator),
                 channel,
                 SessionHello.OURS);
     }
@@ -56,9 +63,8 @@ abstract class SessionFixture {
         return new MeshSessions(
                 mesh,
                 mesh,
-                () -> peer,
-                "epmesh",
-                "0.1.0",
+                Optional.empty(),
+                () -> Welcome.of(peer, "epmesh", "0.1.0"),
                 () -> List.of(SETTING),
                 _ -> local,
                 operator);

@@ -19,9 +19,8 @@ class SessionRegistrationTest {
             new MeshSessions(
                     new FakeMesh(),
                     new FakeMesh(),
-                    () -> Samples.ID_1,
-                    "epmesh",
-                    "0.1.0",
+                    Optional.empty(),
+                    () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                     List::of,
                     _ -> local(),
                     Operator.ANY_USER);

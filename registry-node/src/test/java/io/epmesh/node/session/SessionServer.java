@@ -19,6 +19,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Stands in for the EPMD server: reads the first frame, and hands the connection over.
@@ -46,9 +47,8 @@ public final class SessionServer implements AutoCloseable {
                 new MeshSessions(
                         mesh,
                         mesh,
-                        () -> Samples.ID_1,
-                        "epmesh",
-                        "0.1.0",
+                        Optional.empty(),
+                        () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                         () -> settings,
                         _ -> true,
                         operator);

@@ -167,9 +167,8 @@ class UnreadSessionTest {
                 new MeshSessions(
                         mesh.mesh,
                         mesh.mesh,
-                        () -> "1",
-                        "epmesh",
-                        "0.1.0",
+                        Optional.empty(),
+                        () -> Welcome.of("1", "epmesh", "0.1.0"),
                         List::of,
                         _ -> false,
                         io.epmesh.node.config.Operator.ANY_USER),

@@ -1,4 +1,4 @@
-package io.epmesh.node.cables;
+package io.epmesh.node;
 
 import static io.epmesh.node.local.Nodes.LOOPBACK;
 import static io.epmesh.node.local.Nodes.node;
@@ -8,14 +8,18 @@ import io.epmesh.epmd.NamedPort;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.epmd.Registration;
+import io.epmesh.node.cables.PeerRelay;
+import io.epmesh.node.cables.TunnelKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
-import io.epmesh.node.local.LocalDirectory;
+import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.lookup.Resolver;
+import io.epmesh.node.lookup.Resolvers;
+import io.epmesh.node.lookup.ThisHost;
 import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.NameLookup;
 import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.relay.SourceFinder;
 import java.io.IOException;
@@ -35,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests lookups through the relay. This host is h1, where the node `x` is registered and listens.
 /// The node `y` has the mesh host's name and runs elsewhere.
-class RelayedDirectoryTest {
+class RelayedLookupTest {
     private static final InetAddress MESH = InetAddress.ofLiteral("127.77.0.1");
     private static final InetAddress DOTTED = InetAddress.ofLiteral("127.77.0.2");
     private static final InetAddress PEER = InetAddress.ofLiteral("10.0.0.2");
@@ -50,7 +54,7 @@ class RelayedDirectoryTest {
     private PeerRelay relay;
 
     @SuppressWarnings("NullAway.Init") // set by each test
-    private RelayedDirectory directory;
+    private EpmdDirectory directory;
 
     @BeforeEach
     void register() throws IOException {
@@ -214,16 +218,25 @@ class RelayedDirectoryTest {
                         List.of(),
                         Map.of("mesh", List.of(MESH), "mesh.local", List.of(DOTTED)),
                         Path.of("/state"));
-        NameLookup lookup = new NameLookup(() -> mesh.table(1), nodes::entry);
+        Configuration configuration =
+                Configuration.of(Sources.read(flags, Optional.empty(), Map.of()), facts);
+        Resolver resolver =
+                Resolvers.of(configuration, ThisHost.of(nodes, new HostAliases(), PEER::equals));
         relay =
-                PeerRelay.start(
-                        Configuration.of(Sources.read(flags, Optional.empty(), Map.of()), facts),
+                new PeerRelay(
+                        configuration,
                         TunnelKey.of(Optional.empty()),
-                        lookup,
-                        nodes::find,
+                        resolver,
+                        () -> mesh.table(1),
                         SourceFinder.NONE);
-        LocalDirectory known =
-                new LocalDirectory(nodes, lookup, List.of(), "h1", PEER::equals, () -> {});
-        directory = new RelayedDirectory(known, relay.routes(), lookup, "h1");
+        relay.start();
+        directory =
+                new EpmdDirectory(
+                        resolver,
+                        () -> mesh.table(1),
+                        relay::open,
+                        nodes,
+                        new FakeRegistrationListener(),
+                        () -> {});
     }
 }

@@ -1,4 +1,4 @@
-package io.epmesh.node.local;
+package io.epmesh.node;
 
 import static io.epmesh.node.local.Nodes.LOOPBACK;
 import static io.epmesh.node.local.Nodes.node;
@@ -8,9 +8,14 @@ import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.epmd.Registration;
 import io.epmesh.node.config.StaticPort;
+import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.PeerAddresses;
+import io.epmesh.node.lookup.Resolver;
+import io.epmesh.node.lookup.Resolvers;
+import io.epmesh.node.lookup.ThisHost;
 import io.epmesh.node.naming.Glob;
 import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.NameLookup;
 import io.epmesh.node.naming.PeerDescription;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests what this host answers. It is h1, and its address is loopback, which every machine has.
-class LocalDirectoryTest {
+class EpmdDirectoryTest {
     private static final InetAddress PEER = InetAddress.ofLiteral("10.0.0.2");
     private static final InetAddress STRANGER = InetAddress.ofLiteral("10.0.0.66");
 
@@ -32,9 +37,10 @@ class LocalDirectoryTest {
             new LocalNodes(
                     new PeerDescription(
                             4369, "1", "", List.of("h1", "h1.test"), List.of("127.0.0.1")));
-    private final LocalDirectory directory = directory(List.of());
+    private final FakeRegistrationListener listener = new FakeRegistrationListener();
+    private final EpmdDirectory directory = directory(List.of());
 
-    LocalDirectoryTest() {
+    EpmdDirectoryTest() {
         mesh.describe(1, "127.0.0.1", "h1", "h1.test");
         mesh.describe(2, "10.0.0.2", "h2");
         mesh.register(2, MeshState.verified("a@h2", 9002));
@@ -137,7 +143,7 @@ class LocalDirectoryTest {
 
     @Test
     void staticPort_isForShortNamesNobodyHas() {
-        LocalDirectory withRules =
+        EpmdDirectory withRules =
                 directory(
                         List.of(
                                 new StaticPort(Glob.parse("db*"), 8100),
@@ -162,16 +168,22 @@ class LocalDirectoryTest {
 
         assertThat(heard).containsExactly("stop");
         assertThat(nodes.entries()).hasSize(1);
+        assertThat(listener.calls).containsExactly("+a", "+a b", "-a");
     }
 
-    private LocalDirectory directory(List<StaticPort> rules) {
+    private EpmdDirectory directory(List<StaticPort> rules) {
         PeerAddresses peers = new PeerAddresses(() -> mesh.table(1));
-        return new LocalDirectory(
+        Resolver resolver =
+                Resolvers.withoutRelay(
+                        rules, ThisHost.of(nodes, new HostAliases(), peers::contains));
+        return new EpmdDirectory(
+                resolver,
+                () -> mesh.table(1),
+                (_, _) -> {
+                    throw new AssertionError("there is no relay");
+                },
                 nodes,
-                new NameLookup(() -> mesh.table(1), nodes::entry),
-                rules,
-                "h1",
-                peers::contains,
+                listener,
                 () -> heard.add("stop"));
     }
 
@@ -179,7 +191,7 @@ class LocalDirectoryTest {
         return directory.lookup(new NodeName(name), remote, LOOPBACK);
     }
 
-    private static Optional<Integer> port(LocalDirectory directory, String name) {
+    private static Optional<Integer> port(EpmdDirectory directory, String name) {
         return directory.lookup(new NodeName(name), STRANGER, LOOPBACK).map(PortInfo::port);
     }
 }

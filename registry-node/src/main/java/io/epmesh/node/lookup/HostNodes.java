@@ -1,4 +1,4 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.lookup;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.node.naming.NodeEntry;
@@ -9,34 +9,34 @@ import java.util.stream.Stream;
 /// while further nodes come and go at the same place. Immutable.
 ///
 /// @param registered without duplicates
-record HostNodes(List<Place> registered, List<NodeEntry> mapped) {
+public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
     /// How many nodes of a host decide about it, so that the cost of a name has a bound.
-    static final int SAMPLE = 32;
+    public static final int SAMPLE = 32;
 
-    static final HostNodes NONE = new HostNodes(List.of(), List.of());
+    public static final HostNodes NONE = new HostNodes(List.of(), List.of());
 
     /// Where a registered node runs.
-    record Place(PeerId owner, String address) {}
+    public record Location(PeerId owner, String address) {}
 
     /// Nodes with port 0 take no connections, and do not count.
-    static HostNodes of(Stream<NodeEntry> winners) {
+    public static HostNodes of(Stream<NodeEntry> winners) {
         List<NodeEntry> nodes = winners.filter(it -> it.port() != 0).limit(SAMPLE).toList();
         return new HostNodes(
                 nodes.stream()
                         .flatMap(node ->
                                 node.peer().stream()
-                                        .map(id -> new Place(PeerId.parse(id), node.address())))
+                                        .map(id -> new Location(PeerId.parse(id), node.address())))
                         .distinct()
                         .toList(),
                 nodes.stream().filter(node -> node.peer().isEmpty()).toList());
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return registered.isEmpty() && mapped.isEmpty();
     }
 
     /// Adds those of a host part that differs only in case.
-    HostNodes and(HostNodes other) {
+    public HostNodes and(HostNodes other) {
         return new HostNodes(
                 Stream.concat(registered.stream(), other.registered.stream()).distinct().toList(),
                 Stream.concat(mapped.stream(), other.mapped.stream()).toList());

@@ -1,4 +1,4 @@
-package io.epmesh.node.cables;
+package io.epmesh.node.lookup;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.node.local.LocalNode;
@@ -10,37 +10,40 @@ import io.epmesh.relay.Place;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// Finds how a relay reaches a node: on this host at its own addresses, on another host through the
 /// relay there or, if there is none, at the address that all nodes use. Thread-safe.
-final class TargetLocator {
-    private final Supplier<NameTable> table;
+public final class TargetLocator {
+
     private final Function<String, Optional<LocalNode>> nodes;
+
+    /// Tried before the advertised addresses: loopback works without a network, and some nodes
+    /// listen only there.
     private final List<InetAddress> loopbacks;
 
     /// @param nodes finds this host's registered nodes by short name
-    /// @param loopbacks where a node of this host may listen, in the order to try them; the
-    ///   addresses that the peer advertises follow
-    TargetLocator(
-            Supplier<NameTable> table,
-            Function<String, Optional<LocalNode>> nodes,
-            List<InetAddress> loopbacks) {
-        this.table = table;
+    /// @param meshAddresses the loopback addresses that stand for the mesh host
+    TargetLocator(Function<String, Optional<LocalNode>> nodes, Set<InetAddress> meshAddresses) {
         this.nodes = nodes;
-        this.loopbacks = loopbacks;
+        Set<InetAddress> own = new LinkedHashSet<>();
+        own.add(InetAddress.ofLiteral("127.0.0.1"));
+        own.addAll(meshAddresses);
+        own.add(InetAddress.ofLiteral("::1"));
+        this.loopbacks = List.copyOf(own);
     }
 
     /// The place of a node; empty if it takes no connections or has no address.
-    Optional<Place> of(NodeEntry entry) {
-        NameTable now = table.get();
+    Optional<Place> of(NodeEntry entry, NameTable now) {
+
         if (entry.peer().equals(Optional.of(now.snapshot().self().toString()))) {
-            return here(entry.node()).map(Place.class::cast);
+            return here(entry.node(), now).map(Place.class::cast);
         }
         return peer(now, entry)
                 .flatMap(TargetLocator::tunnel)
@@ -51,7 +54,7 @@ final class TargetLocator {
     /// The place of a registered node of this host.
     ///
     /// @param node full name; any host part matches a node whose own is only assumed
-    Optional<Place.Near> here(FullName node) {
+    Optional<Place.Near> here(FullName node, NameTable now) {
         return nodes.apply(node.toString())
                 .or(() -> nodes.apply(node.name()))
                 .filter(it -> it.assumed() || it.node().equals(node))
@@ -60,13 +63,13 @@ final class TargetLocator {
                         it.address()
                                 .flatMap(literal -> address(literal, it.port()))
                                 .map(TargetLocator::near)
-                                .orElseGet(() -> here(it.port())));
+                                .orElseGet(() -> here(it.port(), now)));
     }
 
-    private Place.Near here(int port) {
+    private Place.Near here(int port, NameTable now) {
         List<InetSocketAddress> all = new ArrayList<>();
         loopbacks.forEach(own -> all.add(new InetSocketAddress(own, port)));
-        NameTable now = table.get();
+
         now.description(now.snapshot().self()).stream()
                 .flatMap(self -> self.advertise().stream())
                 .flatMap(own -> address(own, port).stream())
@@ -76,7 +79,7 @@ final class TargetLocator {
     }
 
     /// The tunnel ports of the other living peers.
-    static Map<PeerId, InetSocketAddress> tunnels(NameTable now) {
+    public static Map<PeerId, InetSocketAddress> tunnels(NameTable now) {
         Map<PeerId, InetSocketAddress> tunnels = new TreeMap<>();
         now.descriptions()
                 .forEach((peer, description) -> {
@@ -100,16 +103,18 @@ final class TargetLocator {
                 : address(peer.gossipHost(), peer.relayPort());
     }
 
-    private static Place.Near near(InetSocketAddress address) {
+    static Place.Near near(InetSocketAddress address) {
         return new Place.Near(List.of(address));
     }
 
-    /// Host names are not resolved.
     static Optional<InetSocketAddress> address(String literal, int port) {
+        return literal(literal).filter(_ -> port != 0).map(it -> new InetSocketAddress(it, port));
+    }
+
+    /// Empty for a host name, which is not resolved.
+    static Optional<InetAddress> literal(String text) {
         try {
-            return port == 0
-                    ? Optional.empty()
-                    : Optional.of(new InetSocketAddress(InetAddress.ofLiteral(literal), port));
+            return Optional.of(InetAddress.ofLiteral(text));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

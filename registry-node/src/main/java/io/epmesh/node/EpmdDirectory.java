@@ -1,0 +1,122 @@
+package io.epmesh.node;
+
+import io.epmesh.epmd.Directory;
+import io.epmesh.epmd.NamedPort;
+import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.PortInfo;
+import io.epmesh.epmd.Registration;
+import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.RegistrationListener;
+import io.epmesh.node.lookup.Question;
+import io.epmesh.node.lookup.Resolution;
+import io.epmesh.node.lookup.Resolver;
+import io.epmesh.node.naming.NameTable;
+import io.epmesh.node.naming.NodeEntry;
+import java.net.InetAddress;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/// Connects the EPMD server to this peer: lookups go to the [Resolver], registrations to
+/// [LocalNodes] and a listener. Called on the EPMD event loop, never blocks.
+///
+/// @param table the newest
+/// @param relay opens a listener at an address, and returns its port
+/// @param onStop run when an epmd client stops this peer
+record EpmdDirectory(
+        Resolver resolver,
+        Supplier<NameTable> table,
+        BiFunction<Resolution.ViaRelay, InetAddress, CompletionStage<Optional<Integer>>> relay,
+        LocalNodes nodes,
+        RegistrationListener listener,
+        Runnable onStop)
+        implements Directory {
+    @Override
+    public boolean registered(Registration registration) {
+        if (nodes.registered(registration) == LocalNodes.Admission.NO_ROOM) {
+            return false;
+        }
+        listener.registered(registration);
+        return true;
+    }
+
+    @Override
+    public void unregistered(Registration registration) {
+        nodes.unregistered(registration);
+        listener.unregistered(registration);
+    }
+
+    @Override
+    public Optional<PortInfo> lookup(NodeName name, InetAddress remote, InetAddress local) {
+        return answer(
+                resolver.resolve(
+                        new Question.Epmd(name, Optional.empty(), remote, local), table.get()));
+    }
+
+    @Override
+    public boolean detours(InetAddress remote, InetAddress local) {
+        return resolver.mayRedirect(remote, local, table.get());
+    }
+
+    /// If no listener can be opened, the node is not found: its own port would evade the cuts.
+    @Override
+    public CompletionStage<Optional<PortInfo>> detour(
+            NodeName name,
+            Optional<Registration> registered,
+            InetAddress remote,
+            InetAddress local) {
+        Question question =
+                new Question.Epmd(name, registered.map(Registration::info), remote, local);
+        Resolution resolution = resolver.resolve(question, table.get());
+        return resolution instanceof Resolution.ViaRelay via
+                ? relay.apply(via, local).thenApply(port -> port.map(via.info()::withPort))
+                : CompletableFuture.completedFuture(answer(resolution));
+    }
+
+    /// The answer that needs no listener of the relay.
+    private static Optional<PortInfo> answer(Resolution resolution) {
+        return switch (resolution) {
+            case Resolution.Direct(NodeEntry entry) -> Optional.of(Resolver.portInfo(entry));
+            case Resolution.SameHost(PortInfo info) -> Optional.of(info);
+            case Resolution.ViaRelay _, Resolution.Unknown _ -> Optional.empty();
+        };
+    }
+
+    /// An alias lists the nodes of its host. An address of the mesh host lists the registered nodes
+    /// of that host, each short name once.
+    @Override
+    public Optional<List<NamedPort>> namesAt(InetAddress local) {
+        Optional<String> aliased = resolver.aliasedHost(local);
+        List<String> hosts = aliased.map(List::of).orElseGet(() -> resolver.meshHostsAt(local));
+        if (hosts.isEmpty()) {
+            return Optional.empty();
+        }
+        Set<String> listed = new HashSet<>();
+        return Optional.of(
+                hosts.stream()
+                        .sorted()
+                        .flatMap(table.get()::winnersOf)
+                        .filter(it ->
+                                aliased.isPresent() || it.source() != NodeEntry.Source.MAPPING)
+                        .filter(it -> listed.add(it.node().name()))
+                        .map(it -> new NamedPort(new NodeName(it.node().name()), it.port()))
+                        .toList());
+    }
+
+    /// Empty if the address stands for both names of the mesh host. The node is then asked.
+    @Override
+    public Optional<String> hostAt(InetAddress local) {
+        List<String> hosts = resolver.meshHostsAt(local);
+        return hosts.size() == 1 ? Optional.of(hosts.getFirst()) : Optional.empty();
+    }
+
+    @Override
+    public void stopRequested() {
+        onStop.run();
+    }
+}

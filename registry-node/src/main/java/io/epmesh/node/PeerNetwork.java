@@ -1,0 +1,176 @@
+package io.epmesh.node;
+
+import io.epmesh.gossip.Changes;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.Network;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.jgroups.JGroupsNetwork;
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.node.cables.TunnelKey;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.Setting;
+import io.epmesh.node.config.SoftwareVersion;
+import io.epmesh.node.kernel.AddressText;
+import io.epmesh.node.kernel.OwnAddresses;
+import io.epmesh.node.kernel.ReachableAddress;
+import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.naming.PeerDescription;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/// Creates the gossip network of each identity of this peer, and follows this host's address as it
+/// changes. Thread-safe.
+final class PeerNetwork {
+    private static final Logger LOG = System.getLogger(PeerNetwork.class.getName());
+
+    private final Configuration configuration;
+    private final LocalNodes nodes;
+    private final TunnelKey key;
+    private final ReachableAddress reachable;
+    private final List<Consumer<InetAddress>> listeners = new CopyOnWriteArrayList<>();
+
+    /// The configuration, with defaults that follow this host's addresses.
+    private volatile Configuration present;
+
+    /// The network of the current identity; empty before the first.
+    private volatile Optional<JGroupsNetwork> network = Optional.empty();
+
+    PeerNetwork(Configuration configuration, LocalNodes nodes, TunnelKey key) {
+        this.configuration = configuration;
+        this.present = configuration;
+        this.nodes = nodes;
+        this.key = key;
+        this.reachable =
+                new ReachableAddress(
+                        configuration.gossip().address(),
+                        () -> network.map(JGroupsNetwork::namedHosts).orElse(List.of()));
+    }
+
+    /// Calls `listener` with this host's address whenever the gossip port is bound.
+    void onBound(Consumer<InetAddress> listener) {
+        listeners.add(listener);
+    }
+
+    Optional<JGroupsNetwork> current() {
+        return network;
+    }
+
+    List<JoinProblem> joinProblems() {
+        return network.map(JGroupsNetwork::problems).orElse(List.of());
+    }
+
+    List<Setting> settings() {
+        return present.settings();
+    }
+
+    Network create(Identity identity) {
+        Configuration.Gossip gossip = configuration.gossip();
+        JGroupsNetwork made =
+                new JGroupsNetwork(
+                        new NetworkSettings(
+                                gossip.meshName(),
+                                identity.peer(),
+                                identity.incarnation(),
+                                this::place,
+                                new NetworkSettings.Join(
+                                        gossip.join(),
+                                        Optional.of(configuration.dataDir().resolve("peers"))),
+                                gossip.keyFile()),
+                        this::gossipBound,
+                        key::use);
+        network = Optional.of(made);
+        return made;
+    }
+
+    private NetworkSettings.Place place() {
+        Configuration.Gossip gossip = configuration.gossip();
+        return new NetworkSettings.Place(
+                gossip.follows() ? reachable.find() : gossip.address(),
+                gossip.port(),
+                gossip.advertised());
+    }
+
+    /// The port may be any free one, and the address may have changed since the start.
+    private void gossipBound(InetSocketAddress listens) {
+        Configuration.Gossip gossip = configuration.gossip();
+        InetAddress address = gossip.follows() ? reachable.current() : gossip.address();
+        if (!address.equals(present.gossip().address())) {
+            LOG.log(
+                    Level.INFO,
+                    "other hosts reach this one at {0}, not at {1}",
+                    AddressText.brief(address.getHostAddress()),
+                    AddressText.brief(present.gossip().address().getHostAddress()));
+        }
+        present = present.movedTo(address, OwnAddresses.beyondThisHost());
+        nodes.describe(it ->
+                it.withGossipAddress(AddressText.text(listens))
+                        .withHost(present.host().names(), advertised(present)));
+        listeners.forEach(listener -> listener.accept(address));
+    }
+
+    /// What this peer says about itself before its ports are bound.
+    static PeerDescription description(Configuration configuration) {
+        return new PeerDescription(
+                configuration.epmd().port(),
+                SoftwareVersion.text(),
+                gossipAddress(configuration),
+                configuration.host().names(),
+                advertised(configuration));
+    }
+
+    private static List<String> advertised(Configuration configuration) {
+        return configuration.host().advertise().stream().map(InetAddress::getHostAddress).toList();
+    }
+
+    static String gossipAddress(Configuration configuration) {
+        Configuration.Gossip gossip = configuration.gossip();
+        return AddressText.text(
+                gossip.advertised()
+                        .orElseGet(() -> new InetSocketAddress(gossip.address(), gossip.port())));
+    }
+
+    /// Passes the changed gossip addresses of other peers to the network. A peer talks to few
+    /// others, but must be able to reach any.
+    void published(Snapshot snapshot, Changes changes) {
+        network.ifPresent(it -> learnAddresses(snapshot, changes, it));
+    }
+
+    private static void learnAddresses(Snapshot snapshot, Changes changes, JGroupsNetwork to) {
+        for (Map.Entry<PeerId, Set<Key>> changed : changes.entries().entrySet()) {
+            OwnerView owner = snapshot.owners().get(changed.getKey());
+            if (owner != null
+                    && !owner.id().equals(snapshot.self())
+                    && changed.getValue().contains(PeerDescription.KEY)) {
+                Optional.ofNullable(owner.entries().get(PeerDescription.KEY))
+                        .flatMap(PeerDescription::decode)
+                        .flatMap(PeerNetwork::gossipAddressOf)
+                        .ifPresent(it -> to.learn(owner.id(), owner.stamp().incarnation(), it));
+            }
+        }
+    }
+
+    /// A peer's gossip address; empty if its description has none.
+    private static Optional<InetSocketAddress> gossipAddressOf(PeerDescription description) {
+        String text = description.gossipAddress();
+        try {
+            return Optional.of(
+                    new InetSocketAddress(
+                            InetAddress.ofLiteral(description.gossipHost()),
+                            Integer.parseInt(text.substring(text.lastIndexOf(':') + 1))));
+        } catch (IllegalArgumentException noAddress) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,335 @@
+package io.epmesh.node.lookup;
+
+import io.epmesh.epmd.Extra;
+import io.epmesh.epmd.PortInfo;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.MeshHost;
+import io.epmesh.node.config.RelayMode;
+import io.epmesh.node.config.StaticPort;
+import io.epmesh.node.lookup.Resolution.Direct;
+import io.epmesh.node.lookup.Resolution.SameHost;
+import io.epmesh.node.lookup.Resolution.ViaRelay;
+import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.NameLookup;
+import io.epmesh.node.naming.NameTable;
+import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.node.naming.PeerDescription;
+import io.epmesh.relay.Place;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/// Decides where a lookup leads: [#resolve] for a node, [#resolveHost] for a host name. A result
+/// depends only on the question, the name table, [ThisHost] and the configuration. The resolver
+/// changes nothing, so callers open the relay's listeners and encode the answers. Thread-safe.
+public final class Resolver {
+    private static final Resolution UNKNOWN = new Resolution.Unknown();
+
+    private final String hostName;
+    private final List<StaticPort> staticPorts;
+    private final RelayMode relayMode;
+    private final List<String> meshHosts;
+    private final Map<InetAddress, List<String>> meshAddresses;
+    private final ThisHost host;
+    private final TargetLocator locator;
+
+    /// @param node the name that the client uses, which may differ from the entry's assumed one
+    private record Target(FullName node, NodeEntry entry) {}
+
+    /// @param hostName canonical name of this host
+    public Resolver(
+            String hostName,
+            List<StaticPort> staticPorts,
+            Configuration.Relay relay,
+            ThisHost host) {
+        this.hostName = hostName;
+        this.staticPorts = staticPorts;
+        this.relayMode = relay.mode();
+        this.meshHosts = relay.meshHost().map(MeshHost::names).orElse(List.of());
+        this.meshAddresses = relay.meshAddresses();
+        this.host = host;
+        this.locator = new TargetLocator(host.nodes(), meshAddresses.keySet());
+    }
+
+    /// Finds where a client connects to reach a node.
+    ///
+    /// @throws IllegalArgumentException if the name is not valid; an EPMD name is just unknown then
+    public Resolution resolve(Question question, NameTable table) {
+        return switch (question) {
+            case Question.Epmd epmd when epmd.name().isFull() -> fullName(epmd, table);
+            case Question.Epmd epmd -> shortName(epmd, table);
+            case Question.Entry entry -> direct(entry(entry.node(), table));
+            case Question.Connect connect -> connect(connect.node(), table);
+        };
+    }
+
+    /// Whether EPMD lookups between two addresses may get another port than the node's own. If not,
+    /// the EPMD server answers its registered nodes itself, and no result is [ViaRelay].
+    public boolean mayRedirect(InetAddress remote, InetAddress local, NameTable table) {
+        return aliasedHost(local).isPresent() || seesOverrides(remote, table) || isRelayedAt(local);
+    }
+
+    /// {@return the host without an epmd that an address of this host stands for}
+    public Optional<String> aliasedHost(InetAddress local) {
+        return host.aliases().apply(local);
+    }
+
+    /// {@return the names of the mesh host that an address of this host stands for; usually none}
+    public List<String> meshHostsAt(InetAddress local) {
+        return meshAddresses.getOrDefault(local, List.of());
+    }
+
+    /// {@return where the relay reaches a registered node of this host, for another peer's relay}
+    public Optional<Place.Near> placeHere(FullName node, NameTable table) {
+        return locator.here(node, table);
+    }
+
+    private Resolution shortName(Question.Epmd question, NameTable table) {
+        String name = question.name().value();
+        InetAddress local = question.local();
+        Optional<String> aliased = aliasedHost(local);
+        if (aliased.isPresent()) {
+            return FullName.read(name + "@" + aliased.get())
+                    .flatMap(table::lookup)
+                    .flatMap(Resolver::withoutEpmd)
+                    .orElse(UNKNOWN);
+        }
+        if (question.registered().isPresent() && seesOverrides(question.remote(), table)) {
+            Optional<Integer> port =
+                    table.lookupHere(name).map(it -> table.overriddenHere().get(it.node()));
+            if (port.isPresent()) {
+                return new SameHost(question.registered().get().withPort(port.get()));
+            }
+        }
+        if (!meshHostsAt(local).isEmpty()) {
+            return onMeshHost(name, meshHostsAt(local), table)
+                    .flatMap(it -> viaRelay(it, portInfo(it.entry()), table))
+                    .orElse(UNKNOWN);
+        }
+        Optional<PortInfo> found =
+                question.registered().isPresent()
+                        ? question.registered()
+                        : unregistered(name, table);
+        if (found.isEmpty()) {
+            return UNKNOWN;
+        }
+        PortInfo info = found.get();
+        Optional<FullName> relayed =
+                relayMode == RelayMode.ALL && info.port() > 0
+                        ? names(table).here(name).map(NodeEntry::node).or(() -> withHostName(name))
+                        : Optional.empty();
+        return relayed.isPresent()
+                ? new ViaRelay(
+                        relayed.get(),
+                        TargetLocator.near(new InetSocketAddress(local, info.port())),
+                        info)
+                : new SameHost(info);
+    }
+
+    /// The client dials this host, so a mapping that leads to another one would not help it.
+    private Optional<PortInfo> unregistered(String name, NameTable table) {
+        for (NodeEntry mapping : table.mappingsHere(name)) {
+            if (TargetLocator.literal(mapping.address()).filter(host.isOwn()).isPresent()) {
+                return Optional.of(PortInfo.ofErlangNode(mapping.port()));
+            }
+        }
+        return staticPorts.isEmpty()
+                ? Optional.empty()
+                : withHostName(name).flatMap(this::staticPort).map(PortInfo::ofErlangNode);
+    }
+
+    /// The client dials the alias of the node's host, so only the relay can lead it to the node.
+    private static Optional<Resolution> withoutEpmd(NodeEntry entry) {
+        return TargetLocator.address(entry.address(), entry.port())
+                .map(TargetLocator::near)
+                .map(place ->
+                        new ViaRelay(entry.node(), place, PortInfo.ofErlangNode(entry.port())));
+    }
+
+    /// Of other hosts only members get an answer. It has the node's own port, and their `localhost`
+    /// is not this host.
+    private Resolution fullName(Question.Epmd question, NameTable table) {
+        boolean fromHere = host.isOwn().test(question.remote());
+        if (!fromHere && !host.isMember().test(question.remote())) {
+            return UNKNOWN;
+        }
+        FullName node = FullName.read(question.name().value()).orElse(null);
+        if (node == null || (!fromHere && node.isOfSpeaker())) {
+            return UNKNOWN;
+        }
+        Optional<NodeEntry> entry = names(table).full(node);
+        if (!fromHere || !isRelayedAt(question.local())) {
+            return direct(entry);
+        }
+        Optional<Target> target =
+                meshHosts.contains(node.host())
+                        ? onMeshHost(node.name(), List.of(node.host()), table)
+                        : entry.filter(_ -> relayMode == RelayMode.ALL)
+                                .map(it -> new Target(it.node(), it));
+        if (target.isEmpty()) {
+            return direct(entry);
+        }
+        // No fallback to the node's own port: such a connection would evade the cuts.
+        PortInfo info =
+                portInfo(target.get().entry()).withExtra(extra(question.local().getHostAddress()));
+        return viaRelay(target.get(), info, table).orElse(UNKNOWN);
+    }
+
+    private Resolution connect(String node, NameTable table) {
+        Optional<NodeEntry> entry = entry(node, table);
+        return entry.map(it -> new Target(it.node(), it))
+                .or(() ->
+                        FullName.read(node)
+                                .filter(it -> meshHosts.contains(it.host()))
+                                .flatMap(it -> onMeshHost(it.name(), List.of(it.host()), table)))
+                .filter(it -> relayMode != RelayMode.OFF || meshHosts.contains(it.node().host()))
+                .flatMap(it -> viaRelay(it, portInfo(it.entry()), table))
+                .orElseGet(() -> direct(entry));
+    }
+
+    private Optional<NodeEntry> entry(String node, NameTable table) {
+        NameLookup names = names(table);
+        if (node.contains("@")) {
+            FullName name = FullName.parse(node);
+            return names.full(name).or(() -> staticEntry(name, table));
+        }
+        List<FullName> full = table.hostsHere().stream().map(it -> new FullName(node, it)).toList();
+        return names.here(node)
+                .or(() -> full.stream().flatMap(name -> names.full(name).stream()).findFirst())
+                .or(() -> staticEntry(full.getFirst(), table));
+    }
+
+    /// Finds a node of the mesh host: the winner of its full name, or otherwise a node whose host
+    /// part is only assumed, as with TLS.
+    ///
+    /// @param hosts names of the mesh host; the first one that has such a node counts
+    private Optional<Target> onMeshHost(String name, List<String> hosts, NameTable table) {
+        NameLookup names = names(table);
+        return hosts.stream()
+                .flatMap(it -> FullName.read(name + "@" + it).stream())
+                .flatMap(full -> names.full(full).map(entry -> new Target(full, entry)).stream())
+                .findFirst()
+                .or(() ->
+                        FullName.read(name + "@" + hosts.getFirst())
+                                .flatMap(full ->
+                                        names.assumed(name).map(it -> new Target(full, it))));
+    }
+
+    private Optional<Integer> staticPort(FullName node) {
+        return staticPorts.stream()
+                .filter(rule -> rule.nodes().matches(node))
+                .map(StaticPort::port)
+                .findFirst();
+    }
+
+    private Optional<NodeEntry> staticEntry(FullName node, NameTable table) {
+        return staticPort(node)
+                .map(port ->
+                        new NodeEntry(
+                                node,
+                                NodeEntry.HostIs.ASSUMED,
+                                table.peerOfHost(node.host())
+                                        .map(peer -> peer.advertise().getFirst())
+                                        .orElse(node.host()),
+                                port,
+                                NodeEntry.Type.NORMAL,
+                                NodeEntry.Source.STATIC,
+                                NodeEntry.State.UP,
+                                Optional.empty(),
+                                OptionalLong.empty(),
+                                Instant.EPOCH,
+                                NodeEntry.Protocol.UNREGISTERED,
+                                NodeEntry.Standing.SOLE));
+    }
+
+    /// A mapping that overrides a registration applies to other hosts only.
+    private boolean seesOverrides(InetAddress remote, NameTable table) {
+        return !table.overriddenHere().isEmpty() && !host.isOwn().test(remote);
+    }
+
+    private boolean isRelayedAt(InetAddress local) {
+        return relayMode == RelayMode.ALL || !meshHostsAt(local).isEmpty();
+    }
+
+    private Optional<Resolution> viaRelay(Target target, PortInfo info, NameTable table) {
+        return locator.of(target.entry(), table)
+                .map(place -> new ViaRelay(target.node(), place, info));
+    }
+
+    private static Resolution direct(Optional<NodeEntry> entry) {
+        return entry.isPresent() ? new Direct(entry.get()) : UNKNOWN;
+    }
+
+    private NameLookup names(NameTable table) {
+        return new NameLookup(table, host.entries());
+    }
+
+    private Optional<FullName> withHostName(String name) {
+        return FullName.read(name + "@" + hostName);
+    }
+
+    /// {@return an entry as an EPMD answer, whose Extra field carries the address as text}
+    public static PortInfo portInfo(NodeEntry entry) {
+        return new PortInfo(
+                entry.port(),
+                entry.type() == NodeEntry.Type.NORMAL ? PortInfo.NORMAL_NODE : 'H',
+                entry.protocol().protocol(),
+                entry.protocol().highestVersion(),
+                entry.protocol().lowestVersion(),
+                extra(entry.address()));
+    }
+
+    private static Extra extra(String address) {
+        return Extra.of(address.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Finds where a host name leads, for DNS and the hosts file. Of several hosts with one name,
+    /// the one where its nodes run is chosen.
+    ///
+    /// @param peers those that have the name
+    /// @param nodes those that have it as their host part
+    public static Optional<HostRoute> resolveHost(
+            List<PeerId> peers, HostNodes nodes, NameTable table) {
+        List<HostNodes.Location> places = nodes.registered();
+        List<PeerId> owners = places.stream().map(HostNodes.Location::owner).toList();
+        Optional<PeerDescription> peer =
+                peers.stream()
+                        .filter(id -> owners.isEmpty() || owners.contains(id))
+                        .min(
+                                Comparator.comparing((PeerId id) -> !table.isLiving(id))
+                                        .thenComparing(id -> id))
+                        .flatMap(table::description);
+        List<InetAddress> addresses =
+                peer.map(it -> addresses(it, places))
+                        .orElseGet(() -> places.stream().map(HostNodes.Location::address))
+                        .flatMap(it ->
+                                Stream.ofNullable(NetUtil.createInetAddressFromIpAddressString(it)))
+                        .distinct()
+                        .toList();
+        if (!addresses.isEmpty()) {
+            return Optional.of(new HostRoute.Direct(addresses));
+        }
+        return nodes.mapped().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new HostRoute.Mapped(nodes.mapped()));
+    }
+
+    /// If a node is bound to another address of the host, that comes first: nodes that are not
+    /// bound listen there too.
+    private static Stream<String> addresses(PeerDescription peer, List<HostNodes.Location> places) {
+        return Stream.concat(
+                places.stream()
+                        .map(HostNodes.Location::address)
+                        .filter(it -> !peer.advertise().contains(it) && peer.hosts().contains(it)),
+                peer.advertise().stream());
+    }
+}

@@ -1,0 +1,32 @@
+package io.epmesh.node.lookup;
+
+import io.epmesh.node.kernel.OwnAddresses;
+import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.local.LocalNode;
+import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.naming.NameLookup;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// What the [Resolver] reads about this host besides the name table. Any thread may call these
+/// functions, and none blocks.
+///
+/// @param entries the entries of this host's nodes, which may be newer than the table
+/// @param nodes the same nodes with the addresses they listen on, by short name
+/// @param aliases the host without an epmd that a loopback address stands for
+/// @param isOwn whether an address belongs to this host. It takes system calls, so test it last
+/// @param isMember whether a client on another host may look up full names
+public record ThisHost(
+        NameLookup.Own entries,
+        Function<String, Optional<LocalNode>> nodes,
+        Function<InetAddress, Optional<String>> aliases,
+        Predicate<InetAddress> isOwn,
+        Predicate<InetAddress> isMember) {
+    public static ThisHost of(
+            LocalNodes nodes, HostAliases aliases, Predicate<InetAddress> isMember) {
+        return new ThisHost(
+                nodes::entry, nodes::find, aliases::hostAt, OwnAddresses::contains, isMember);
+    }
+}

@@ -1,0 +1,245 @@
+package io.epmesh.node.lookup;
+
+import static io.epmesh.node.naming.MeshState.assumed;
+import static io.epmesh.node.naming.MeshState.verified;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.PortInfo;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.MeshHost;
+import io.epmesh.node.config.RelayMode;
+import io.epmesh.node.config.StaticPort;
+import io.epmesh.node.kernel.AddressText;
+import io.epmesh.node.local.LocalNode;
+import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.Glob;
+import io.epmesh.node.naming.MeshState;
+import io.epmesh.node.naming.NameTable;
+import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.node.naming.NodeMapping;
+import io.epmesh.node.naming.PeerDescription;
+import io.epmesh.relay.Place;
+import io.epmesh.relay.PortRange;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The rules of lookups as tables. This host is h1 at 10.0.0.1. Its neighbour h2 has a relay, h3
+/// has none, and `far` has no peer. The mesh host is `mesh`.
+class ResolverTest {
+    private static final Map<String, InetAddress> ADDRESSES =
+            Map.of(
+                    "here", InetAddress.ofLiteral("127.0.0.1"),
+                    "h1", InetAddress.ofLiteral("10.0.0.1"),
+                    "member", InetAddress.ofLiteral("10.0.0.2"),
+                    "stranger", InetAddress.ofLiteral("10.0.0.66"),
+                    "mesh", InetAddress.ofLiteral("127.77.0.1"),
+                    "alias", InetAddress.ofLiteral("127.200.0.1"));
+
+    /// The nodes that are registered with this host's EPMD server.
+    private static final Map<String, Integer> REGISTERED =
+            Map.of("a", 9001, "nat", 9011, "deaf", 0);
+
+    private final MeshState mesh = new MeshState();
+
+    ResolverTest() {
+        mesh.describe(1, "10.0.0.1", "h1");
+        mesh.describe(
+                2,
+                new PeerDescription(
+                        4369, "1", "10.0.0.2:4370", List.of("h2"), List.of("10.0.0.2"), 4371));
+        mesh.describe(3, "10.0.0.3", "h3");
+        REGISTERED.forEach((name, port) -> mesh.register(1, verified(name + "@h1", port)));
+        mesh.register(2, verified("b@h2", 9002));
+        mesh.register(2, verified("m@mesh", 9022));
+        mesh.register(3, verified("c@h3", 9003));
+        mesh.register(3, assumed("tls@h3", 9033));
+        mesh.register(3, verified("deaf@h3", 0));
+        mesh.register(3, verified("p@pod", 9043));
+        mesh.map("own@h1", "10.0.0.1", 8001);
+        mesh.map("away@h1", "10.0.0.9", 8002);
+        mesh.map("f@far", "10.0.0.9", 8003);
+        mesh.map("a@far", "10.0.0.9", 8004);
+        mesh.map("named@far", "far.test", 8005);
+        NodeMapping override =
+                new NodeMapping(
+                        FullName.parse("nat@h1"), 8011, "10.0.0.1", Optional.empty(), "h1", true);
+        mesh.put(override.key(), override.encode());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    # relay | name        | client   | asks at | leads to
+                    OFF     | a           | stranger | h1      | port 9001
+                    OFF     | b           | here     | here    | unknown
+                    OFF     | own         | stranger | h1      | port 8001
+                    OFF     | away        | here     | here    | unknown
+                    OFF     | db1         | stranger | h1      | port 8100
+                    OFF     | nat         | here     | here    | port 9011
+                    OFF     | nat         | member   | h1      | port 8011
+                    OFF     | b@h2        | here     | here    | 10.0.0.2:9002
+                    OFF     | b@h2        | member   | h1      | 10.0.0.2:9002
+                    OFF     | b@h2        | stranger | h1      | unknown
+                    OFF     | db1@h2      | here     | here    | unknown
+                    OFF     | b@          | here     | here    | unknown
+                    OFF     | f           | here     | alias   | relay f@far to 10.0.0.9:8003
+                    OFF     | a           | here     | alias   | relay a@far to 10.0.0.9:8004
+                    OFF     | named       | here     | alias   | unknown
+                    OFF     | nat         | here     | alias   | unknown
+                    OFF     | f@far       | here     | alias   | 10.0.0.9:8003
+                    OFF     | m           | here     | mesh    | relay m@mesh by 10.0.0.2:4371
+                    OFF     | tls         | here     | mesh    | relay tls@mesh to 10.0.0.3:9033
+                    OFF     | a           | here     | mesh    | unknown
+                    OFF     | m@mesh      | here     | mesh    | relay m@mesh by 10.0.0.2:4371
+                    OFF     | m@mesh      | here     | here    | 10.0.0.2:9022
+                    OFF     | b@h2        | here     | mesh    | 10.0.0.2:9002
+                    MODULE  | a           | here     | here    | port 9001
+                    MODULE  | b@h2        | here     | here    | 10.0.0.2:9002
+                    ALL     | a           | stranger | h1      | relay a@h1 to 10.0.0.1:9001
+                    ALL     | own         | here     | here    | relay own@h1 to 127.0.0.1:8001
+                    ALL     | db1         | here     | here    | relay db1@h1 to 127.0.0.1:8100
+                    ALL     | deaf        | here     | here    | port 0
+                    ALL     | nat         | member   | h1      | port 8011
+                    ALL     | b           | here     | here    | unknown
+                    ALL     | a@h1        | here     | here    | relay a@h1 to 127.0.0.1:9001
+                    ALL     | b@h2        | here     | here    | relay b@h2 by 10.0.0.2:4371
+                    ALL     | c@h3        | here     | here    | relay c@h3 to 10.0.0.3:9003
+                    ALL     | named@far   | here     | here    | unknown
+                    ALL     | b@h2        | member   | h1      | 10.0.0.2:9002
+                    """)
+    void epmd(RelayMode relay, String name, String client, String at, String expected) {
+        Resolver resolver = resolver(relay);
+        NameTable table = mesh.table(1);
+        Optional<PortInfo> registered =
+                Optional.ofNullable(REGISTERED.get(name)).map(PortInfo::ofErlangNode);
+
+        Resolution resolution =
+                resolver.resolve(
+                        new Question.Epmd(
+                                new NodeName(name), registered, address(client), address(at)),
+                        table);
+
+        assertThat(text(resolution)).isEqualTo(expected);
+        if (!resolver.mayRedirect(address(client), address(at), table)) {
+            // the server's fast path must give the same answer
+            assertThat(resolution).isNotInstanceOf(Resolution.ViaRelay.class);
+            registered.ifPresent(
+                    it -> assertThat(resolution).isEqualTo(new Resolution.SameHost(it)));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    # relay | name      | its entry     | epmesh_epmd connects to
+                    OFF     | a         | 10.0.0.1:9001 | 10.0.0.1:9001
+                    OFF     | away      | 10.0.0.9:8002 | 10.0.0.9:8002
+                    OFF     | b         | unknown       | unknown
+                    OFF     | b@h2      | 10.0.0.2:9002 | 10.0.0.2:9002
+                    OFF     | db1@h2    | 10.0.0.2:8100 | 10.0.0.2:8100
+                    OFF     | db1@far   | far:8100      | far:8100
+                    OFF     | m@mesh    | 10.0.0.2:9022 | relay m@mesh by 10.0.0.2:4371
+                    OFF     | tls@mesh  | unknown       | relay tls@mesh to 10.0.0.3:9033
+                    MODULE  | a         | 10.0.0.1:9001 | relay a@h1 to 127.0.0.1:9001
+                    MODULE  | b@h2      | 10.0.0.2:9002 | relay b@h2 by 10.0.0.2:4371
+                    MODULE  | named@far | far.test:8005 | far.test:8005
+                    MODULE  | deaf@h3   | 10.0.0.3:0    | 10.0.0.3:0
+                    ALL     | c@h3      | 10.0.0.3:9003 | relay c@h3 to 10.0.0.3:9003
+                    ALL     | nobody@h2 | unknown       | unknown
+                    """)
+    void session(RelayMode relay, String name, String entry, String connect) {
+        Resolver resolver = resolver(relay);
+
+        assertThat(text(resolver.resolve(new Question.Entry(name), mesh.table(1))))
+                .isEqualTo(entry);
+        assertThat(text(resolver.resolve(new Question.Connect(name), mesh.table(1))))
+                .isEqualTo(connect);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    # host  | leads to
+                    h1      | 10.0.0.1
+                    h2      | 10.0.0.2
+                    pod     | 10.0.0.3
+                    far     | mappings of a f named
+                    nowhere | unknown
+                    """)
+    void host(String name, String expected) {
+        NameTable table = mesh.table(1);
+        List<PeerId> peers =
+                table.descriptions().keySet().stream()
+                        .filter(id -> table.hostsOf(id).contains(name))
+                        .toList();
+
+        Optional<HostRoute> route =
+                Resolver.resolveHost(peers, HostNodes.of(table.winnersOf(name)), table);
+
+        assertThat(route.map(ResolverTest::text).orElse("unknown")).isEqualTo(expected);
+    }
+
+    private Resolver resolver(RelayMode mode) {
+        MeshHost meshHost = new MeshHost(List.of("mesh"), Map.of("mesh", List.of(address("mesh"))));
+        return new Resolver(
+                "h1",
+                List.of(new StaticPort(Glob.parse("db*"), 8100)),
+                new Configuration.Relay(mode, Optional.of(meshHost), 0, PortRange.ANY),
+                new ThisHost(
+                        mesh.own(1),
+                        name ->
+                                Optional.ofNullable(REGISTERED.get(name))
+                                        .map(port ->
+                                                new LocalNode(
+                                                        new FullName(name, "h1"),
+                                                        false,
+                                                        Optional.empty(),
+                                                        port)),
+                        local -> Optional.of("far").filter(_ -> local.equals(address("alias"))),
+                        it -> it.isLoopbackAddress() || it.equals(address("h1")),
+                        address("member")::equals));
+    }
+
+    private static InetAddress address(String name) {
+        return Objects.requireNonNull(ADDRESSES.get(name), name);
+    }
+
+    private static String text(Resolution resolution) {
+        return switch (resolution) {
+            case Resolution.Direct(NodeEntry entry) -> entry.address() + ":" + entry.port();
+            case Resolution.SameHost(PortInfo info) -> "port " + info.port();
+            case Resolution.ViaRelay(FullName node, Place.Near(var addresses), _) ->
+                    "relay %s to %s".formatted(node, AddressText.text(addresses.getFirst()));
+            case Resolution.ViaRelay(FullName node, Place.Far(var tunnel), _) ->
+                    "relay %s by %s".formatted(node, AddressText.text(tunnel));
+            case Resolution.Unknown _ -> "unknown";
+        };
+    }
+
+    private static String text(HostRoute route) {
+        return switch (route) {
+            case HostRoute.Direct(var addresses) ->
+                    addresses.stream()
+                            .map(InetAddress::getHostAddress)
+                            .collect(Collectors.joining(" "));
+            case HostRoute.Mapped(var nodes) ->
+                    nodes.stream()
+                            .map(it -> it.node().name())
+                            .collect(Collectors.joining(" ", "mappings of ", ""));
+        };
+    }
+}

@@ -1,0 +1,39 @@
+package io.epmesh.node.lookup;
+
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.RelayMode;
+import io.epmesh.node.config.StaticPort;
+import io.epmesh.node.kernel.OwnAddresses;
+import io.epmesh.node.local.LocalNode;
+import io.epmesh.node.naming.NameLookup;
+import io.epmesh.relay.PortRange;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// Builds resolvers for the tests of the parts that ask them.
+public final class Resolvers {
+    private Resolvers() {}
+
+    /// {@return the resolver of h1, without a relay}
+    public static Resolver withoutRelay(List<StaticPort> rules, ThisHost host) {
+        return new Resolver(
+                "h1",
+                rules,
+                new Configuration.Relay(RelayMode.OFF, Optional.empty(), 0, PortRange.ANY),
+                host);
+    }
+
+    public static Resolver of(Configuration configuration, ThisHost host) {
+        return new Resolver(
+                configuration.host().names().getFirst(),
+                configuration.staticPorts(),
+                configuration.relay(),
+                host);
+    }
+
+    /// {@return a host without aliases, which answers no other host's full names}
+    public static ThisHost host(NameLookup.Own own, Function<String, Optional<LocalNode>> nodes) {
+        return new ThisHost(own, nodes, _ -> Optional.empty(), OwnAddresses::contains, _ -> false);
+    }
+}
