@@ -6,6 +6,7 @@ import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;
+import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.replica.Survey;
 import io.epmesh.gossip.survey.Reach;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -197,9 +199,12 @@ final class Scenario {
     }
 
     private String status(SimulatedPeer peer) {
-        mesh.step(peer, core -> core.survey().ask(Reach.MESH, peer.gossipClock(mesh.now())));
-        mesh.run(Survey.PATIENCE_NANOS);
-        var standings = peer.running().orElseThrow().survey().standings().values();
+        var result = new CompletableFuture<Map<PeerId, Optional<Standing>>>();
+        long start = peer.gossipClock(mesh.now());
+        mesh.step(peer, core -> core.survey().start(Reach.MESH, result, start));
+        mesh.run(Survey.TIMEOUT_NANOS);
+        peer.running().orElseThrow().survey().completeFinished(start + Survey.TIMEOUT_NANOS);
+        var standings = result.join().values();
         long digests = standings.stream().map(it -> it.map(Standing::digest)).distinct().count();
         return digests == 1 ? "converged" : standings.toString();
     }

@@ -9,14 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Carries a survey to the members that its origin does not reach. The question is broadcast, and
-/// each answer retraces its path. Owned by the gossip thread.
+/// Carries a survey over existing connections, also to members that its origin cannot reach. The
+/// question is broadcast, and each answer retraces its path. Owned by the gossip thread.
 final class Polls {
     private final PeerId self;
     private final Broadcast broadcast;
     private final Outbox outbox;
 
-    /// The polls of the last moments, oldest first. A poll that is here is not forwarded again.
+    /// The polls of the last minute, oldest first. A poll that is here is not forwarded again.
     private final LinkedHashMap<Id, Arrival> seen = new LinkedHashMap<>();
 
     private record Id(PeerId origin, long question) {}
@@ -29,12 +29,14 @@ final class Polls {
         this.outbox = outbox;
     }
 
-    void ask(long question, List<PeerId> members) {
-        broadcast.spread(new Poll(self, question, members), self);
+    void send(long question, List<PeerId> members) {
+        if (!members.isEmpty()) {
+            broadcast.spread(new Poll(self, question, members), self);
+        }
     }
 
     /// Forwards a poll. Returns whether this peer must answer it.
-    boolean arrived(PeerId sender, Poll poll, long now) {
+    boolean received(PeerId sender, Poll poll, long now) {
         while (!seen.isEmpty()
                 && now - seen.firstEntry().getValue().at() > TimeUnit.MINUTES.toNanos(1)) {
             seen.pollFirstEntry();

@@ -1,8 +1,8 @@
 package io.epmesh.gossip.replica;
 
-import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.UnavailableException;
 import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.mappings.MappingReplica;
@@ -20,7 +20,6 @@ import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Outbox;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,9 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Asks peers for their state, and answers such questions. Owned by the gossip thread.
 ///
@@ -42,12 +40,26 @@ import java.util.stream.Stream;
 /// ```
 ///
 /// The pulls are those of [AntiEntropy], which are sent anyway. They show what each peer lacks.
+///
+/// Only neighbours are asked like this, since any other peer would need a new connection. The
+/// others get a [poll][Polls]. Whatever the size and the health of the mesh, one survey sends two
+/// polls at most, and asks at most [#DETAIL_REQUESTS] + [#RETRY_REQUESTS] other peers directly.
+/// Surveys run independently of each other, so the caller must limit their rate.
 public final class Survey {
-    /// How long an answer may take to count: a round trip of a second, after the wait for a poll.
-    public static final long PATIENCE_NANOS = 1_500_000_000L;
+    /// How long an answer may take to count: a round trip of a second, after the wait for a retry.
+    public static final long TIMEOUT_NANOS = 1_500_000_000L;
 
-    /// Members that have not answered by then are asked through others.
-    private static final long POLL_NANOS = 300_000_000L;
+    /// Peers that have not answered by then are asked the other way: neighbours by a poll, others
+    /// directly.
+    private static final long RETRY_NANOS = 300_000_000L;
+
+    /// If more peers than this miss a poll, the mesh is probably busy, and handshakes would add to
+    /// its load.
+    private static final int RETRY_REQUESTS = 8;
+
+    /// The answer to a poll comes without pulls. Peers with equal digests lack the same, so one
+    /// peer is asked directly for each digest that no neighbour has, up to this number.
+    private static final int DETAIL_REQUESTS = 4;
 
     private final PeerId self;
     private final Owners owners;
@@ -57,18 +69,10 @@ public final class Survey {
     private final AntiEntropy antiEntropy;
     private final Outbox outbox;
     private final Supplier<Vitals> vitals;
-    private final Map<PeerId, Answer> answers = new HashMap<>();
+    private final List<Round> rounds = new ArrayList<>();
 
-    /// Earlier versions answer without the question. Nothing more is expected of these peers.
-    private final Set<PeerId> terse = new HashSet<>();
-
-    /// The newest question; empty if no survey is running.
-    private Optional<Question> asked = Optional.empty();
-
-    /// Whom it went to.
-    private Set<PeerId> askedOf = Set.of();
-
-    private boolean polled;
+    /// Peers of earlier versions, which answer with a digest alone. No survey waits for more.
+    private final Set<PeerId> digestOnly = new HashSet<>();
 
     Survey(
             Owners owners,
@@ -87,155 +91,99 @@ public final class Survey {
         this.vitals = vitals;
     }
 
-    /// This peer's state when it asked.
-    private record Question(long at, Digest digest, Vitals vitals) {
-        /// This peer's wall clock at another time. It is calculated, since reading the vitals for
-        /// each answer would measure the memory as well.
-        Duration wallAt(long nanos) {
-            return Duration.ofMillis(vitals.wallMillis()).plusNanos(nanos - at);
-        }
-    }
-
-    /// What one peer has answered so far.
-    private static final class Answer {
-        Optional<Digest> digest = Optional.empty();
-        Optional<Standing.Told> told = Optional.empty();
-        Optional<List<Difference>> ofOwners = Optional.empty();
-        Optional<List<Difference>> ofMappings = Optional.empty();
-
-        Optional<Standing> standing() {
-            return digest.map(known ->
-                    new Standing(
-                            known,
-                            told,
-                            Stream.of(ofOwners, ofMappings)
-                                    .flatMap(Optional::stream)
-                                    .flatMap(List::stream)
-                                    .toList()));
-        }
-
-        /// Whether it has reported its differences, if there are any.
-        boolean isWhole(Digest asked) {
-            return digest.filter(it ->
-                            (it.owners() == asked.owners() || ofOwners.isPresent())
-                                    && (it.mappings() == asked.mappings()
-                                            || ofMappings.isPresent()))
-                    .isPresent();
-        }
-    }
-
-    /// Starts a new survey.
-    public void ask(Reach reach, long now) {
-        Set<PeerId> known = new HashSet<>();
-        owners.all().forEach(owner -> known.add(owner.id()));
-        terse.retainAll(known);
-        answers.clear();
-        Question question = new Question(now, antiEntropy.digest(), vitals.get());
-        asked = Optional.of(question);
-        Summary summary = new Summary(true, question.digest(), Optional.of(now), Optional.empty());
-        askedOf =
+    /// Starts a survey.
+    ///
+    /// @param result gets the standing of this peer and of the living ones within reach, empty for
+    ///   those that did not answer; completed by [#completeFinished] or [#abandon]
+    public void start(
+            Reach reach, CompletableFuture<Map<PeerId, Optional<Standing>>> result, long now) {
+        digestOnly.removeIf(peer -> owners.find(peer).isEmpty());
+        List<PeerId> asked =
                 switch (reach) {
-                    case NEIGHBOURS -> Set.copyOf(neighbours.all());
+                    case NEIGHBOURS -> List.copyOf(neighbours.all());
                     case MESH ->
                             owners.all().stream()
                                     .filter(Owner::isLiving)
                                     .map(Owner::id)
-                                    .collect(Collectors.toUnmodifiableSet());
+                                    .sorted()
+                                    .toList();
                 };
-        askedOf.stream()
-                .filter(peer -> !neighbours.unreachable().contains(peer))
-                .forEach(peer -> outbox.send(peer, summary));
-        polled = reach == Reach.NEIGHBOURS;
+        Round round = new Round(asked, result, now);
+        rounds.add(round);
+        neighbours.all().forEach(peer -> round.askDirectly(peer, now));
+        polls.send(now, asked.stream().filter(peer -> !round.direct.contains(peer)).toList());
+        round.mayRetry = reach == Reach.MESH;
     }
 
-    void tick(long now) {
-        if (nextTickIn(now) <= 0) {
-            polled = true;
-            List<PeerId> silent =
-                    askedAndLiving().filter(peer -> !answers.containsKey(peer)).sorted().toList();
-            if (!silent.isEmpty()) {
-                polls.ask(now, silent);
+    /// Completes the surveys that have all their answers, or have timed out. Call after each step.
+    public void completeFinished(long now) {
+        for (Round round : List.copyOf(rounds)) {
+            if (now - round.startedAt >= TIMEOUT_NANOS || round.isComplete()) {
+                rounds.remove(round);
+                digestOnly.addAll(round.answers.withDigestOnly());
+                round.result.complete(round.answers.standings(self, round.living()));
             }
         }
     }
 
-    long nextTickIn(long now) {
-        return asked.isEmpty() || polled ? Long.MAX_VALUE : asked.get().at() + POLL_NANOS - now;
+    /// Fails all running surveys with an [UnavailableException].
+    public void abandon(String reason) {
+        rounds.forEach(it -> it.result.completeExceptionally(new UnavailableException(reason)));
+        rounds.clear();
     }
 
-    /// Ends the survey, complete or not.
-    void end() {
-        answers.forEach((peer, answer) -> {
-            if (answer.digest.isPresent() && answer.told.isEmpty()) {
-                terse.add(peer);
-            }
-        });
-        asked = Optional.empty();
-        answers.clear();
+    void tick(long now) {
+        rounds.forEach(round -> round.tick(now));
+    }
+
+    long nextTickIn(long now) {
+        long in = Long.MAX_VALUE;
+        for (Round round : rounds) {
+            in = Math.min(in, round.nextTickIn(now));
+        }
+        return in;
     }
 
     void heard(PeerId sender, Summary theirs, long now) {
         if (theirs.answerWanted()) {
             theirs.question().ifPresent(question -> outbox.send(sender, answer(question)));
         } else {
-            asked.ifPresent(question -> take(question, sender, theirs, now));
+            if (theirs.vitals().isPresent()) {
+                digestOnly.remove(sender);
+            }
+            rounds.forEach(round -> round.answers.addDirect(sender, theirs, now));
         }
     }
 
     void heard(PeerId sender, Poll poll, long now) {
-        if (polls.arrived(sender, poll, now)) {
+        if (polls.received(sender, poll, now)) {
             polls.sendBack(new PollAnswer(poll.origin(), self, answer(poll.question())));
         }
     }
 
     void heard(PollAnswer answer, long now) {
         if (answer.origin().equals(self)) {
-            asked.ifPresent(question -> take(question, answer.member(), answer.summary(), now));
+            digestOnly.remove(answer.member());
+            rounds.forEach(round -> round.polled(answer.member(), answer.summary(), now));
         } else {
             polls.sendBack(answer);
         }
     }
 
+    void heard(PeerId sender, OwnersPull pull, long now) {
+        if (pull.all()) {
+            rounds.forEach(it -> it.answers.addOwners(sender, differences(pull.lines(), now)));
+        }
+    }
+
+    void heard(PeerId sender, MappingsPull pull) {
+        rounds.forEach(
+                it -> it.answers.addMappings(sender, mappings.now().difference(pull.lines())));
+    }
+
     private Summary answer(long question) {
         return new Summary(
                 false, antiEntropy.digest(), Optional.of(question), Optional.of(vitals.get()));
-    }
-
-    /// The answer to a survey counts more than other summaries.
-    private void take(Question newest, PeerId sender, Summary theirs, long now) {
-        Answer answer = answers.computeIfAbsent(sender, _ -> new Answer());
-        if (answer.told.isPresent()) {
-            return;
-        }
-        answer.digest = Optional.of(theirs.digest());
-        long tookNanos = now - theirs.question().orElse(now);
-        if (theirs.vitals().isPresent() && tookNanos >= 0 && tookNanos <= PATIENCE_NANOS) {
-            terse.remove(sender);
-            Vitals told = theirs.vitals().get();
-            Duration ours = newest.wallAt(now - tookNanos / 2);
-            answer.told =
-                    Optional.of(
-                            new Standing.Told(
-                                    told,
-                                    Duration.ofNanos(tookNanos),
-                                    Duration.ofMillis(told.wallMillis()).minus(ours)));
-        }
-    }
-
-    /// A peer has said which entries it holds.
-    void heard(PeerId sender, OwnersPull pull, long now) {
-        if (asked.isPresent() && pull.all()) {
-            answers.computeIfAbsent(sender, _ -> new Answer()).ofOwners =
-                    Optional.of(differences(pull.lines(), now));
-        }
-    }
-
-    /// A peer has said which mappings it holds.
-    void heard(PeerId sender, MappingsPull pull) {
-        if (asked.isPresent()) {
-            answers.computeIfAbsent(sender, _ -> new Answer()).ofMappings =
-                    Optional.of(List.of(mappings.now().difference(pull.lines())));
-        }
     }
 
     private List<Difference> differences(List<OwnerLine> lines, long now) {
@@ -287,37 +235,90 @@ public final class Survey {
                 && ours.get().verdict().compareTo(theirs.get().verdict()) == 0;
     }
 
-    /// Whether all that were asked have answered in full, or are gone.
-    boolean isComplete() {
-        Digest ours = asked.orElseThrow().digest();
-        return askedAndLiving().allMatch(peer -> isComplete(peer, ours));
-    }
+    /// One running survey.
+    private final class Round {
+        final List<PeerId> asked;
+        final CompletableFuture<Map<PeerId, Optional<Standing>>> result;
+        final long startedAt;
+        final SurveyAnswers answers;
 
-    private Stream<PeerId> askedAndLiving() {
-        return askedOf.stream().filter(id -> owners.find(id).filter(Owner::isLiving).isPresent());
-    }
+        /// The peers that were sent a Summary.
+        final Set<PeerId> direct = new HashSet<>();
 
-    private boolean isComplete(PeerId peer, Digest ours) {
-        Answer answer = answers.get(peer);
-        if (answer == null || answer.digest.isEmpty()) {
-            return false;
+        int detailRequests;
+        boolean mayRetry;
+        boolean hasTimedOut;
+
+        Round(
+                List<PeerId> asked,
+                CompletableFuture<Map<PeerId, Optional<Standing>>> result,
+                long now) {
+            this.asked = asked;
+            this.result = result;
+            this.startedAt = now;
+            this.answers = new SurveyAnswers(antiEntropy.digest(), vitals.get(), now);
         }
-        return terse.contains(peer) || (answer.told.isPresent() && answer.isWhole(ours));
-    }
 
-    /// The standing of this peer, and of the living ones asked by the last [#ask], if they
-    /// answered.
-    public Map<PeerId, Optional<Standing>> standings() {
-        Map<PeerId, Optional<Standing>> standings = new HashMap<>();
-        Question question = asked.orElseThrow();
-        Standing.Told own = new Standing.Told(question.vitals(), Duration.ZERO, Duration.ZERO);
-        standings.put(
-                self, Optional.of(new Standing(question.digest(), Optional.of(own), List.of())));
-        askedAndLiving()
-                .forEach(peer ->
-                        standings.put(
-                                peer,
-                                Optional.ofNullable(answers.get(peer)).flatMap(Answer::standing)));
-        return standings;
+        /// Sends the digest of the start, so the peer pulls exactly if its answer differs from it.
+        void askDirectly(PeerId peer, long now) {
+            direct.add(peer);
+            outbox.send(
+                    peer,
+                    new Summary(true, answers.ownDigest(), Optional.of(now), Optional.empty()));
+        }
+
+        boolean mayAskDirectly(PeerId peer) {
+            return !direct.contains(peer) && !neighbours.unreachable().contains(peer);
+        }
+
+        void polled(PeerId peer, Summary theirs, long now) {
+            answers.addPolled(peer, theirs, now);
+            if (detailRequests < DETAIL_REQUESTS
+                    && mayAskDirectly(peer)
+                    && answers.hasNewDigest(peer, direct)
+                    && asked.contains(peer)) {
+                detailRequests++;
+                askDirectly(peer, now);
+            }
+        }
+
+        void tick(long now) {
+            hasTimedOut = now - startedAt >= TIMEOUT_NANOS;
+            if (mayRetry && !hasTimedOut && now - startedAt >= RETRY_NANOS) {
+                mayRetry = false;
+                List<PeerId> missing = living().stream().filter(it -> !answers.has(it)).toList();
+                polls.send(now, missing.stream().filter(direct::contains).toList());
+                missing.stream()
+                        .filter(this::mayAskDirectly)
+                        .limit(RETRY_REQUESTS)
+                        .toList()
+                        .forEach(peer -> askDirectly(peer, now));
+            }
+        }
+
+        long nextTickIn(long now) {
+            return hasTimedOut
+                    ? Long.MAX_VALUE
+                    : startedAt + (mayRetry ? RETRY_NANOS : TIMEOUT_NANOS) - now;
+        }
+
+        List<PeerId> living() {
+            return asked.stream().filter(this::isLiving).toList();
+        }
+
+        boolean isLiving(PeerId peer) {
+            return owners.find(peer).filter(Owner::isLiving).isPresent();
+        }
+
+        boolean isComplete() {
+            return asked.stream().allMatch(peer -> isComplete(peer) || !isLiving(peer));
+        }
+
+        boolean isComplete(PeerId peer) {
+            return digestOnly.contains(peer)
+                    ? answers.has(peer)
+                    : answers.hasVitals(peer)
+                            && (!direct.contains(peer) || answers.hasDifferences(peer));
+        }
     }
 }

@@ -18,7 +18,6 @@ import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.mappings.JournalCodec;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
-import io.epmesh.gossip.replica.PendingSurveys;
 import io.epmesh.gossip.replica.Ready;
 import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.survey.Reach;
@@ -85,7 +84,6 @@ public final class Gossip implements AutoCloseable {
     private final Pulse pulse = new Pulse();
     private final Watchdog watchdog = new Watchdog();
     private final Map<Long, CompletableFuture<WriteOutcome>> writes = new HashMap<>();
-    private final PendingSurveys surveys = new PendingSurveys();
     private final AtomicBoolean ownDirty = new AtomicBoolean();
     private final AtomicLong tickets = new AtomicLong();
     private final Thread thread;
@@ -294,7 +292,7 @@ public final class Gossip implements AutoCloseable {
         inbox.tell((core, _) -> core.judge(owner, seen, findings)); // if lost, it is checked again
     }
 
-    /// Asks other living peers for their state, after a survey that is already running.
+    /// Asks other living peers for their state. Each call sends messages, so limit their rate.
     ///
     /// @param reach whom to ask at least
     /// @return the standing of this peer and of those asked, empty for those that did not answer in
@@ -302,7 +300,7 @@ public final class Gossip implements AutoCloseable {
     public CompletionStage<Map<PeerId, Optional<Standing>>> standings(Reach reach) {
         CompletableFuture<Map<PeerId, Optional<Standing>>> answer = new CompletableFuture<>();
         inbox.ask(
-                (core, now) -> surveys.ask(reach, answer, core, now),
+                (core, now) -> core.survey().start(reach, answer, now),
                 reason -> answer.completeExceptionally(new UnavailableException(reason)));
         return answer;
     }
@@ -347,8 +345,7 @@ public final class Gossip implements AutoCloseable {
             long tickAt = System.nanoTime();
 
             while (!stopped) {
-                long wait = surveys.dueIn(System.nanoTime(), tickAt - System.nanoTime());
-                inbox.take(replica, Math.min(wait, tickAt - System.nanoTime()), pulse);
+                inbox.take(replica, tickAt - System.nanoTime(), pulse);
                 long now = System.nanoTime();
                 if (ownDirty.getAndSet(false)) {
                     replica.own(own.entries());
@@ -371,7 +368,7 @@ public final class Gossip implements AutoCloseable {
         replica.refuseWaiting(Inbox.STOPPED).forEach(this::answer);
         writes.values()
                 .forEach(waiting -> waiting.complete(new WriteOutcome.Unknown(Inbox.STOPPED)));
-        surveys.abandon(Inbox.STOPPED);
+        replica.survey().abandon(Inbox.STOPPED);
         pulse.waiting();
     }
 
@@ -403,9 +400,7 @@ public final class Gossip implements AutoCloseable {
                     listener.published(publication.snapshot(), publication.changes());
                 });
         ready.answers().forEach(this::answer);
-        if (surveys.answer(replica, now)) {
-            inbox.wake(); // its question is in the next step's output
-        }
+        replica.survey().completeFinished(now);
         if (ready.foreignSelf()) {
             listener.identityTaken();
             stopped = true;

@@ -49,6 +49,9 @@ class SurveyTest {
     private final Replica b = peer(B, new Vitals(60_000, 70, 1_005_000));
     private long now;
 
+    /// The result of the newest survey.
+    private CompletableFuture<Map<PeerId, Optional<Standing>>> result = new CompletableFuture<>();
+
     @BeforeEach
     void meet() {
         a.own(HashTreePMap.singleton(X, V));
@@ -83,7 +86,7 @@ class SurveyTest {
                         new SplittableRandom(1),
                         0,
                         () -> new Vitals(1, looks.incrementAndGet(), 1));
-        asker.survey().ask(Reach.MESH, now);
+        start(asker, Reach.MESH);
         for (int i = 2; i < 50; i++) {
             Summary answer =
                     new Summary(
@@ -94,7 +97,7 @@ class SurveyTest {
             Header from = new Header(new PeerId(i, i), new Beat(1, 1), 1);
             asker.received(MessageCodec.encode(from, answer), now);
         }
-        asker.survey().standings();
+        standings(asker);
         assertThat(looks).hasValue(1);
     }
 
@@ -139,7 +142,7 @@ class SurveyTest {
         now += 400 * MILLI;
         b.tick(now, now);
         b.ready();
-        a.survey().ask(Reach.MESH, now);
+        start(a, Reach.MESH);
         pass(a, b);
         pass(b, a);
         assertThat(standing().differences()).containsExactly(new Difference(Optional.of(c), 0, 0));
@@ -147,7 +150,7 @@ class SurveyTest {
 
     /// Every host is scraped every few seconds.
     @Test
-    void survey_ofNeighbours_asksFewInALargeMesh() {
+    void survey_inALargeMesh_sendsOnlyToNeighbours() {
         for (int i = 10; i < 60; i++) {
             PeerId id = new PeerId(i, i);
             Beat beat = new Beat(1, 1);
@@ -156,19 +159,20 @@ class SurveyTest {
             a.received(MessageCodec.encode(new Header(id, beat, 1), state), now);
         }
         a.ready();
-        a.survey().ask(Reach.NEIGHBOURS, now);
+        start(a, Reach.NEIGHBOURS);
         assertThat(a.ready().packets()).hasSizeBetween(1, 2 * Rings.COUNT);
-        assertThat(a.survey().standings()).hasSizeBetween(2, 1 + 2 * Rings.COUNT);
-        a.survey().ask(Reach.MESH, now);
-        assertThat(a.ready().packets()).hasSize(51);
+        assertThat(standings(a)).hasSizeBetween(2, 1 + 2 * Rings.COUNT);
+        start(a, Reach.MESH);
+        assertThat(a.ready().packets()).hasSizeBetween(1, 2 * Rings.COUNT);
+        assertThat(standings(a)).hasSize(52);
     }
 
     @Test
     void survey_withoutAnAnswer_isNotComplete() {
-        a.survey().ask(Reach.MESH, now);
+        start(a, Reach.MESH);
         a.ready();
-        assertThat(a.survey().isComplete()).isFalse();
-        assertThat(a.survey().standings()).containsEntry(B, Optional.empty());
+        assertThat(isComplete()).isFalse();
+        assertThat(standings(a)).containsEntry(B, Optional.empty());
     }
 
     /// A question used to discard the answers to one that was still open. A dashboard, a scrape and
@@ -183,53 +187,70 @@ class SurveyTest {
             pass(other, a);
             pass(a, other);
         }
-        PendingSurveys pending = new PendingSurveys();
-        CompletableFuture<Map<PeerId, Optional<Standing>>> first = new CompletableFuture<>();
-        CompletableFuture<Map<PeerId, Optional<Standing>>> second = new CompletableFuture<>();
-        pending.ask(Reach.NEIGHBOURS, first, a, now);
+        start(a, Reach.NEIGHBOURS);
+        var first = result;
         pass(a, b);
         pass(b, a);
-        now += Survey.PATIENCE_NANOS - 1;
-        pending.ask(Reach.MESH, second, a, now);
-        assertThat(pending.answer(a, now)).isFalse();
+        now += Survey.TIMEOUT_NANOS - 1;
+        start(a, Reach.MESH);
+        var second = result;
+        assertThat(isComplete()).isFalse();
         assertThat(first).isNotDone();
-        assertThat(pending.dueIn(now, 7)).isEqualTo(1);
+        assertThat(a.survey().nextTickIn(now)).isEqualTo(1);
         now++;
-        assertThat(pending.answer(a, now)).isTrue();
+        assertThat(isComplete()).isFalse();
+        assertThat(first).isDone();
         assertThat(first.join().getOrDefault(B, Optional.empty())).isPresent();
         assertThat(first.join()).containsEntry(silent, Optional.empty());
         pass(a, b);
         pass(b, a);
-        now += Survey.PATIENCE_NANOS;
-        assertThat(pending.answer(a, now)).isFalse();
+        now += Survey.TIMEOUT_NANOS;
+        a.survey().completeFinished(now);
+        assertThat(second).isDone();
         assertThat(second.join().getOrDefault(B, Optional.empty())).isPresent();
-        assertThat(pending.dueIn(now, 7)).isEqualTo(7);
+        assertThat(a.survey().nextTickIn(now)).isEqualTo(Long.MAX_VALUE);
+    }
+
+    /// The earlier answer has a digest from before the change, which has arrived since.
+    @Test
+    void answer_toAnEarlierSurvey_isNotTakenForADifference() {
+        start(a, Reach.NEIGHBOURS);
+        pass(a, b);
+        List<Packet> earlier = b.ready().packets();
+        now += MILLI;
+        a.own(HashTreePMap.empty());
+        pass(a, b);
+        start(a, Reach.MESH);
+        earlier.forEach(it -> a.received(it.bytes().unsafeArray(), now));
+        exchange();
+
+        assertThat(isComplete()).isTrue();
+        assertThat(standing().digest()).isEqualTo(a.digest());
     }
 
     @Test
     void survey_ofWhoDoesNotReturnTheQuestion_isWaitedForOnce() {
-        a.survey().ask(Reach.MESH, now);
+        start(a, Reach.MESH);
         a.ready();
         a.received(fromB(new Summary(a.digest())), now);
-        assertThat(a.survey().isComplete()).isFalse();
+        assertThat(isComplete()).isFalse();
         assertThat(standing().told()).isEmpty();
-        a.survey().end();
 
-        a.survey().ask(Reach.MESH, now);
+        start(a, Reach.MESH);
         a.ready();
         a.received(fromB(new Summary(a.digest())), now);
-        assertThat(a.survey().isComplete()).isTrue();
+        assertThat(isComplete()).isTrue();
     }
 
     @Test
     void answer_toAQuestionOfLongAgo_isNotMeasured() {
-        a.survey().ask(Reach.MESH, now);
+        start(a, Reach.MESH);
         a.ready();
         Summary late =
                 new Summary(
                         false,
                         a.digest(),
-                        Optional.of(now - Survey.PATIENCE_NANOS - 1),
+                        Optional.of(now - Survey.TIMEOUT_NANOS - 1),
                         Optional.of(new Vitals(1, 1, 1)));
         a.received(fromB(late), now);
         assertThat(standing().told()).isEmpty();
@@ -247,16 +268,33 @@ class SurveyTest {
 
     /// B's standing, answered this long after A's question.
     private Standing asked(long nanos) {
-        a.survey().ask(Reach.MESH, now);
+        start(a, Reach.MESH);
         pass(a, b);
         now += nanos;
         pass(b, a);
-        assertThat(a.survey().isComplete()).isTrue();
+        assertThat(isComplete()).isTrue();
         return standing();
     }
 
+    private void start(Replica asker, Reach reach) {
+        result = new CompletableFuture<>();
+        asker.survey().start(reach, result, now);
+    }
+
+    private boolean isComplete() {
+        a.survey().completeFinished(now);
+        return result.isDone();
+    }
+
+    /// The result of the newest survey, if nothing more arrives.
+    private Map<PeerId, Optional<Standing>> standings(Replica asker) {
+        asker.survey().completeFinished(now + Survey.TIMEOUT_NANOS);
+        assertThat(result).isDone();
+        return result.join();
+    }
+
     private Standing standing() {
-        Map<PeerId, Optional<Standing>> standings = a.survey().standings();
+        Map<PeerId, Optional<Standing>> standings = standings(a);
         return standings.getOrDefault(B, Optional.empty()).orElseThrow();
     }
 

@@ -1,0 +1,161 @@
+package io.epmesh.gossip.replica;
+
+import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.Standing;
+import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.gossip.wire.Message.Summary;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Collects the answers to one [Survey]. Owned by the gossip thread.
+final class SurveyAnswers {
+    private final Digest ownDigest;
+    private final Vitals ownVitals;
+    private final long startedAt;
+    private final Map<PeerId, Answer> answers = new HashMap<>();
+
+    /// What one peer has answered so far.
+    private static final class Answer {
+        Optional<Digest> digest = Optional.empty();
+        Optional<Standing.Told> measured = Optional.empty();
+        boolean isDirect;
+        Optional<List<Difference>> ofOwners = Optional.empty();
+        Optional<Difference> ofMappings = Optional.empty();
+
+        List<Difference> differences() {
+            List<Difference> all = new ArrayList<>(ofOwners.orElse(List.of()));
+            ofMappings.ifPresent(all::add);
+            return all;
+        }
+    }
+
+    SurveyAnswers(Digest ownDigest, Vitals ownVitals, long now) {
+        this.ownDigest = ownDigest;
+        this.ownVitals = ownVitals;
+        this.startedAt = now;
+    }
+
+    /// This peer's digest at the start.
+    Digest ownDigest() {
+        return ownDigest;
+    }
+
+    /// Takes any reply, that to a probe too, until the answer to the survey is here. That one
+    /// replaces the answer to a poll, since it belongs to the pulls that follow it.
+    void addDirect(PeerId peer, Summary theirs, long now) {
+        Answer answer = of(peer);
+        if (!answer.isDirect) {
+            answer.isDirect = add(answer, theirs, now);
+        }
+    }
+
+    void addPolled(PeerId peer, Summary theirs, long now) {
+        if (!hasVitals(peer)) {
+            add(of(peer), theirs, now);
+        }
+    }
+
+    /// Returns whether the summary answers this survey, in time.
+    private boolean add(Answer answer, Summary theirs, long now) {
+        long askedAt = theirs.question().orElse(now);
+        long took = now - askedAt;
+        boolean isCurrent = askedAt - startedAt >= 0 && took >= 0 && took <= Survey.TIMEOUT_NANOS;
+        Optional<Standing.Told> measured =
+                theirs.vitals().filter(_ -> isCurrent).map(vitals -> measure(vitals, took, now));
+        if (measured.isPresent() || answer.measured.isEmpty()) {
+            answer.digest = Optional.of(theirs.digest());
+            answer.measured = measured;
+        }
+        return measured.isPresent();
+    }
+
+    /// This peer's wall clock is calculated, since reading its vitals for each answer would measure
+    /// the memory as well.
+    private Standing.Told measure(Vitals theirs, long tookNanos, long now) {
+        Duration ownClock =
+                Duration.ofMillis(ownVitals.wallMillis())
+                        .plusNanos(now - tookNanos / 2 - startedAt);
+        return new Standing.Told(
+                theirs,
+                Duration.ofNanos(tookNanos),
+                Duration.ofMillis(theirs.wallMillis()).minus(ownClock));
+    }
+
+    void addOwners(PeerId peer, List<Difference> differences) {
+        of(peer).ofOwners = Optional.of(differences);
+    }
+
+    void addMappings(PeerId peer, Difference difference) {
+        of(peer).ofMappings = Optional.of(difference);
+    }
+
+    boolean has(PeerId peer) {
+        return of(peer).digest.isPresent();
+    }
+
+    boolean hasVitals(PeerId peer) {
+        return of(peer).measured.isPresent();
+    }
+
+    /// Whether the peer has sent a pull for each half of its digest that differs.
+    boolean hasDifferences(PeerId peer) {
+        Answer answer = of(peer);
+        return answer.digest
+                .filter(it -> it.owners() == ownDigest.owners() || answer.ofOwners.isPresent())
+                .filter(it ->
+                        it.mappings() == ownDigest.mappings() || answer.ofMappings.isPresent())
+                .isPresent();
+    }
+
+    /// Whether the peer's digest is neither this peer's nor that of one of the others.
+    boolean hasNewDigest(PeerId peer, Set<PeerId> others) {
+        Optional<Digest> digest = of(peer).digest;
+        return !digest.equals(Optional.of(ownDigest))
+                && others.stream().noneMatch(other -> of(other).digest.equals(digest));
+    }
+
+    List<PeerId> withDigestOnly() {
+        return List.copyOf(answers.keySet()).stream()
+                .filter(peer -> has(peer) && !hasVitals(peer))
+                .toList();
+    }
+
+    /// A peer that has sent no pull gets the differences of one with the same digest that has.
+    Map<PeerId, Optional<Standing>> standings(PeerId self, List<PeerId> peers) {
+        Map<Digest, List<Difference>> byDigest = new HashMap<>();
+        for (PeerId peer : peers) {
+            if (hasDifferences(peer)) {
+                byDigest.put(of(peer).digest.orElseThrow(), of(peer).differences());
+            }
+        }
+        byDigest.remove(ownDigest);
+        Map<PeerId, Optional<Standing>> standings = new HashMap<>();
+        Standing.Told own = new Standing.Told(ownVitals, Duration.ZERO, Duration.ZERO);
+        standings.put(self, Optional.of(new Standing(ownDigest, Optional.of(own), List.of())));
+        for (PeerId peer : peers) {
+            Answer answer = of(peer);
+            List<Difference> pulled = answer.differences();
+            standings.put(
+                    peer,
+                    answer.digest.map(digest ->
+                            new Standing(
+                                    digest,
+                                    answer.measured,
+                                    pulled.isEmpty()
+                                            ? byDigest.getOrDefault(digest, pulled)
+                                            : pulled)));
+        }
+        return standings;
+    }
+
+    private Answer of(PeerId peer) {
+        return answers.computeIfAbsent(peer, _ -> new Answer());
+    }
+}
