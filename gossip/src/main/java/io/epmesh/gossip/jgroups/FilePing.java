@@ -3,7 +3,6 @@ package io.epmesh.gossip.jgroups;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.discovery.Source;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,17 +28,13 @@ import org.jgroups.protocols.FILE_PING;
 import org.jgroups.protocols.PingData;
 
 /// `join = file:DIRECTORY`: JGroups' `FILE_PING`, with one file for each coordinator of a [Roster].
-///
-/// JGroups would touch the directory on the threads that start the channel and install views, and
-/// only log its failures. Here only [#find] touches it.
-final class FilePing extends FILE_PING implements Source, Roster.Store {
+final class FilePing extends FILE_PING implements Roster.Store {
     private static final Pattern LINE =
             Pattern.compile(
                     "[!-~]+[ \t]+%s[ \t]+%s[ \t]+[TF]"
                             .formatted(Roster.UUID_PATTERN, Roster.ADDRESS_PATTERN));
     private static final int MAX_BYTES = 128 * Roster.MAX_ENTRIES;
 
-    private final Roster roster = new Roster(this, System::nanoTime);
     private final Path root;
     private final Path directory;
     private final Path own;
@@ -56,24 +51,11 @@ final class FilePing extends FILE_PING implements Source, Roster.Store {
     @Override
     protected void createRootDir() {}
 
-    /// The next coordinator removes this peer's entry.
     @Override
     public void stop() {}
 
     @Override
-    protected void handleView(View current, View before, boolean coordinatorChanged) {
-        roster.view(current);
-    }
-
-    @Override
-    public Found find() throws IOException {
-        return roster.find();
-    }
-
-    @Override
-    public int turns() {
-        return roster.turns();
-    }
+    protected void handleView(View current, View before, boolean coordinatorChanged) {}
 
     @Override
     public String advice() {

@@ -35,14 +35,14 @@ final class GossipChannel implements AutoCloseable {
             NetworkSettings settings, NettyTransport bottom, MembershipProtocol top, Seeds seeds)
             throws Exception {
         this.top = top;
-        Map<JoinTarget, Source> sources = new LinkedHashMap<>();
+        Map<JoinTarget, Protocol> sources = new LinkedHashMap<>();
         settings.join()
                 .targets()
                 .forEach(target ->
                         discovery(target, settings).ifPresent(it -> sources.put(target, it)));
         List<Protocol> protocols = new ArrayList<>(List.of(bottom));
-        for (Source source : sources.values()) {
-            protocols.add(((Protocol) source).setId((short) (FIRST_ID + protocols.size())));
+        for (Protocol source : sources.values()) {
+            protocols.add(source.setId((short) (FIRST_ID + protocols.size())));
         }
         protocols.add(top);
         Address own =
@@ -59,11 +59,17 @@ final class GossipChannel implements AutoCloseable {
         if (!sources.isEmpty()) {
             top.installView();
         }
-        sources.forEach((target, source) -> pollers.add(seeds.poll(target, source)));
+        sources.forEach((target, source) -> pollers.add(seeds.poll(target, source(source))));
+    }
+
+    private Source source(Protocol discovery) {
+        return discovery instanceof Roster.Store store
+                ? new Roster(store, top::view, System::nanoTime)
+                : (Source) discovery;
     }
 
     /// The protocol of a target. A peer without such a target loads neither driver nor resolver.
-    private static Optional<Source> discovery(JoinTarget target, NetworkSettings settings) {
+    private static Optional<Protocol> discovery(JoinTarget target, NetworkSettings settings) {
         return switch (target) {
             case JoinTarget.Service(String name) -> Optional.of(new SrvPing(name));
             case JoinTarget.Directory(Path path) ->

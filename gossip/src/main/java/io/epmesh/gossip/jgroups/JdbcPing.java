@@ -2,7 +2,6 @@ package io.epmesh.gossip.jgroups;
 
 import io.epmesh.gossip.discovery.DatabaseAdvice;
 import io.epmesh.gossip.discovery.JoinTarget;
-import io.epmesh.gossip.discovery.Source;
 import io.epmesh.gossip.discovery.Transactions;
 import java.io.IOException;
 import java.sql.Connection;
@@ -22,10 +21,7 @@ import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Util;
 
 /// `join = jdbc:postgresql://…`: JGroups' `JDBC_PING2`, with one row for each member of a [Roster].
-///
-/// JGroups would use the database on the threads that start the channel and install views, and only
-/// log its failures. Here only [#find] uses it, through [Transactions].
-final class JdbcPing extends JDBC_PING2 implements Source, Roster.Store {
+final class JdbcPing extends JDBC_PING2 implements Roster.Store {
     private static final String UNDEFINED_TABLE = "42P01";
 
     /// The errors of a peer that creates the table at the same moment as another.
@@ -33,7 +29,6 @@ final class JdbcPing extends JDBC_PING2 implements Source, Roster.Store {
 
     private static final int MAX_REMOVALS = 2_500;
 
-    private final Roster roster = new Roster(this, System::nanoTime);
     private final Transactions transactions;
     private List<PingData> rows = List.of(); // as last listed
     private volatile String advice = DatabaseAdvice.GENERAL; // for the last failure
@@ -70,25 +65,11 @@ final class JdbcPing extends JDBC_PING2 implements Source, Roster.Store {
     @Override
     protected void createSchema() {}
 
-    /// The next coordinator removes this peer's row.
     @Override
     public void stop() {}
 
     @Override
-    protected void handleView(View current, View before, boolean coordinatorChanged) {
-        roster.view(current);
-    }
-
-    @Override
-    public Found find() throws IOException {
-        advice = DatabaseAdvice.GENERAL;
-        return roster.find();
-    }
-
-    @Override
-    public int turns() {
-        return roster.turns();
-    }
+    protected void handleView(View current, View before, boolean coordinatorChanged) {}
 
     @Override
     public String advice() {
@@ -97,6 +78,7 @@ final class JdbcPing extends JDBC_PING2 implements Source, Roster.Store {
 
     @Override
     public Roster.Listing list() throws IOException {
+        advice = DatabaseAdvice.GENERAL;
         try {
             List<PingData> all = readOrCreate();
             rows =

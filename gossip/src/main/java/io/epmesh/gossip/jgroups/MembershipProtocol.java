@@ -4,6 +4,7 @@ import io.epmesh.gossip.Network;
 import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.transport.Destination;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
@@ -26,6 +27,7 @@ final class MembershipProtocol extends Protocol {
     private final AddressBook book;
     private final Network.Listener listener;
     private long views; // owned by the thread gossip-join
+    private volatile @Nullable View view;
 
     MembershipProtocol(AddressBook book, Network.Listener listener) {
         this.book = book;
@@ -39,13 +41,13 @@ final class MembershipProtocol extends Protocol {
                         .flatMap(peer -> book.find(peer).stream())
                         .map(PeerAddress::of);
         views++;
-        down(
-                new Event(
-                        Event.VIEW_CHANGE,
-                        new View(
-                                local_addr,
-                                views,
-                                Stream.concat(Stream.of(local_addr), others).toList())));
+        view = new View(local_addr, views, Stream.concat(Stream.of(local_addr), others).toList());
+        down(new Event(Event.VIEW_CHANGE, view));
+    }
+
+    /// The view of the last [#installView]. Any thread may call this.
+    View view() {
+        return Objects.requireNonNull(view);
     }
 
     /// Sends to a [PeerAddress], or to any peer at an `IpAddress`. Never blocks.

@@ -10,11 +10,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jgroups.Address;
 import org.jgroups.View;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// of several the lowest stays. Every island therefore lists itself and reads the others often. The
 /// remaining members only check now and then that they still have a coordinator.
 ///
-/// Any thread may hand in views; calls of [#find] own the rest.
-final class Roster {
+/// Owned by the calls of [#find].
+final class Roster implements Source {
     /// A store is read up to this many entries.
     static final int MAX_ENTRIES = 20_000;
 
@@ -53,7 +53,12 @@ final class Roster {
     /// In a large mesh members check more rarely, so that about this many do in a turn.
     private static final int READERS = 25;
 
-    /// Where the list is kept. All methods may block.
+    /// Where the list is kept: a discovery protocol of JGroups, which supplies the format.
+    ///
+    /// JGroups would access the store on the threads that start the channel and install views, and
+    /// only log its failures. So implementations turn that off, including the removal of their own
+    /// entry when they stop, which the next coordinator does. Only [Roster#find] calls these
+    /// methods, which may block.
     interface Store {
         /// Reads up to [#MAX_ENTRIES] entries of this mesh.
         Listing list() throws IOException;
@@ -63,30 +68,35 @@ final class Roster {
         /// @param members of the coordinator's view; empty if this peer resigns
         /// @param gone entries to remove
         void update(List<PingData> members, Set<Address> gone) throws IOException;
+
+        /// See [Source#advice].
+        String advice();
     }
 
     /// @param flaw names what could not be read
     record Listing(List<PingData> entries, Optional<String> flaw) {}
 
     private final Store store;
+    private final Supplier<View> view;
     private final LongSupplier nanoTime;
-    private volatile @Nullable View view;
     private volatile @Nullable Address coordinator;
     private Map<Address, Long> strangerSince = Map.of();
 
-    Roster(Store store, LongSupplier nanoTime) {
+    /// @param view returns the current members, with this peer as the view's creator
+    Roster(Store store, Supplier<View> view, LongSupplier nanoTime) {
         this.store = store;
+        this.view = view;
         this.nanoTime = nanoTime;
     }
 
-    /// Sets the members. This peer is the view's creator.
-    void view(View current) {
-        view = current;
+    @Override
+    public String advice() {
+        return store.advice();
     }
 
-    /// See [Source#turns].
-    int turns() {
-        View current = Objects.requireNonNull(view);
+    @Override
+    public int turns() {
+        View current = view.get();
         if (current.getCreator().equals(coordinator)) {
             return 1;
         }
@@ -95,9 +105,10 @@ final class Roster {
     }
 
     /// Returns the listed strangers. The newest come first, since old ones are more likely dead.
-    Source.Found find() throws IOException {
+    @Override
+    public Found find() throws IOException {
         Listing listing = store.list();
-        View current = Objects.requireNonNull(view);
+        View current = view.get();
         Set<Address> members = Set.copyOf(current.getMembers());
         long now = nanoTime.getAsLong();
         Map<Address, Long> since = new HashMap<>();
@@ -119,10 +130,9 @@ final class Roster {
                         .toList();
         try {
             maintain(listing, current, now);
-            return new Source.Found(addresses, listing.flaw());
+            return new Found(addresses, listing.flaw());
         } catch (IOException readOnly) {
-            return new Source.Found(
-                    addresses, Optional.of("cannot write: " + readOnly.getMessage()));
+            return new Found(addresses, Optional.of("cannot write: " + readOnly.getMessage()));
         }
     }
 

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ class RosterTest {
     @TempDir Path directory;
 
     private final Map<Integer, Roster> rosters = new HashMap<>();
+    private final Map<Integer, View> views = new HashMap<>();
     private long now;
 
     private static InetSocketAddress place(int number) {
@@ -41,19 +43,19 @@ class RosterTest {
 
     /// The first of some peers that see each other.
     private Roster peer(int... members) {
-        Roster roster =
-                rosters.computeIfAbsent(
-                        members[0],
-                        it ->
-                                new Roster(
-                                        new FilePing(directory, "../m", new PeerId(0, it)),
-                                        () -> now));
-        roster.view(
+        views.put(
+                members[0],
                 new View(
                         address(members[0]),
                         1,
                         IntStream.of(members).mapToObj(RosterTest::address).toList()));
-        return roster;
+        return rosters.computeIfAbsent(
+                members[0],
+                it ->
+                        new Roster(
+                                new FilePing(directory, "../m", new PeerId(0, it)),
+                                () -> Objects.requireNonNull(views.get(it)),
+                                () -> now));
     }
 
     private Path lists() throws IOException {
