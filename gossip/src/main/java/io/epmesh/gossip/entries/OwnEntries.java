@@ -59,12 +59,8 @@ public final class OwnEntries {
                 puts.put(key, value);
             }
         });
-        List<Key> removed = new ArrayList<>();
-        for (Key key : entries.keySet()) {
-            if (!wanted.containsKey(key)) {
-                removed.add(key);
-            }
-        }
+        List<Key> removed =
+                entries.keySet().stream().filter(it -> !wanted.containsKey(it)).toList();
         if (version == Stamp.LEFT || (puts.isEmpty() && removed.isEmpty())) {
             return Optional.empty();
         }

@@ -42,10 +42,9 @@ final class PeerAddress {
     static String print(ExtendedUUID address) {
         return read(address)
                 .map(it ->
-                        "%016x%016x/%d@%s:%d"
+                        "%s/%d@%s:%d"
                                 .formatted(
-                                        it.peer().high(),
-                                        it.peer().low(),
+                                        it.peer(),
                                         it.incarnation(),
                                         it.listens().getAddress().getHostAddress(),
                                         it.listens().getPort()))

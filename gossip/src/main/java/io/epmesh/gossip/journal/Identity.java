@@ -73,10 +73,9 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
     /// @throws IOException if it cannot be written
     public static Identity renew(Path directory, RandomGenerator random, long micros)
             throws IOException {
-        Identity fresh = transientOne(random, micros);
-        Identity kept = new Identity(fresh.peer(), fresh.incarnation(), true);
-        kept.store(directory.resolve(FILE));
-        return kept;
+        Identity fresh = new Identity(transientOne(random, micros).peer(), micros, true);
+        fresh.store(directory.resolve(FILE));
+        return fresh;
     }
 
     /// {@return an identity for a run without a directory}

@@ -240,7 +240,7 @@ public final class Mappings {
         }
         long ahead = 0;
         for (Map.Entry<WriterId, Long> their : theirs.entrySet()) {
-            ahead += Math.max(0, their.getValue() - writer(their.getKey()).counter());
+            ahead += Math.max(0, their.getValue() - counter(their.getKey()));
         }
         return new Difference(Optional.empty(), missing, ahead);
     }
@@ -331,7 +331,7 @@ public final class Mappings {
 
         private void add(WriterId id, LiveWrite write) {
             put(writer(id).plus(write));
-            bytes += size(write);
+            bytes += write.bytes();
             Dot dot = new Dot(id, write.counter());
             Candidate candidate = new Candidate(dot, write.wallMillis(), write.value());
             Mapping mapping = byKey.get(write.key());
@@ -344,17 +344,13 @@ public final class Mappings {
             changed.add(write.key());
         }
 
-        private static int size(LiveWrite write) {
-            return write.key().name().length() + write.value().length();
-        }
-
         private void drop(WriterId id, long counter) {
             LiveWrite write = writer(id).live().get(counter);
             if (write == null) {
                 return; // already superseded
             }
             put(writer(id).minus(write));
-            bytes -= size(write);
+            bytes -= write.bytes();
             Mapping mapping = byKey.get(write.key());
             if (mapping == null) {
                 throw new IllegalStateException("live write %s under no key".formatted(write));

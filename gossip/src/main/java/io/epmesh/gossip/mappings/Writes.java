@@ -132,9 +132,7 @@ public final class Writes {
     /// The batch is on the disk. Returns its writes, to be applied and sent now.
     public List<MappingWrite> durable(long batch) {
         Batch done = land(batch);
-        done.tickets().stream()
-                .distinct()
-                .forEach(ticket -> answers.add(new Answer(ticket, new WriteOutcome.Done())));
+        answer(done, new WriteOutcome.Done());
         return done.writes();
     }
 
@@ -142,20 +140,14 @@ public final class Writes {
     public void failed(long batch, String reason) {
         Batch lost = land(batch);
         writer = null;
-        lost.tickets().stream()
-                .distinct()
-                .forEach(ticket ->
-                        answers.add(new Answer(ticket, new WriteOutcome.Unknown(reason))));
+        answer(lost, new WriteOutcome.Unknown(reason));
     }
 
     /// The batch did not reach the disk and never will, so its numbers are free again.
     public void refused(long batch, String reason) {
         Batch lost = land(batch);
         counter -= lost.writes().size();
-        lost.tickets().stream()
-                .distinct()
-                .forEach(ticket ->
-                        answers.add(new Answer(ticket, new WriteOutcome.Refused(reason))));
+        answer(lost, new WriteOutcome.Refused(reason));
     }
 
     /// Refuses the writes that are in no batch.
@@ -239,6 +231,10 @@ public final class Writes {
                 .findFirst()
                 .map(length ->
                         "value: %d bytes (expected: <= %d)".formatted(length, Limits.VALUE_BYTES));
+    }
+
+    private void answer(Batch batch, WriteOutcome outcome) {
+        batch.tickets().stream().distinct().forEach(it -> answers.add(new Answer(it, outcome)));
     }
 
     private void refuse(Request request, String reason) {

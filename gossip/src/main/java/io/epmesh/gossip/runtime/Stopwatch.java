@@ -2,6 +2,7 @@ package io.epmesh.gossip.runtime;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -14,9 +15,7 @@ final class Stopwatch {
     private final LongAdder[] counts = new LongAdder[BOUNDS_MILLIS.length + 1];
 
     Stopwatch() {
-        for (int i = 0; i < counts.length; i++) {
-            counts[i] = new LongAdder();
-        }
+        Arrays.setAll(counts, _ -> new LongAdder());
     }
 
     void took(long duration) {

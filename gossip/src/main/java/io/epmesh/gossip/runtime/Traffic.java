@@ -2,6 +2,7 @@ package io.epmesh.gossip.runtime;
 
 import io.epmesh.gossip.wire.MessageCodec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -12,9 +13,7 @@ final class Traffic {
 
     private static LongAdder[] adders() {
         LongAdder[] adders = new LongAdder[MessageCodec.TYPES.size()];
-        for (int i = 0; i < adders.length; i++) {
-            adders[i] = new LongAdder();
-        }
+        Arrays.setAll(adders, _ -> new LongAdder());
         return adders;
     }
 

@@ -9,14 +9,14 @@ import java.util.List;
 
 /// Encodes and decodes mappings, in messages and in the journal.
 public final class MappingCodec {
-    private static final int KEY_BYTES = 2 + 2;
+    static final int KEY_BYTES = 2 + 2;
     private static final int DOT_BYTES = 16 + 8;
     private static final int WRITE_BYTES = 1 + DOT_BYTES + KEY_BYTES + 4;
     static final int LIVE_BYTES = 8 + 8 + KEY_BYTES + 2;
     static final int STATE_BYTES = 16 + 8 + 4 + 4;
 
     /// Upper bound for the length of a list; in practice the remaining bytes limit it.
-    private static final int LIST = 1 << 24;
+    static final int LIST = 1 << 24;
 
     private MappingCodec() {}
 

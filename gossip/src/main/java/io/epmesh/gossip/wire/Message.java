@@ -249,5 +249,10 @@ public sealed interface Message {
     }
 
     /// A put that was not superseded.
-    record LiveWrite(long counter, long wallMillis, Key key, Bytes value) {}
+    record LiveWrite(long counter, long wallMillis, Key key, Bytes value) {
+        /// Size of the key's name and the value.
+        public int bytes() {
+            return key.name().length() + value.length();
+        }
+    }
 }

@@ -1,5 +1,8 @@
 package io.epmesh.gossip.wire;
 
+import static io.epmesh.gossip.wire.MappingCodec.KEY_BYTES;
+import static io.epmesh.gossip.wire.MappingCodec.LIST;
+
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Finding;
@@ -98,12 +101,8 @@ public final class MessageCodec {
     private static final int OWNER_LINE_BYTES = 16 + 16 + 1 + 16 + 8 + 4 + 16 + 8 + 16;
     private static final int WRITER_LINE_BYTES = 16 + 8 + 8;
     private static final int PUT_BYTES = 2 + 2 + 2;
-    private static final int KEY_BYTES = 2 + 2;
     private static final int FINDING_BYTES = KEY_BYTES + 1;
     private static final int BUNDLED_BYTES = 1 + 4;
-
-    /// Upper bound for the length of a list; in practice the remaining bytes limit it.
-    private static final int LIST = 1 << 24;
 
     /// All other peers, and the sender.
     private static final int OWNER_LINES = Limits.OWNERS + 1;

@@ -42,7 +42,7 @@ public final class StateBatches {
     private static long size(WriterState state) {
         long bytes = MappingCodec.STATE_BYTES + 8L * state.doomed().size();
         for (LiveWrite write : state.live()) {
-            bytes += MappingCodec.LIVE_BYTES + write.key().name().length() + write.value().length();
+            bytes += MappingCodec.LIVE_BYTES + write.bytes();
         }
         return bytes;
     }

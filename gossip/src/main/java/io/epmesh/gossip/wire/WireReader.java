@@ -16,11 +16,7 @@ public final class WireReader {
     private final ByteBuffer in;
 
     public WireReader(byte[] bytes) {
-        this(bytes, 0);
-    }
-
-    WireReader(byte[] bytes, int from) {
-        this.in = ByteBuffer.wrap(bytes, from, bytes.length - from);
+        this.in = ByteBuffer.wrap(bytes);
     }
 
     /// Reads one element of a list.
