@@ -18,11 +18,11 @@ import java.util.Optional;
 /// The tag keeps out beacons from senders without the mesh's key. A replayed one names an address
 /// where a peer once was. A beacon only says where to ask: TLS proves there who is a peer.
 ///
-/// @param asks whether others must answer with their address
+/// @param isQuery whether others must answer with their address
 /// @param port of the gossip, 1..65535
 /// @param mesh digest of the mesh name
 /// @param peer the sender
-public record Beacon(boolean asks, int port, long mesh, PeerId peer) {
+public record Beacon(boolean isQuery, int port, long mesh, PeerId peer) {
     private static final int MAGIC = 0x45504d42;
     private static final byte VERSION = 1;
     private static final int BODY_LENGTH = 32;
@@ -35,7 +35,7 @@ public record Beacon(boolean asks, int port, long mesh, PeerId peer) {
                 ByteBuffer.allocate(BODY_LENGTH)
                         .putInt(MAGIC)
                         .put(VERSION)
-                        .put((byte) (asks ? 1 : 0))
+                        .put((byte) (isQuery ? 1 : 0))
                         .putShort((short) port)
                         .putLong(mesh)
                         .putLong(peer.high())

@@ -8,23 +8,23 @@ import java.util.random.RandomGenerator;
 /// does not grow with the mesh, and islands still hear each other. For one thread.
 final class BeaconTimer {
     /// The first beacons ask for an answer. There are several, since a datagram may be lost.
-    private static final int QUESTIONS = 4;
+    private static final int QUERIES = 4;
 
-    private static final long QUESTION_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
-    private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(4);
+    private static final long QUERY_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     /// The longest delay of an answer, and the shortest time between two of one mesh.
     private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final RandomGenerator random;
-    private int questions = QUESTIONS;
+    private int queriesLeft = QUERIES;
     private long due;
-    private long spokenAt;
+    private long lastBeaconAt;
 
     BeaconTimer(RandomGenerator random, long now) {
         this.random = random;
         this.due = now;
-        this.spokenAt = now;
+        this.lastBeaconAt = now;
     }
 
     /// The time until the next beacon; 0 or less if it is due.
@@ -33,21 +33,21 @@ final class BeaconTimer {
     }
 
     /// Whether the next beacon asks for an answer.
-    boolean asks() {
-        return questions > 0;
+    boolean isQuery() {
+        return queriesLeft > 0;
     }
 
     /// This peer or another member of its mesh has sent a beacon.
-    void spoken(long now) {
-        questions = Math.max(0, questions - 1);
-        spokenAt = now;
-        long pause = asks() ? QUESTION_NANOS : REST_NANOS;
+    void beaconSent(long now) {
+        queriesLeft = Math.max(0, queriesLeft - 1);
+        lastBeaconAt = now;
+        long pause = isQuery() ? QUERY_NANOS : INTERVAL_NANOS;
         due = now + pause + random.nextLong(pause);
     }
 
     /// Another peer has asked.
-    void asked(long now) {
-        long wait = Math.max(0, spokenAt + ANSWER_NANOS - now);
+    void queryReceived(long now) {
+        long wait = Math.max(0, lastBeaconAt + ANSWER_NANOS - now);
         if (dueIn(now) > wait + ANSWER_NANOS) {
             due = now + wait + random.nextLong(ANSWER_NANOS);
         }

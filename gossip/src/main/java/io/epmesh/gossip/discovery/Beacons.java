@@ -39,7 +39,7 @@ public final class Beacons implements AutoCloseable {
     public static final int MAX_HEARD = 64;
 
     /// An island that is still there sends several beacons in this time.
-    private static final Duration HEARD_FOR = Duration.ofSeconds(30);
+    private static final Duration EXPIRY = Duration.ofSeconds(30);
 
     /// What beacons need of the mesh. Called on the thread `gossip-beacon`.
     ///
@@ -58,11 +58,11 @@ public final class Beacons implements AutoCloseable {
     private final Cache<InetSocketAddress, PeerId> heard =
             Caffeine.newBuilder()
                     .maximumSize(MAX_HEARD)
-                    .expireAfterWrite(HEARD_FOR)
+                    .expireAfterWrite(EXPIRY)
                     .executor(Runnable::run)
                     .build();
     private volatile Optional<MeshKey> key;
-    private boolean complained;
+    private boolean warned;
 
     private Beacons(
             Beacon own,
@@ -115,8 +115,8 @@ public final class Beacons implements AutoCloseable {
     }
 
     /// Switches to another key.
-    public void use(MeshKey fresh) {
-        key = Optional.of(fresh);
+    public void use(MeshKey newKey) {
+        key = Optional.of(newKey);
     }
 
     /// Closes the sockets, which ends the thread.
@@ -134,11 +134,11 @@ public final class Beacons implements AutoCloseable {
                 sendWhenDue();
                 packet.setLength(buffer.length);
                 receiver.receive(packet);
-                hear(packet);
+                receive(packet);
             } catch (SocketTimeoutException _) {
                 // time to send
             } catch (IOException e) {
-                complain(e);
+                warnOnce(e);
             }
         }
     }
@@ -146,15 +146,15 @@ public final class Beacons implements AutoCloseable {
     private void sendWhenDue() throws IOException {
         long now = System.nanoTime();
         if (timer.dueIn(now) <= 0) {
-            boolean asks = timer.asks();
-            timer.spoken(now);
-            send(asks);
+            boolean isQuery = timer.isQuery();
+            timer.beaconSent(now);
+            send(isQuery);
         }
         long wait = TimeUnit.NANOSECONDS.toMillis(timer.dueIn(now));
         receiver.setSoTimeout((int) Math.max(1, wait));
     }
 
-    private void hear(DatagramPacket packet) {
+    private void receive(DatagramPacket packet) {
         InetAddress from = packet.getAddress();
         byte[] datagram = Arrays.copyOf(packet.getData(), packet.getLength());
         Optional<Beacon> read = Beacon.decode(datagram, from, key);
@@ -165,22 +165,22 @@ public final class Beacons implements AutoCloseable {
         }
         Beacon beacon = read.get();
         heard.put(new InetSocketAddress(from, beacon.port()), beacon.peer());
-        if (beacon.asks()) {
-            timer.asked(System.nanoTime());
+        if (beacon.isQuery()) {
+            timer.queryReceived(System.nanoTime());
         } else if (mesh.isMember().test(beacon.peer())) {
-            timer.spoken(System.nanoTime());
+            timer.beaconSent(System.nanoTime());
         }
     }
 
-    private void send(boolean asks) throws IOException {
-        Beacon beacon = new Beacon(asks, own.port(), own.mesh(), own.peer());
+    private void send(boolean isQuery) throws IOException {
+        Beacon beacon = new Beacon(isQuery, own.port(), own.mesh(), own.peer());
         byte[] datagram = beacon.encode(source, key);
         sender.send(new DatagramPacket(datagram, datagram.length, group));
     }
 
-    private void complain(IOException e) {
-        if (!receiver.isClosed() && !complained) {
-            complained = true;
+    private void warnOnce(IOException e) {
+        if (!receiver.isClosed() && !warned) {
+            warned = true;
             LOG.log(Level.WARNING, "gossip: cannot send or receive beacons: {0}", e.toString());
         }
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The thread `gossip-join` writes the fields; any thread may ask.
 public final class FirstSearch {
     /// How long a peer tries the peers of its earlier runs.
-    static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(8);
+    static final long REJOIN_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     /// Hosts that start together appear in DNS or in a shared list one by one.
     static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -30,11 +30,11 @@ public final class FirstSearch {
     private volatile @Nullable List<InetSocketAddress> remembered;
 
     /// Null until the port is open.
-    private volatile @Nullable Port port;
+    private volatile @Nullable Listening port;
 
     private volatile boolean isOver;
 
-    private record Port(InetSocketAddress bound, InetSocketAddress advertised, long since) {
+    private record Listening(InetSocketAddress bound, InetSocketAddress advertised, long since) {
         /// Any address of this host counts, since its name often leads to 127.0.1.1. But next to a
         /// peer on loopback, another one may listen at another address of 127.0.0.0/8.
         boolean isAt(InetSocketAddress address) {
@@ -45,7 +45,7 @@ public final class FirstSearch {
                     || address.equals(advertised)
                     || (address.getPort() == bound.getPort()
                             && !mayBeAnother
-                            && isOfThisHost(address.getAddress()));
+                            && isLocal(address.getAddress()));
         }
     }
 
@@ -66,7 +66,7 @@ public final class FirstSearch {
 
     /// The port is open, for the first time or at a new address. The search starts again.
     public void listens(InetSocketAddress bound, InetSocketAddress advertised) {
-        port = new Port(bound, advertised, nanoTime.getAsLong());
+        port = new Listening(bound, advertised, nanoTime.getAsLong());
     }
 
     /// Once true, it stays true.
@@ -79,13 +79,13 @@ public final class FirstSearch {
 
     private boolean hasEnded() {
         List<InetSocketAddress> known = remembered;
-        Port own = port;
+        Listening own = port;
         if (known == null || own == null) {
             return known != null && known.isEmpty() && targets.isEmpty();
         }
         long searched = nanoTime.getAsLong() - own.since();
         if (!known.stream().allMatch(own::isAt)) {
-            return searched >= RETURN_NANOS;
+            return searched >= REJOIN_NANOS;
         }
         Map<JoinTarget, List<InetSocketAddress>> found = answers.get();
         return targets.stream()
@@ -108,7 +108,7 @@ public final class FirstSearch {
         };
     }
 
-    private static boolean isOfThisHost(InetAddress address) {
+    private static boolean isLocal(InetAddress address) {
         try {
             return address.isLoopbackAddress()
                     || NetworkInterface.getByInetAddress(address) != null;

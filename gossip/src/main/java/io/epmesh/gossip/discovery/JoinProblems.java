@@ -32,7 +32,7 @@ public final class JoinProblems {
     public enum Fault {
         HANGS,
         FAILS,
-        FLAWED
+        WARNS
     }
 
     private final Map<String, Set<Fault>> faults = new ConcurrentHashMap<>();

@@ -16,15 +16,15 @@ import java.util.function.Consumer;
 /// While it fails, its last answer stays in use.
 public final class Poller implements AutoCloseable {
     /// Hosts that start together appear in a source one by one, so the first pauses are short.
-    private static final long FIRST_PAUSE_MILLIS = 500;
+    private static final long FIRST_INTERVAL_MILLIS = 500;
 
-    private static final long PATIENCE_SECONDS = 8;
+    private static final long TIMEOUT_SECONDS = 8;
 
     private final String name;
     private final Source source;
     private final Consumer<List<InetSocketAddress>> found;
     private final JoinProblems problems;
-    private final CountDownLatch asked = new CountDownLatch(1);
+    private final CountDownLatch polled = new CountDownLatch(1);
     private final CountDownLatch closing = new CountDownLatch(1);
 
     /// Starts to ask.
@@ -42,7 +42,7 @@ public final class Poller implements AutoCloseable {
 
     /// Waits for the first answer or failure, at most until a time of [System#nanoTime].
     void awaitFirst(long deadline) throws InterruptedException {
-        boolean _ = asked.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        boolean _ = polled.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -52,13 +52,13 @@ public final class Poller implements AutoCloseable {
 
     private void run() {
         try {
-            for (long pause = FIRST_PAUSE_MILLIS;
+            for (long interval = FIRST_INTERVAL_MILLIS;
                     ;
-                    pause = Math.min(2 * pause, Source.PAUSE.toMillis())) {
-                ask();
-                asked.countDown();
-                for (int turn = 0; turn < source.turns(); turn++) {
-                    long millis = ThreadLocalRandom.current().nextLong(pause * 4 / 5, pause);
+                    interval = Math.min(2 * interval, Source.INTERVAL.toMillis())) {
+                poll();
+                polled.countDown();
+                for (int i = 0; i < source.intervals(); i++) {
+                    long millis = ThreadLocalRandom.current().nextLong(interval * 4 / 5, interval);
                     if (closing.await(millis, TimeUnit.MILLISECONDS)) {
                         return;
                     }
@@ -69,18 +69,19 @@ public final class Poller implements AutoCloseable {
         }
     }
 
-    private void ask() throws InterruptedException {
-        FutureTask<Source.Found> question = new FutureTask<>(source::find);
+    private void poll() throws InterruptedException {
+        FutureTask<Source.Found> task = new FutureTask<>(source::find);
         // A resolver or a network file system would block the carrier of a virtual thread.
-        Thread asking = Thread.ofPlatform().daemon().name("join-source").start(question);
-        if (!asking.join(Duration.ofSeconds(PATIENCE_SECONDS))) {
-            fails(Fault.HANGS, "no answer within %d s".formatted(PATIENCE_SECONDS));
+        Thread thread = Thread.ofPlatform().daemon().name("join-source").start(task);
+        if (!thread.join(Duration.ofSeconds(TIMEOUT_SECONDS))) {
+            fails(Fault.HANGS, "no answer within %d s".formatted(TIMEOUT_SECONDS));
         }
         try {
-            Source.Found answer = question.get();
+            Source.Found answer = task.get();
             found.accept(answer.addresses());
-            answer.flaw()
-                    .ifPresentOrElse(flaw -> fails(Fault.FLAWED, flaw), () -> problems.works(name));
+            answer.warning()
+                    .ifPresentOrElse(
+                            warning -> fails(Fault.WARNS, warning), () -> problems.works(name));
         } catch (ExecutionException e) {
             fails(
                     Fault.FAILS,

@@ -32,7 +32,7 @@ public final class RememberedPeers {
     /// The addresses in the file.
     private Set<InetSocketAddress> stored = Set.of();
 
-    private boolean complained;
+    private boolean warned;
 
     public RememberedPeers(Path file) {
         this.file = file;
@@ -44,39 +44,39 @@ public final class RememberedPeers {
             if (Files.size(file) > MAX_FILE_BYTES) {
                 throw new IOException("larger than %d bytes".formatted(MAX_FILE_BYTES));
             }
-            List<InetSocketAddress> places =
+            List<InetSocketAddress> addresses =
                     Files.readAllLines(file).stream()
                             .flatMap(line -> parse(line.strip()).stream())
                             .limit(MAX)
                             .toList();
-            stored = Set.copyOf(places);
-            return places;
+            stored = Set.copyOf(addresses);
+            return addresses;
         } catch (NoSuchFileException _) {
             return List.of(); // the first start
         } catch (IOException | RuntimeException e) {
-            complain(e);
+            warnOnce(e);
             return List.of();
         }
     }
 
     /// Writes the addresses if they have changed. An empty list never replaces others.
-    public void store(Set<InetSocketAddress> places) {
-        if (places.isEmpty() || places.equals(stored)) {
+    public void store(Set<InetSocketAddress> addresses) {
+        if (addresses.isEmpty() || addresses.equals(stored)) {
             return;
         }
         try {
-            Path fresh = file.resolveSibling(file.getFileName() + ".new");
-            Files.write(fresh, lines(places));
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-            stored = places;
+            Path draft = file.resolveSibling(file.getFileName() + ".new");
+            Files.write(draft, lines(addresses));
+            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            stored = addresses;
         } catch (IOException e) {
-            complain(e);
+            warnOnce(e);
         }
     }
 
-    private void complain(Exception e) {
-        if (!complained) {
-            complained = true;
+    private void warnOnce(Exception e) {
+        if (!warned) {
+            warned = true;
             LOG.log(
                     Level.WARNING,
                     "gossip: cannot read or write the addresses of known peers in {0}: {1}",
@@ -85,13 +85,13 @@ public final class RememberedPeers {
         }
     }
 
-    private static List<String> lines(Collection<InetSocketAddress> places) {
-        return places.stream().map(RememberedPeers::text).sorted().limit(MAX).toList();
+    private static List<String> lines(Collection<InetSocketAddress> addresses) {
+        return addresses.stream().map(RememberedPeers::text).sorted().limit(MAX).toList();
     }
 
-    private static String text(InetSocketAddress place) {
-        String host = place.getAddress().getHostAddress();
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + place.getPort();
+    private static String text(InetSocketAddress address) {
+        String host = address.getAddress().getHostAddress();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
     private static Optional<InetSocketAddress> parse(String line) {

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /// by itself.
 public final class Seeds implements AutoCloseable {
     /// How long a peer waits for names before it chooses the address to listen on.
-    private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long RESOLVE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final AddressBook book;
     private final JoinProblems problems;
@@ -38,7 +38,7 @@ public final class Seeds implements AutoCloseable {
                 resolve(target, host, port);
             }
         }
-        long deadline = System.nanoTime() + FIRST_NANOS;
+        long deadline = System.nanoTime() + RESOLVE_WAIT_NANOS;
         for (Poller resolver : resolvers) {
             resolver.awaitFirst(deadline);
         }

@@ -9,7 +9,7 @@ import java.util.Optional;
 /// Knows addresses where peers may be. It only says where to ask: the key decides who is a peer.
 public interface Source {
     /// The usual time between two calls of [#find].
-    Duration PAUSE = Duration.ofSeconds(5);
+    Duration INTERVAL = Duration.ofSeconds(5);
 
     /// Returns the addresses, the most promising first. May block; calls never overlap.
     ///
@@ -19,13 +19,13 @@ public interface Source {
     /// What an operator can do if this source fails.
     String advice();
 
-    /// How many turns of [#PAUSE] may pass between two calls now.
-    default int turns() {
+    /// How many turns of [#INTERVAL] may pass between two calls now.
+    default int intervals() {
         return 1;
     }
 
     /// An answer.
     ///
-    /// @param flaw what is wrong with the source, although it has answered
-    record Found(List<InetSocketAddress> addresses, Optional<String> flaw) {}
+    /// @param warning what is wrong with the source, although it has answered
+    record Found(List<InetSocketAddress> addresses, Optional<String> warning) {}
 }

@@ -72,7 +72,7 @@ public final class Transactions {
         try (Connection connection = connect()) {
             connection.setAutoCommit(false);
             try {
-                limit(connection);
+                setTimeouts(connection);
                 selectSchema(connection);
                 work.run(connection);
                 connection.commit();
@@ -89,9 +89,9 @@ public final class Transactions {
 
     /// The server gives up before the driver does; limits that are already lower stay. No limit
     /// applies to a commit that waits for a standby, so it waits for none: the list repairs itself.
-    private static void limit(Connection connection) throws SQLException {
-        int patience = connection.getNetworkTimeout();
-        int millis = (patience == 0 ? TIMEOUT_SECONDS * 1_000 : patience) / 5 * 4;
+    private static void setTimeouts(Connection connection) throws SQLException {
+        int socketMillis = connection.getNetworkTimeout();
+        int millis = (socketMillis == 0 ? TIMEOUT_SECONDS * 1_000 : socketMillis) / 5 * 4;
         try (Statement settings = connection.createStatement()) {
             settings.execute(
                     """
@@ -131,21 +131,21 @@ public final class Transactions {
 
     /// Read for each connection, so that it can be changed while the peer runs.
     private static String password(Path file) throws SQLException {
-        String flaw;
+        String problem;
         try {
             if (!Files.isRegularFile(file)) {
-                flaw = "no such file";
+                problem = "no such file";
             } else if (Files.getPosixFilePermissions(file)
                     .contains(PosixFilePermission.OTHERS_READ)) {
-                flaw = "other users can read it. Run chmod o-r on it";
+                problem = "other users can read it. Run chmod o-r on it";
             } else if (Files.size(file) > MAX_PASSWORD_BYTES) {
-                flaw = "too large (expected: the password on one line)";
+                problem = "too large (expected: the password on one line)";
             } else {
                 return Files.readString(file).lines().findFirst().orElse("");
             }
         } catch (IOException e) {
-            flaw = "the peer's user cannot read it as UTF-8 text";
+            problem = "the peer's user cannot read it as UTF-8 text";
         }
-        throw new SQLException("join-password-file: %s: %s".formatted(file, flaw));
+        throw new SQLException("join-password-file: %s: %s".formatted(file, problem));
     }
 }

@@ -154,29 +154,29 @@ public final class Owner {
         OwnerLine line = state.line();
         boolean isEmpty = line.stamp().isLeft() || line.is(Mark.QUARANTINED);
         Set<Key> changed =
-                become(line.stamp(), OwnerEntries.of(isEmpty ? Map.of() : state.entries()));
+                advanceTo(line.stamp(), OwnerEntries.of(isEmpty ? Map.of() : state.entries()));
         quarantined |= isEmpty && !stamp.isLeft();
         lastDescription = state.description().length() > 0 ? state.description() : lastDescription;
         return changed;
     }
 
     boolean hasBaseOf(OwnerDelta delta) {
-        boolean isSameRun = stamp.incarnation() == delta.incarnation();
-        return isSameRun && stamp.version() >= delta.base() && !quarantined;
+        boolean isSameIncarnation = stamp.incarnation() == delta.incarnation();
+        return isSameIncarnation && stamp.version() >= delta.base() && !quarantined;
     }
 
     /// Applies a delta whose base is known here.
     Set<Key> apply(OwnerDelta delta) {
         OwnerEntries next = entries.with(delta.puts(), delta.removed());
         if (!next.areWithinLimits()) {
-            return become(delta.stamp(), next);
+            return advanceTo(delta.stamp(), next);
         }
         stamp = delta.stamp();
         entries = next;
         return delta.keys();
     }
 
-    private Set<Key> become(Stamp newer, OwnerEntries wanted) {
+    private Set<Key> advanceTo(Stamp newer, OwnerEntries wanted) {
         if (!newer.isAfter(stamp)) {
             throw new IllegalArgumentException(
                     "stamp: %s (expected: > %s)".formatted(newer, stamp));
@@ -208,8 +208,8 @@ public final class Owner {
     }
 
     boolean judge(Verdict newer) {
-        boolean isSameRun = newer.at().incarnation() == stamp.incarnation();
-        if (!isOrphaned() || !isSameRun || !newer.isAfter(verdict)) {
+        boolean isSameIncarnation = newer.at().incarnation() == stamp.incarnation();
+        if (!isOrphaned() || !isSameIncarnation || !newer.isAfter(verdict)) {
             return false;
         }
         verdict = newer;

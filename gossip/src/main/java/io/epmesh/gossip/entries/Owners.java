@@ -37,7 +37,7 @@ public final class Owners {
     private final Map<PeerId, Owner> others;
 
     /// Invariant: the sum of the others' fingerprints.
-    private long sum;
+    private long othersFingerprint;
 
     /// Owners that announced newer entries than were known here then.
     private final Set<Owner> behind = new LinkedHashSet<>();
@@ -58,12 +58,12 @@ public final class Owners {
             OwnEntries own,
             Publisher publisher,
             Map<PeerId, Owner> others,
-            long sum) {
+            long othersFingerprint) {
         this.members = members;
         this.own = own;
         this.publisher = publisher;
         this.others = others;
-        this.sum = sum;
+        this.othersFingerprint = othersFingerprint;
         members.listen((id, _, now) -> follow(id, now));
     }
 
@@ -108,7 +108,7 @@ public final class Owners {
 
     /// Covers everything that affects lookups; equal on peers that give the same answers.
     public long fingerprint() {
-        return sum + Owner.print(self(), own.stamp(), Owner.CURRENT, Verdict.NONE);
+        return othersFingerprint + Owner.print(self(), own.stamp(), Owner.CURRENT, Verdict.NONE);
     }
 
     /// Applies another peer's state of an owner, if it is newer.
@@ -116,17 +116,17 @@ public final class Owners {
     /// @return whether its entries were news
     public boolean take(Owner owner, OwnerState state, long now) {
         Stamp newer = state.line().stamp();
-        boolean isNews = newer.isAfter(owner.stamp());
-        if (isNews) {
+        boolean isNewer = newer.isAfter(owner.stamp());
+        if (isNewer) {
             update(owner, () -> owner.replace(state));
         }
-        if (isNews && newer.isLeft()) {
+        if (isNewer && newer.isLeft()) {
             members.merge(owner.id(), new Left(new Beat(newer.incarnation(), 0)), now);
         }
         if (newer.equals(owner.stamp())) {
             judge(owner, state.verdict());
         }
-        return isNews;
+        return isNewer;
     }
 
     /// What became of a delta.
@@ -153,12 +153,12 @@ public final class Owners {
     /// Applies a verdict. Returns whether it was news.
     public boolean judge(Owner owner, Verdict verdict) {
         long before = owner.print();
-        boolean taken = owner.judge(verdict);
-        if (taken) {
-            sum += owner.print() - before;
+        boolean applied = owner.judge(verdict);
+        if (applied) {
+            othersFingerprint += owner.print() - before;
             publisher.ownerChanged(owner.view());
         }
-        return taken;
+        return applied;
     }
 
     /// Removes an owner's entries for good, unless it returns with a new incarnation.
@@ -170,10 +170,10 @@ public final class Owners {
     /// Makes a change that returns its keys, and keeps fingerprint and snapshot in step.
     private void update(Owner owner, Supplier<Set<Key>> change) {
         OwnerView before = owner.view();
-        sum -= owner.print();
+        othersFingerprint -= owner.print();
         Set<Key> keys = change.get();
         owner.follow(members.state(owner.id()));
-        sum += owner.print();
+        othersFingerprint += owner.print();
         OwnerView after = owner.view();
         if (!after.stamp().equals(before.stamp())) {
             publisher.entriesChanged(after, keys);
@@ -204,7 +204,7 @@ public final class Owners {
         } else {
             Owner reaped = requireNonNull(others.remove(id));
             behind.remove(reaped);
-            sum -= reaped.print();
+            othersFingerprint -= reaped.print();
             publisher.ownerDropped(id);
         }
     }

@@ -27,13 +27,14 @@ import org.jgroups.View;
 import org.jgroups.protocols.FILE_PING;
 import org.jgroups.protocols.PingData;
 
-/// `join = file:DIRECTORY`: JGroups' `FILE_PING`, with one file for each coordinator of a [Roster].
-final class FilePing extends FILE_PING implements Roster.Store {
+/// `join = file:DIRECTORY`: JGroups' `FILE_PING`, with one file for each coordinator of a
+/// [SharedList].
+final class FilePing extends FILE_PING implements SharedList.Store {
     private static final Pattern LINE =
             Pattern.compile(
                     "[!-~]+[ \t]+%s[ \t]+%s[ \t]+[TF]"
-                            .formatted(Roster.UUID_PATTERN, Roster.ADDRESS_PATTERN));
-    private static final int MAX_BYTES = 128 * Roster.MAX_ENTRIES;
+                            .formatted(SharedList.UUID_PATTERN, SharedList.ADDRESS_PATTERN));
+    private static final int MAX_BYTES = 128 * SharedList.MAX_ENTRIES;
 
     private final Path root;
     private final Path directory;
@@ -64,42 +65,42 @@ final class FilePing extends FILE_PING implements Roster.Store {
     }
 
     @Override
-    public Roster.Listing list() throws IOException {
+    public SharedList.Listing list() throws IOException {
         if (!Files.isDirectory(root)) {
             throw new IOException("no such directory");
         }
         files.clear();
-        List<Path> flawed = new ArrayList<>();
-        long room = MAX_BYTES;
-        for (Path file : lists()) {
+        List<Path> unreadable = new ArrayList<>();
+        long bytesLeft = MAX_BYTES;
+        for (Path file : listFiles()) {
             try {
                 long size = Files.size(file);
-                if (size > room || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-                    flawed.add(file);
+                if (size > bytesLeft || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                    unreadable.add(file);
                     continue;
                 }
-                room -= size;
+                bytesLeft -= size;
                 if (!load(file)) {
-                    flawed.add(file);
+                    unreadable.add(file);
                 }
             } catch (IOException e) {
                 if (Files.exists(file)) { // otherwise its coordinator has just resigned
-                    flawed.add(file);
+                    unreadable.add(file);
                 }
             }
         }
-        return new Roster.Listing(
+        return new SharedList.Listing(
                 files.values().stream().flatMap(List::stream).toList(),
-                flawed.stream()
+                unreadable.stream()
                         .sorted()
                         .findFirst()
                         .map("cannot read %s as a list of peers"::formatted));
     }
 
-    private List<Path> lists() throws IOException {
+    private List<Path> listFiles() throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
             return all.filter(it -> it.toString().endsWith(SUFFIX))
-                    .limit(Roster.MAX_ENTRIES)
+                    .limit(SharedList.MAX_ENTRIES)
                     .toList();
         } catch (NoSuchFileException firstPeer) {
             return List.of();
@@ -122,20 +123,20 @@ final class FilePing extends FILE_PING implements Roster.Store {
     }
 
     @Override
-    public void update(List<PingData> members, Set<Address> gone) throws IOException {
+    public void update(List<PingData> members, Set<Address> expired) throws IOException {
         List<PingData> written = files.getOrDefault(own, List.of());
         try {
             if (members.isEmpty()) {
                 Files.deleteIfExists(own);
             } else if (members.size() != written.size()
-                    || !Roster.missing(members, written).isEmpty()) {
-                Path fresh = Files.createDirectories(directory).resolve(own.getFileName() + ".new");
-                Files.deleteIfExists(fresh);
-                Files.write(fresh, encode(members), StandardOpenOption.CREATE_NEW);
-                Files.move(fresh, own, StandardCopyOption.ATOMIC_MOVE);
+                    || !SharedList.missing(members, written).isEmpty()) {
+                Path draft = Files.createDirectories(directory).resolve(own.getFileName() + ".new");
+                Files.deleteIfExists(draft);
+                Files.write(draft, encode(members), StandardOpenOption.CREATE_NEW);
+                Files.move(draft, own, StandardCopyOption.ATOMIC_MOVE);
             }
             for (Map.Entry<Path, List<PingData>> file : files.entrySet()) {
-                if (isAbandoned(file.getValue(), gone)) {
+                if (isAbandoned(file.getValue(), expired)) {
                     Files.deleteIfExists(file.getKey());
                 }
             }
@@ -144,9 +145,9 @@ final class FilePing extends FILE_PING implements Roster.Store {
         }
     }
 
-    private static boolean isAbandoned(List<PingData> file, Set<Address> gone) {
-        return file.stream().anyMatch(it -> it.isCoord() && gone.contains(it.getAddress()))
-                || file.stream().allMatch(it -> gone.contains(it.getAddress()));
+    private static boolean isAbandoned(List<PingData> file, Set<Address> expired) {
+        return file.stream().anyMatch(it -> it.isCoord() && expired.contains(it.getAddress()))
+                || file.stream().allMatch(it -> expired.contains(it.getAddress()));
     }
 
     private byte[] encode(List<PingData> members) {

@@ -35,14 +35,14 @@ final class GossipChannel implements AutoCloseable {
             NetworkSettings settings, NettyTransport bottom, MembershipProtocol top, Seeds seeds)
             throws Exception {
         this.top = top;
-        Map<JoinTarget, Protocol> sources = new LinkedHashMap<>();
+        Map<JoinTarget, Protocol> discoveries = new LinkedHashMap<>();
         settings.join()
                 .targets()
                 .forEach(target ->
-                        discovery(target, settings).ifPresent(it -> sources.put(target, it)));
+                        discovery(target, settings).ifPresent(it -> discoveries.put(target, it)));
         List<Protocol> protocols = new ArrayList<>(List.of(bottom));
-        for (Protocol source : sources.values()) {
-            protocols.add(source.setId((short) (FIRST_ID + protocols.size())));
+        for (Protocol discovery : discoveries.values()) {
+            protocols.add(discovery.setId((short) (FIRST_ID + protocols.size())));
         }
         protocols.add(top);
         Address own =
@@ -56,15 +56,15 @@ final class GossipChannel implements AutoCloseable {
             channel.close();
             throw e;
         }
-        if (!sources.isEmpty()) {
+        if (!discoveries.isEmpty()) {
             top.installView();
         }
-        sources.forEach((target, source) -> pollers.add(seeds.poll(target, source(source))));
+        discoveries.forEach((target, it) -> pollers.add(seeds.poll(target, source(it))));
     }
 
     private Source source(Protocol discovery) {
-        return discovery instanceof Roster.Store store
-                ? new Roster(store, top::view, System::nanoTime)
+        return discovery instanceof SharedList.Store store
+                ? new SharedList(store, top::view, System::nanoTime)
                 : (Source) discovery;
     }
 

@@ -20,8 +20,9 @@ import org.jgroups.protocols.PingData;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Util;
 
-/// `join = jdbc:postgresql://…`: JGroups' `JDBC_PING2`, with one row for each member of a [Roster].
-final class JdbcPing extends JDBC_PING2 implements Roster.Store {
+/// `join = jdbc:postgresql://…`: JGroups' `JDBC_PING2`, with one row for each member of a
+/// [SharedList].
+final class JdbcPing extends JDBC_PING2 implements SharedList.Store {
     private static final String UNDEFINED_TABLE = "42P01";
 
     /// The errors of a peer that creates the table at the same moment as another.
@@ -56,7 +57,9 @@ final class JdbcPing extends JDBC_PING2 implements Roster.Store {
                     FROM epmesh_peers WHERE cluster = ? LIMIT %s) AS listed
                 """
                         .formatted(
-                                Roster.UUID_PATTERN, Roster.ADDRESS_PATTERN, Roster.MAX_ENTRIES));
+                                SharedList.UUID_PATTERN,
+                                SharedList.ADDRESS_PATTERN,
+                                SharedList.MAX_ENTRIES));
     }
 
     @Override
@@ -77,7 +80,7 @@ final class JdbcPing extends JDBC_PING2 implements Roster.Store {
     }
 
     @Override
-    public Roster.Listing list() throws IOException {
+    public SharedList.Listing list() throws IOException {
         advice = DatabaseAdvice.GENERAL;
         try {
             List<PingData> all = readOrCreate();
@@ -87,7 +90,7 @@ final class JdbcPing extends JDBC_PING2 implements Roster.Store {
                                     NettyTransport.socketAddress(it.getPhysicalAddr()).getPort()
                                             != 0)
                             .toList();
-            return new Roster.Listing(
+            return new SharedList.Listing(
                     rows,
                     Optional.of(all.size() - rows.size())
                             .filter(invalid -> invalid > 0)
@@ -144,9 +147,9 @@ final class JdbcPing extends JDBC_PING2 implements Roster.Store {
 
     /// A peer that resigns writes nothing: the coordinator corrects its row.
     @Override
-    public void update(List<PingData> members, Set<Address> gone) throws IOException {
-        List<PingData> changed = Roster.missing(members, rows);
-        List<Address> strangers = gone.stream().sorted().limit(MAX_REMOVALS).toList();
+    public void update(List<PingData> members, Set<Address> expired) throws IOException {
+        List<PingData> changed = SharedList.missing(members, rows);
+        List<Address> removals = expired.stream().sorted().limit(MAX_REMOVALS).toList();
         // Each transaction locks its rows in order, so two coordinators cannot deadlock.
         try {
             if (!changed.isEmpty()) {
@@ -156,10 +159,10 @@ final class JdbcPing extends JDBC_PING2 implements Roster.Store {
                     }
                 });
             }
-            if (!strangers.isEmpty()) {
+            if (!removals.isEmpty()) {
                 transactions.run(connection -> {
-                    for (Address stranger : strangers) {
-                        delete(connection, cluster_name, stranger);
+                    for (Address address : removals) {
+                        delete(connection, cluster_name, address);
                     }
                 });
             }

@@ -83,7 +83,7 @@ final class SrvPing extends DNS_PING implements Source {
 
     /// The answer grows with the mesh, and one member that finds a stranger is enough.
     @Override
-    public int turns() {
+    public int intervals() {
         return Math.max(1, view.size() / READERS);
     }
 

@@ -22,7 +22,7 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
 
     /// Microseconds. Otherwise two copies of a directory that start at the same moment, or on
     /// boards without a clock, could get the same incarnation and not notice each other.
-    private static final int SPREAD = 1 << 20;
+    private static final int JITTER_MICROS = 1 << 20;
 
     /// The file can be read, but holds no identity.
     public static final class DamagedException extends IOException {
@@ -60,7 +60,7 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
                 last.map(Identity::peer)
                         .orElseGet(() -> new PeerId(random.nextLong(), random.nextLong()));
         long before = last.map(Identity::incarnation).orElse(0L);
-        long incarnation = Math.max(micros, before + 1) + random.nextInt(SPREAD);
+        long incarnation = Math.max(micros, before + 1) + random.nextInt(JITTER_MICROS);
         return new Identity(peer, incarnation, true);
     }
 

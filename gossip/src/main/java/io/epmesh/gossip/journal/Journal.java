@@ -90,7 +90,7 @@ public final class Journal implements AutoCloseable {
         Scan scan = Scan.of(file);
         if (scan.damaged) {
             Path aside = file.resolveSibling(file.getFileName() + ".damaged-" + scan.size);
-            keep(file, aside);
+            preserve(file, aside);
             Journal fresh = create(file, disk, scan.records);
             return new Opened(fresh, scan.records, 0, Optional.of(aside));
         }
@@ -102,7 +102,7 @@ public final class Journal implements AutoCloseable {
 
     /// Links `aside` to the file, or copies it where there are no links. The only good records stay
     /// in `file` until it is replaced.
-    private static void keep(Path file, Path aside) throws IOException {
+    private static void preserve(Path file, Path aside) throws IOException {
         Files.deleteIfExists(aside);
         try {
             Files.createLink(aside, file);
@@ -127,8 +127,8 @@ public final class Journal implements AutoCloseable {
         } catch (IOException e) {
             try {
                 channel.truncate(end);
-            } catch (IOException left) {
-                e.addSuppressed(left); // the next record overwrites it
+            } catch (IOException cleanup) {
+                e.addSuppressed(cleanup); // the next record overwrites it
             }
             throw e;
         }
@@ -204,8 +204,8 @@ public final class Journal implements AutoCloseable {
             try {
                 out.close();
                 Files.deleteIfExists(draft); // it would waste space on a full disk
-            } catch (IOException left) {
-                e.addSuppressed(left);
+            } catch (IOException cleanup) {
+                e.addSuppressed(cleanup);
             }
             throw e;
         }
@@ -272,17 +272,17 @@ public final class Journal implements AutoCloseable {
                                 .formatted(file, format, FORMAT));
             }
             in.position(FILE_HEADER);
-            while (in.remaining() >= RECORD_HEADER && scan.take(in)) {}
+            while (in.remaining() >= RECORD_HEADER && scan.readRecord(in)) {}
             return scan;
         }
 
         /// Reads one record; false if none is complete.
-        private boolean take(ByteBuffer in) {
+        private boolean readRecord(ByteBuffer in) {
             int start = in.position();
             int length = in.getInt();
             byte[] lengthBytes = ByteBuffer.allocate(Integer.BYTES).putInt(length).array();
-            boolean trusted = in.getInt() == checksum(lengthBytes, Integer.BYTES);
-            if (!trusted || length <= 0 || length > RECORD_BYTES) {
+            boolean isLengthValid = in.getInt() == checksum(lengthBytes, Integer.BYTES);
+            if (!isLengthValid || length <= 0 || length > RECORD_BYTES) {
                 in.position(start);
                 damaged = !isZeros(in); // zeros: space was allocated, but never written
                 return false;

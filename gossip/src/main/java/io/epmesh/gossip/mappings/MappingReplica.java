@@ -12,7 +12,7 @@ import java.util.Set;
 /// gossip thread.
 public final class MappingReplica {
     private final Set<Key> changed;
-    private final List<Bytes> taken = new ArrayList<>();
+    private final List<Bytes> unjournaled = new ArrayList<>();
     private Mappings mappings;
 
     /// @param changed receives the keys that change
@@ -47,7 +47,7 @@ public final class MappingReplica {
             }
         }
         if (!applied.isEmpty()) {
-            taken.add(Bytes.wrap(JournalCodec.writes(applied)));
+            unjournaled.add(Bytes.wrap(JournalCodec.writes(applied)));
         }
         return gap;
     }
@@ -56,18 +56,18 @@ public final class MappingReplica {
     public boolean merge(List<WriterState> states) {
         long before = mappings.fingerprint();
         mappings = mappings.merge(states, changed);
-        boolean isNews = mappings.fingerprint() != before;
-        if (isNews) {
-            taken.add(Bytes.wrap(JournalCodec.states(states)));
+        boolean hasChanged = mappings.fingerprint() != before;
+        if (hasChanged) {
+            unjournaled.add(Bytes.wrap(JournalCodec.states(states)));
         }
-        return isNews;
+        return hasChanged;
     }
 
     /// Records for the journal, in the order of their arrival: a write may depend on a state before
     /// it.
     public List<Bytes> drainTaken() {
-        List<Bytes> drained = List.copyOf(taken);
-        taken.clear();
+        List<Bytes> drained = List.copyOf(unjournaled);
+        unjournaled.clear();
         return drained;
     }
 }

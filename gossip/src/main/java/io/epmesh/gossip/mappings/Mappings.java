@@ -80,22 +80,27 @@ public final class Mappings {
 
         Writer plus(LiveWrite write) {
             return new Writer(
-                    id, counter, live.plus(write.counter(), write), doomed, sum + print(write));
+                    id,
+                    counter,
+                    live.plus(write.counter(), write),
+                    doomed,
+                    sum + fingerprint(write));
         }
 
         Writer minus(LiveWrite write) {
-            return new Writer(id, counter, live.minus(write.counter()), doomed, sum - print(write));
+            return new Writer(
+                    id, counter, live.minus(write.counter()), doomed, sum - fingerprint(write));
         }
 
         Writer doom(long dot) {
             return doomed.contains(dot)
                     ? this
-                    : new Writer(id, counter, live, doomed.plus(dot), sum + print(dot));
+                    : new Writer(id, counter, live, doomed.plus(dot), sum + fingerprint(dot));
         }
 
         Writer undoom(long dot) {
             return doomed.contains(dot)
-                    ? new Writer(id, counter, live, doomed.minus(dot), sum - print(dot))
+                    ? new Writer(id, counter, live, doomed.minus(dot), sum - fingerprint(dot))
                     : this;
         }
 
@@ -103,7 +108,7 @@ public final class Mappings {
             return new WriterState(id, counter, List.copyOf(live.values()), List.copyOf(doomed));
         }
 
-        private long print(LiveWrite write) {
+        private long fingerprint(LiveWrite write) {
             return Fingerprint.of(
                     new WireWriter()
                             .writer(id)
@@ -113,7 +118,7 @@ public final class Mappings {
                             .bytes(write.value()));
         }
 
-        private long print(long dot) {
+        private long fingerprint(long dot) {
             return Fingerprint.of(new WireWriter().writer(id).i64(dot).u8(2));
         }
     }
@@ -297,11 +302,11 @@ public final class Mappings {
             theirs.live().forEach(write -> theirLive.add(write.counter()));
             Set<Long> theirDoomed = Set.copyOf(theirs.doomed());
             for (LiveWrite write : ours.live().values()) {
-                boolean gone =
+                boolean superseded =
                         write.counter() <= theirs.counter()
                                 ? !theirLive.contains(write.counter())
                                 : theirDoomed.contains(write.counter());
-                if (gone) {
+                if (superseded) {
                     drop(ours.id(), write.counter());
                 }
             }
@@ -323,8 +328,8 @@ public final class Mappings {
         Mappings result() {
             long fingerprint = before.fingerprint;
             for (WriterId id : touched) {
-                Writer was = before.writers.get(id);
-                fingerprint += writer(id).hash() - (was == null ? 0 : was.hash());
+                Writer previous = before.writers.get(id);
+                fingerprint += writer(id).hash() - (previous == null ? 0 : previous.hash());
             }
             return new Mappings(writers, byKey, fingerprint, bytes);
         }
@@ -355,11 +360,11 @@ public final class Mappings {
             if (mapping == null) {
                 throw new IllegalStateException("live write %s under no key".formatted(write));
             }
-            List<Candidate> left = mapping.without(new Dot(id, counter));
+            List<Candidate> remaining = mapping.without(new Dot(id, counter));
             byKey =
-                    left.isEmpty()
+                    remaining.isEmpty()
                             ? byKey.minus(write.key())
-                            : byKey.plus(write.key(), new Mapping(write.key(), left));
+                            : byKey.plus(write.key(), new Mapping(write.key(), remaining));
             changed.add(write.key());
         }
 

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// batch reached the disk, the next write draws a new writer id, so no number is used for two
 /// writes.
 public final class Writes {
-    private static final int BATCH = 1_000;
-    private static final int WAITING = 16_384;
+    private static final int MAX_BATCH = 1_000;
+    private static final int MAX_WAITING = 16_384;
 
     private final RandomGenerator random;
     private final Deque<Request> waiting = new ArrayDeque<>();
@@ -75,10 +75,11 @@ public final class Writes {
     }
 
     public void submit(Request request) {
-        if (waiting.size() >= WAITING) {
+        if (waiting.size() >= MAX_WAITING) {
             refuse(
                     request,
-                    "busy: %d writes are waiting for the disk. Try again later".formatted(WAITING));
+                    "busy: %d writes are waiting for the disk. Try again later"
+                            .formatted(MAX_WAITING));
         } else {
             waiting.add(request);
         }
@@ -91,23 +92,23 @@ public final class Writes {
         }
         List<MappingWrite> writes = new ArrayList<>();
         List<Long> tickets = new ArrayList<>();
-        Mappings ahead = mappings;
+        Mappings staged = mappings;
         Set<Key> ignored = new HashSet<>();
         while (!waiting.isEmpty() && fits(waiting.element(), writes.size())) {
             Request request = waiting.remove();
-            Optional<String> obstacle = obstacle(request, ahead);
-            if (obstacle.isPresent()) {
-                refuse(request, obstacle.get());
+            Optional<String> refusal = refusal(request, staged);
+            if (refusal.isPresent()) {
+                refuse(request, refusal.get());
                 continue;
             }
             int before = writes.size();
             for (MappingChange change : request.changes()) {
-                List<Dot> superseded = superseded(change, ahead);
+                List<Dot> superseded = superseded(change, staged);
                 if (change.value().isPresent() || !superseded.isEmpty()) {
                     MappingWrite write = write(request.wallMillis(), change, superseded);
                     writes.add(write);
                     tickets.add(request.ticket());
-                    ahead = ahead.apply(write, ignored);
+                    staged = staged.apply(write, ignored);
                 }
             }
             if (writes.size() == before && removesAny(request, mappings)) {
@@ -131,23 +132,23 @@ public final class Writes {
 
     /// The batch is on the disk. Returns its writes, to be applied and sent now.
     public List<MappingWrite> durable(long batch) {
-        Batch done = land(batch);
+        Batch done = complete(batch);
         answer(done, new WriteOutcome.Done());
         return done.writes();
     }
 
     /// The batch may not have reached the disk.
     public void failed(long batch, String reason) {
-        Batch lost = land(batch);
+        Batch ended = complete(batch);
         writer = null;
-        answer(lost, new WriteOutcome.Unknown(reason));
+        answer(ended, new WriteOutcome.Unknown(reason));
     }
 
     /// The batch did not reach the disk and never will, so its numbers are free again.
     public void refused(long batch, String reason) {
-        Batch lost = land(batch);
-        counter -= lost.writes().size();
-        answer(lost, new WriteOutcome.Refused(reason));
+        Batch ended = complete(batch);
+        counter -= ended.writes().size();
+        answer(ended, new WriteOutcome.Refused(reason));
     }
 
     /// Refuses the writes that are in no batch.
@@ -162,27 +163,27 @@ public final class Writes {
         return drained;
     }
 
-    private Batch land(long batch) {
-        Batch landed =
-                inFlight.filter(flying -> flying.id() == batch)
+    private Batch complete(long batch) {
+        Batch completed =
+                inFlight.filter(it -> it.id() == batch)
                         .orElseThrow(() -> new IllegalStateException("batch " + batch));
         inFlight = Optional.empty();
-        return landed;
+        return completed;
     }
 
     private static boolean removesAny(Request request, Mappings durable) {
         return request.changes().stream().anyMatch(it -> !superseded(it, durable).isEmpty());
     }
 
-    private static boolean fits(Request request, int staged) {
-        return staged == 0 || staged + request.changes().size() <= BATCH;
+    private static boolean fits(Request request, int batchSize) {
+        return batchSize == 0 || batchSize + request.changes().size() <= MAX_BATCH;
     }
 
-    private static List<Dot> superseded(MappingChange change, Mappings ahead) {
-        List<Dot> there = ahead.dots(change.key());
+    private static List<Dot> superseded(MappingChange change, Mappings staged) {
+        List<Dot> current = staged.dots(change.key());
         return change.only().isEmpty()
-                ? there
-                : there.stream().filter(change.only().get()::contains).toList();
+                ? current
+                : current.stream().filter(change.only().get()::contains).toList();
     }
 
     private MappingWrite write(long wallMillis, MappingChange change, List<Dot> superseded) {
@@ -198,7 +199,7 @@ public final class Writes {
     }
 
     /// Why a request's puts must be refused. Sizes are added as if no put replaced a value.
-    private Optional<String> obstacle(Request request, Mappings ahead) {
+    private Optional<String> refusal(Request request, Mappings staged) {
         List<MappingChange> puts =
                 request.changes().stream().filter(change -> change.value().isPresent()).toList();
         if (puts.isEmpty()) {
@@ -207,23 +208,23 @@ public final class Writes {
         long added =
                 puts.stream()
                         .map(MappingChange::key)
-                        .filter(key -> !ahead.byKey().containsKey(key))
+                        .filter(key -> !staged.byKey().containsKey(key))
                         .distinct()
                         .count();
-        if (added > 0 && ahead.size() + added > Limits.MAPPINGS) {
+        if (added > 0 && staged.size() + added > Limits.MAPPINGS) {
             return Optional.of(
                     "mappings: %d new, %d already in the mesh (expected: at most %d in total)"
-                            .formatted(added, ahead.size(), Limits.MAPPINGS));
+                            .formatted(added, staged.size(), Limits.MAPPINGS));
         }
-        if (writer == null && ahead.writerCount() >= Limits.WRITERS) {
+        if (writer == null && staged.writerCount() >= Limits.WRITERS) {
             return Optional.of(
                     "too many writers in the mesh (limit: %d)".formatted(Limits.WRITERS));
         }
         long bytes = puts.stream().mapToLong(MappingChange::bytes).sum();
-        if (ahead.bytes() + bytes > Limits.MAPPINGS_BYTES) {
+        if (staged.bytes() + bytes > Limits.MAPPINGS_BYTES) {
             return Optional.of(
                     "mappings: %d new bytes, %d already in the mesh (expected: at most %d in total)"
-                            .formatted(bytes, ahead.bytes(), Limits.MAPPINGS_BYTES));
+                            .formatted(bytes, staged.bytes(), Limits.MAPPINGS_BYTES));
         }
         return puts.stream()
                 .map(change -> change.value().get().length())

@@ -56,18 +56,18 @@ final class AntiEntropy {
     /// The first such pause. It grows with this peer's age while the peer is alone.
     private static final long FIRST_SEEK_NANOS = 50_000_000L;
 
-    private static final int SEEK_SHARE = 16;
+    private static final int SEEK_AGE_DIVISOR = 16;
 
     /// How many neighbours are asked at once when there is news.
-    private static final int GREETED = 3;
+    private static final int SYNC_FANOUT = 3;
 
     /// A question for all that differs has a line for each known peer. If there are more than this,
     /// it is sent only for a difference that lasts, since in a large mesh some news is always under
     /// way.
-    private static final int FEW_LINES = 1_000;
+    private static final int LARGE_MESH = 1_000;
 
     /// How long news may be under way in a large mesh. The end of a peer takes longest.
-    private static final long SPREAD_NANOS = 500_000_000L;
+    private static final long DISSEMINATION_NANOS = 500_000_000L;
 
     private final PeerId self;
     private final OwnEntries own;
@@ -77,25 +77,25 @@ final class AntiEntropy {
     private final Lines lines;
     private final Outbox outbox;
     private final RandomGenerator random;
-    private final LargeAnswers large = new LargeAnswers();
+    private final LargeAnswers largeAnswers = new LargeAnswers();
     private final long startedAt;
     private long soughtAt;
 
     /// Neighbours may lack news that this peer has.
-    private boolean stirred;
+    private boolean syncScheduled;
 
     /// When all that differs was last asked for, or first left to what is under way.
     private long pulledAt;
 
     /// Peers that differed, and by how much. They may be equal as soon as what is under way has
     /// arrived.
-    private final Map<PeerId, Long> unequal = new LinkedHashMap<>();
+    private final Map<PeerId, Long> differing = new LinkedHashMap<>();
 
-    /// The peers of `unequal` that were asked again after the pause.
-    private final Map<PeerId, Long> stillUnequal = new HashMap<>();
+    /// The peers of `differing` that were asked again after the pause.
+    private final Map<PeerId, Long> rechecked = new HashMap<>();
 
     /// The peers that were asked for missing writes since `gapAt`. One answer closes all gaps.
-    private final Set<PeerId> askedForGap = new HashSet<>();
+    private final Set<PeerId> pulledForGap = new HashSet<>();
 
     private long gapAt;
 
@@ -145,21 +145,21 @@ final class AntiEntropy {
             soughtAt = now;
             membership.seek(now);
         }
-        if (stirred) {
-            stirred = false;
-            greet(membership.neighbours().all(), now);
+        if (syncScheduled) {
+            syncScheduled = false;
+            requestDigests(membership.neighbours().all(), now);
         }
-        if (!unequal.isEmpty() && now - pulledAt >= pause()) {
-            greet(unequal.keySet(), now);
-            stillUnequal.clear();
-            stillUnequal.putAll(unequal);
-            unequal.clear();
+        if (!differing.isEmpty() && now - pulledAt >= recheckNanos()) {
+            requestDigests(differing.keySet(), now);
+            rechecked.clear();
+            rechecked.putAll(differing);
+            differing.clear();
         }
-        pullWanted(now);
+        pullAnnounced(now);
     }
 
     /// Asks again for entries that were announced.
-    private void pullWanted(long now) {
+    private void pullAnnounced(long now) {
         List<Owner> wanted = new ArrayList<>();
         for (Owner owner : owners.behind()) {
             if (owner.mayPull(now)) {
@@ -172,17 +172,17 @@ final class AntiEntropy {
                 membership.verify(one.id(), now);
             }
             List<OwnerLine> held = wanted.stream().map(owner -> lines.of(owner, now)).toList();
-            outbox.send(someHolder(one.id()), new OwnersPull(false, false, held));
+            outbox.send(chooseSource(one.id()), new OwnersPull(false, false, held));
         }
     }
 
     /// How long until the next [#tick] is due.
     long nextTickIn(long now) {
-        if (stirred || !owners.behind().isEmpty()) {
+        if (syncScheduled || !owners.behind().isEmpty()) {
             return SOON_NANOS;
         }
-        if (!unequal.isEmpty()) {
-            return Math.max(1, pulledAt + pause() - now);
+        if (!differing.isEmpty()) {
+            return Math.max(1, pulledAt + recheckNanos() - now);
         }
         // Among others, the search waits for their next question, to wake this peer only once.
         return owners.members().isAlone()
@@ -191,23 +191,23 @@ final class AntiEntropy {
     }
 
     private boolean isLarge() {
-        return owners.all().size() > FEW_LINES;
+        return owners.all().size() > LARGE_MESH;
     }
 
     /// How long after [#pulledAt] to compare again with those that differed.
-    private long pause() {
-        return isLarge() ? SPREAD_NANOS : Owner.PULL_NANOS;
+    private long recheckNanos() {
+        return isLarge() ? DISSEMINATION_NANOS : Owner.PULL_NANOS;
     }
 
     private long seekNanos(long now) {
         return owners.members().isAlone()
-                ? Math.clamp((now - startedAt) / SEEK_SHARE, FIRST_SEEK_NANOS, SEEK_NANOS)
+                ? Math.clamp((now - startedAt) / SEEK_AGE_DIVISOR, FIRST_SEEK_NANOS, SEEK_NANOS)
                 : SEEK_NANOS;
     }
 
     /// Chooses whom to ask for an owner's entries. The owner may be the only one that has them, but
     /// it may also be unreachable, or take a new connection.
-    private PeerId someHolder(PeerId owner) {
+    private PeerId chooseSource(PeerId owner) {
         List<PeerId> others = new ArrayList<>(membership.neighbours().all());
         others.remove(owner);
         return others.isEmpty() || (membership.isContact(owner) && random.nextBoolean())
@@ -216,13 +216,16 @@ final class AntiEntropy {
     }
 
     /// Compares state with some of these peers.
-    private void greet(Set<PeerId> peers, long now) {
-        membership.neighbours().sample(GREETED, peers).forEach(peer -> membership.greet(peer, now));
+    private void requestDigests(Set<PeerId> peers, long now) {
+        membership
+                .neighbours()
+                .sample(SYNC_FANOUT, peers)
+                .forEach(peer -> membership.greet(peer, now));
     }
 
     /// Notes that neighbours may lack news that no flood brings them.
     void stir() {
-        stirred = true;
+        syncScheduled = true;
     }
 
     /// Pulls what differs. A peer that wants an answer does so itself; in a [Survey] both do.
@@ -242,15 +245,15 @@ final class AntiEntropy {
 
     /// Asks for all that differs, now or when what is under way has arrived.
     private void pullAll(PeerId peer, long difference, boolean isSurvey, long now) {
-        boolean hasWaited = now - pulledAt >= pause();
-        Long before = stillUnequal.remove(peer);
-        boolean lasts = before != null && before == difference;
-        if (isSurvey || (hasWaited && (lasts || !isLarge()))) {
+        boolean hasWaited = now - pulledAt >= recheckNanos();
+        Long before = rechecked.remove(peer);
+        boolean persists = before != null && before == difference;
+        if (isSurvey || (hasWaited && (persists || !isLarge()))) {
             pulledAt = now;
             outbox.send(peer, new OwnersPull(true, true, lines.all(now)));
         } else {
             pulledAt = hasWaited ? now : pulledAt;
-            unequal.put(peer, difference);
+            differing.put(peer, difference);
         }
     }
 
@@ -269,36 +272,36 @@ final class AntiEntropy {
     void pullMappings(PeerId from, long now) {
         if (now - gapAt >= Owner.PULL_NANOS) {
             gapAt = now;
-            askedForGap.clear();
+            pulledForGap.clear();
         }
-        if (askedForGap.add(from)) {
+        if (pulledForGap.add(from)) {
             outbox.send(from, new MappingsPull(false, mappings.now().lines()));
         }
     }
 
     void answer(Header sender, MappingsPull pull, long now) {
-        long asker = sender.beat().incarnation();
+        long incarnation = sender.beat().incarnation();
         List<WriterState> news = mappings.now().newsFor(pull.lines());
         long held = pull.lines().stream().mapToLong(WriterLine::hash).sum();
-        if (large.maySend(sender, Optional.empty(), held, StateBatches.size(news), now)) {
+        if (largeAnswers.maySend(sender, Optional.empty(), held, StateBatches.size(news), now)) {
             StateBatches.of(news)
-                    .forEach(
-                            batch -> outbox.send(sender.sender(), new MappingsState(asker, batch)));
+                    .forEach(batch ->
+                            outbox.send(sender.sender(), new MappingsState(incarnation, batch)));
         }
         if (pull.mayAskBack() && mappings.now().mayLearnFrom(pull.lines())) {
             outbox.send(sender.sender(), new MappingsPull(false, mappings.now().lines()));
         }
     }
 
-    void answer(Header asker, OwnersPull pull, long now) {
-        PeerId sender = asker.sender();
+    void answer(Header requester, OwnersPull pull, long now) {
+        PeerId sender = requester.sender();
         Set<PeerId> listed = new HashSet<>();
         List<OwnerLine> older = new ArrayList<>();
         List<OwnerLine> fresher = new ArrayList<>();
         for (OwnerLine theirs : pull.lines()) {
             listed.add(theirs.owner());
             if (theirs.owner().equals(self)) {
-                sendOwn(asker, theirs, now);
+                sendOwn(requester, theirs, now);
                 continue;
             }
             Optional<Owner> known = owners.find(theirs.owner());
@@ -306,7 +309,7 @@ final class AntiEntropy {
                 Owner owner = known.get();
                 OwnerLine ours = lines.of(owner, now);
                 if (isNewer(ours, theirs)) {
-                    send(asker, owner, Held.in(theirs), now);
+                    send(requester, owner, Held.in(theirs), now);
                 } else if (isFresher(ours, theirs)) {
                     fresher.add(ours);
                 }
@@ -316,7 +319,7 @@ final class AntiEntropy {
             }
         }
         if (pull.all()) {
-            sendUnlisted(asker, listed, now);
+            sendUnlisted(requester, listed, now);
         }
         if (!fresher.isEmpty()) {
             outbox.send(sender, new Witness(fresher));
@@ -326,34 +329,34 @@ final class AntiEntropy {
         }
     }
 
-    private void sendUnlisted(Header asker, Set<PeerId> listed, long now) {
+    private void sendUnlisted(Header requester, Set<PeerId> listed, long now) {
         for (Owner owner : owners.all()) {
             if (!listed.contains(owner.id()) && owner.isKnown()) {
-                send(asker, owner, Held.NOTHING, now);
+                send(requester, owner, Held.NOTHING, now);
             }
         }
         if (!listed.contains(self)) {
-            sendOwnState(asker, Held.NOTHING, now);
+            sendOwnState(requester, Held.NOTHING, now);
         }
     }
 
-    private void send(Header asker, Owner owner, Held held, long now) {
-        if (large.maySend(asker, Optional.of(owner.id()), held, owner.bytes(), now)) {
-            outbox.send(asker.sender(), lines.state(owner, now));
+    private void send(Header requester, Owner owner, Held held, long now) {
+        if (largeAnswers.maySend(requester, Optional.of(owner.id()), held, owner.bytes(), now)) {
+            outbox.send(requester.sender(), lines.state(owner, now));
         }
     }
 
-    private void sendOwn(Header asker, OwnerLine theirs, long now) {
+    private void sendOwn(Header requester, OwnerLine theirs, long now) {
         if (theirs.stamp().equals(own.stamp())) {
             return;
         }
         Optional<OwnerDelta> delta =
                 theirs.is(Mark.QUARANTINED) ? Optional.empty() : own.since(theirs.stamp());
         if (delta.isEmpty()) {
-            sendOwnState(asker, Held.in(theirs), now);
-        } else if (large.maySend(
-                asker, Optional.of(self), Held.in(theirs), bytes(delta.get()), now)) {
-            outbox.send(asker.sender(), delta.get());
+            sendOwnState(requester, Held.in(theirs), now);
+        } else if (largeAnswers.maySend(
+                requester, Optional.of(self), Held.in(theirs), bytes(delta.get()), now)) {
+            outbox.send(requester.sender(), delta.get());
         }
     }
 
@@ -362,9 +365,9 @@ final class AntiEntropy {
                 + delta.removed().stream().mapToLong(key -> key.name().length()).sum();
     }
 
-    private void sendOwnState(Header asker, Held held, long now) {
-        if (large.maySend(asker, Optional.of(self), held, own.bytes(), now)) {
-            outbox.send(asker.sender(), lines.ownState());
+    private void sendOwnState(Header requester, Held held, long now) {
+        if (largeAnswers.maySend(requester, Optional.of(self), held, own.bytes(), now)) {
+            outbox.send(requester.sender(), lines.ownState());
         }
     }
 

@@ -11,7 +11,7 @@ final class CatchUp {
     static final long LIMIT_NANOS = 5_000_000_000L;
 
     private final Owners owners;
-    private OptionalLong metAt = OptionalLong.empty();
+    private OptionalLong firstPeerAt = OptionalLong.empty();
     private boolean isDone;
 
     CatchUp(Owners owners) {
@@ -28,9 +28,12 @@ final class CatchUp {
         if (isDone) {
             return;
         }
-        if (metAt.isEmpty() && owners.all().stream().anyMatch(Owner::isLiving)) {
-            metAt = OptionalLong.of(now);
+        if (firstPeerAt.isEmpty() && owners.all().stream().anyMatch(Owner::isLiving)) {
+            firstPeerAt = OptionalLong.of(now);
         }
-        isDone = isEqual || (metAt.isPresent() && now - metAt.getAsLong() >= LIMIT_NANOS);
+        isDone =
+                isEqual
+                        || (firstPeerAt.isPresent()
+                                && now - firstPeerAt.getAsLong() >= LIMIT_NANOS);
     }
 }

@@ -19,31 +19,31 @@ final class LargeAnswers {
 
     /// @param incarnation of the asker, since a restarted one has lost what it was sent
     /// @param owner of the entries; empty for the mappings
-    private record Question(PeerId asker, long incarnation, Optional<PeerId> owner) {}
+    private record Request(PeerId requester, long incarnation, Optional<PeerId> owner) {}
 
     /// @param held what the asker already had
     private record Sent(Object held, long bytes, long until) {}
 
-    private final Map<Question, Sent> sent = new HashMap<>();
+    private final Map<Request, Sent> sent = new HashMap<>();
 
     /// Whether to answer; if so, the answer counts as sent.
     ///
     /// @param owner of the requested entries; empty for the mappings
     /// @param held what the asker says it already has
     /// @param bytes approximate size of the answer
-    boolean maySend(Header asker, Optional<PeerId> owner, Object held, long bytes, long now) {
+    boolean maySend(Header requester, Optional<PeerId> owner, Object held, long bytes, long now) {
         if (bytes <= Limits.PART_BYTES) {
             return true;
         }
         sent.values().removeIf(one -> one.until() - now <= 0);
-        Question question = new Question(asker.sender(), asker.beat().incarnation(), owner);
-        Sent before = sent.get(question);
+        Request request = new Request(requester.sender(), requester.beat().incarnation(), owner);
+        Sent before = sent.get(request);
         long all = sent.values().stream().mapToLong(Sent::bytes).sum();
-        boolean waits = before != null && before.held().equals(held);
-        if (waits || (all > 0 && all + bytes > BYTES)) {
+        boolean isRepeat = before != null && before.held().equals(held);
+        if (isRepeat || (all > 0 && all + bytes > BYTES)) {
             return false;
         }
-        sent.put(question, new Sent(held, bytes, now + bytes * NANOS_PER_BYTE));
+        sent.put(request, new Sent(held, bytes, now + bytes * NANOS_PER_BYTE));
         return true;
     }
 }

@@ -25,7 +25,7 @@ final class Inbox {
     static final long BYTES = 18 << 20;
 
     /// Events that are taken at once, before their effects are carried out.
-    private static final int HANDFUL = 1_000;
+    private static final int MAX_EVENTS_PER_STEP = 1_000;
 
     static final String STOPPED = "this peer has stopped";
 
@@ -43,7 +43,7 @@ final class Inbox {
     }
 
     /// An event whose caller waits.
-    private record Asked(Event event, Consumer<String> refuse) implements Event {
+    private record Request(Event event, Consumer<String> refuse) implements Event {
         @Override
         public void happen(Replica replica, long now) {
             event.happen(replica, now);
@@ -57,7 +57,7 @@ final class Inbox {
 
     /// A message that has arrived.
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Arrived(byte[] message, AtomicLong bytes) implements Event {
+    private record Received(byte[] message, AtomicLong bytes) implements Event {
         @Override
         public void happen(Replica replica, long now) {
             bytes.addAndGet(-message.length);
@@ -73,7 +73,7 @@ final class Inbox {
     /// Adds another peer's message. If it is lost, anti-entropy repairs that.
     void arrived(byte[] message) {
         boolean hasRoom = bytes.addAndGet(message.length) <= BYTES;
-        if (!hasRoom || !queue.offer(new Arrived(message, bytes))) {
+        if (!hasRoom || !queue.offer(new Received(message, bytes))) {
             bytes.addAndGet(-message.length);
             drop();
         }
@@ -97,7 +97,7 @@ final class Inbox {
     void ask(Event event, Consumer<String> refuse) {
         if (closed) {
             refuse.accept(STOPPED);
-        } else if (!queue.offer(new Asked(event, refuse))) {
+        } else if (!queue.offer(new Request(event, refuse))) {
             refuse.accept("busy: %d events are queued. Try again later".formatted(SIZE));
         } else if (closed) {
             abandonQueued();
@@ -131,7 +131,7 @@ final class Inbox {
         pulse.waiting();
         Event event = queue.poll(nanos, TimeUnit.NANOSECONDS);
         pulse.working();
-        for (int more = Math.min(queue.size(), HANDFUL - 1); event != null; more--) {
+        for (int more = Math.min(queue.size(), MAX_EVENTS_PER_STEP - 1); event != null; more--) {
             event.happen(replica, System.nanoTime());
             pulse.working();
             event = more > 0 ? queue.poll() : null;

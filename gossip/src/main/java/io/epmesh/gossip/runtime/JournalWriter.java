@@ -30,8 +30,8 @@ final class JournalWriter {
     private static final Logger LOG = System.getLogger(JournalWriter.class.getName());
     private static final int QUEUE = 1_024;
     private static final long SYNC_NANOS = 500_000_000L;
-    private static final long AGAIN_MILLIS = 100;
-    static final long PAUSE_NANOS = 5_000_000_000L;
+    private static final long STOP_RETRY_MILLIS = 100;
+    static final long RETRY_NANOS = 5_000_000_000L;
 
     /// The journal is rewritten when it has grown by this much, and doubled.
     private static final long GROWTH_BYTES = 4 << 20;
@@ -56,7 +56,7 @@ final class JournalWriter {
 
         record Remote(Bytes record) implements Task {}
 
-        record Whole(Mappings mappings) implements Task {}
+        record Rewrite(Mappings mappings) implements Task {}
 
         record Stop() implements Task {}
     }
@@ -73,7 +73,7 @@ final class JournalWriter {
     private volatile boolean wantsWhole;
 
     /// Set by the journal's thread after a failure, to pause before the next attempt.
-    private volatile long wholeNotBefore;
+    private volatile long rewriteNotBefore;
 
     /// A remote record was dropped, and the whole state that replaces it is not queued yet. Owned
     /// by the gossip thread.
@@ -81,11 +81,11 @@ final class JournalWriter {
 
     /// A record was not written, nor the whole state since then. Owned by the journal's thread,
     /// like all fields below.
-    private boolean torn;
+    private boolean recordMissing;
 
     /// A sync has failed, so appended records may never reach the disk, even if later syncs
     /// succeed: the kernel may have dropped the pages. Cleared when the records are replaced.
-    private boolean unsure;
+    private boolean syncFailed;
 
     private long syncedAt = System.nanoTime();
     private boolean dirty;
@@ -94,7 +94,7 @@ final class JournalWriter {
     JournalWriter(Journal journal, LongSupplier nanoTime, Listener listener) {
         this.journal = journal;
         this.nanoTime = nanoTime;
-        this.wholeNotBefore = nanoTime.getAsLong();
+        this.rewriteNotBefore = nanoTime.getAsLong();
         this.listener = listener;
         this.rewrittenSize = journal.size();
         this.thread = new Thread(this::run, "journal");
@@ -135,14 +135,14 @@ final class JournalWriter {
 
     /// Whether to queue the whole state now. After a failure, this waits some seconds.
     boolean wantsWhole() {
-        return wantsWhole && nanoTime.getAsLong() - wholeNotBefore >= 0;
+        return wantsWhole && nanoTime.getAsLong() - rewriteNotBefore >= 0;
     }
 
     /// Replaces all records with the state, which must include every batch that was queued before.
     /// Never blocks.
     void whole(Mappings mappings) {
         wantsWhole = false; // first: the write may fail and request it again at once
-        if (queue.offer(new Task.Whole(mappings))) {
+        if (queue.offer(new Task.Rewrite(mappings))) {
             dropping = false;
         } else {
             wantsWhole = true;
@@ -159,7 +159,7 @@ final class JournalWriter {
     /// Waits until the journal is closed, however long the disk takes.
     void awaitEnd() throws InterruptedException {
         while (thread.isAlive()) {
-            stop(AGAIN_MILLIS); // the queue may have been full before
+            stop(STOP_RETRY_MILLIS); // the queue may have been full before
         }
     }
 
@@ -202,28 +202,28 @@ final class JournalWriter {
             for (Task task : tasks) {
                 switch (task) {
                     case Task.Local local -> {
-                        if (unsure) {
+                        if (syncFailed) {
                             rewrite(local.before());
                         }
                         append(local, appended);
                         dirty = true;
                     }
                     case Task.Remote remote -> {
-                        if (!torn) {
+                        if (!recordMissing) {
                             journal.append(remote.record().unsafeArray());
                             dirty = true;
                         }
                     }
-                    case Task.Whole whole -> rewrite(whole.mappings());
+                    case Task.Rewrite rewrite -> rewrite(rewrite.mappings());
                     case Task.Stop _ -> {}
                 }
             }
-            if (dirty && (!batches.isEmpty() || last || elapsed())) {
+            if (dirty && (!batches.isEmpty() || last || isSyncDue())) {
                 long began = System.nanoTime();
-                unsure = true;
+                syncFailed = true;
                 dirty = false;
                 journal.force();
-                unsure = false;
+                syncFailed = false;
                 syncedAt = System.nanoTime();
                 syncs.took(syncedAt - began);
             }
@@ -233,8 +233,8 @@ final class JournalWriter {
             }
         } catch (IOException e) {
             LOG.log(Level.ERROR, "journal: write failed: {0}", e.toString());
-            wholeNotBefore = nanoTime.getAsLong() + PAUSE_NANOS;
-            torn = true;
+            rewriteNotBefore = nanoTime.getAsLong() + RETRY_NANOS;
+            recordMissing = true;
             wantsWhole = true;
             for (long batch : batches) {
                 String reason = "cannot write the journal: " + e;
@@ -260,7 +260,7 @@ final class JournalWriter {
         }
     }
 
-    private boolean elapsed() {
+    private boolean isSyncDue() {
         return System.nanoTime() - syncedAt >= SYNC_NANOS;
     }
 
@@ -268,8 +268,8 @@ final class JournalWriter {
         journal.rewrite(
                 StateBatches.of(mappings.states()).stream().map(JournalCodec::states).toList());
         rewrittenSize = journal.size();
-        torn = false;
-        unsure = false;
+        recordMissing = false;
+        syncFailed = false;
         dirty = false;
     }
 }

@@ -17,7 +17,7 @@ final class Watchdog {
     private static final Logger LOG = System.getLogger(Watchdog.class.getName());
 
     /// On a busy disk a sync takes tens of milliseconds, or a second or two.
-    static final int PATIENCE_SECONDS = 5;
+    static final int STALL_SECONDS = 5;
 
     private static final int FRAMES = 20;
 
@@ -28,8 +28,8 @@ final class Watchdog {
     private static final class Watched {
         final Thread thread;
         final Pulse pulse;
-        long work;
-        int looks;
+        long currentTask;
+        int checks;
 
         Watched(Thread thread, Pulse pulse) {
             this.thread = thread;
@@ -58,7 +58,7 @@ final class Watchdog {
     private void run() {
         try {
             while (!stopped.await(1, TimeUnit.SECONDS)) {
-                look();
+                check();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -66,30 +66,30 @@ final class Watchdog {
     }
 
     /// Checks all threads; called once a second.
-    void look() {
-        watched.forEach(this::look);
+    void check() {
+        watched.forEach(this::check);
     }
 
-    private void look(Watched one) {
-        long work = one.pulse.work();
-        if (work != 0 && work == one.work) {
-            one.looks++;
-            if (one.looks == PATIENCE_SECONDS) {
+    private void check(Watched it) {
+        long currentTask = it.pulse.currentTask();
+        if (currentTask != 0 && currentTask == it.currentTask) {
+            it.checks++;
+            if (it.checks == STALL_SECONDS) {
                 stalls.incrementAndGet();
                 LOG.log(
                         Level.ERROR,
                         "thread {0} has been busy with one task for {1} s: {2}",
-                        one.thread.getName(),
-                        PATIENCE_SECONDS,
-                        stack(one.thread));
+                        it.thread.getName(),
+                        STALL_SECONDS,
+                        stack(it.thread));
             }
             return;
         }
-        if (one.looks >= PATIENCE_SECONDS) {
-            LOG.log(Level.INFO, "thread {0} resumed after {1} s", one.thread.getName(), one.looks);
+        if (it.checks >= STALL_SECONDS) {
+            LOG.log(Level.INFO, "thread {0} resumed after {1} s", it.thread.getName(), it.checks);
         }
-        one.work = work;
-        one.looks = 0;
+        it.currentTask = currentTask;
+        it.checks = 0;
     }
 
     private static String stack(Thread thread) {

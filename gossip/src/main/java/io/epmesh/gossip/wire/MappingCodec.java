@@ -16,7 +16,7 @@ public final class MappingCodec {
     static final int STATE_BYTES = 16 + 8 + 4 + 4;
 
     /// Upper bound for the length of a list; in practice the remaining bytes limit it.
-    static final int LIST = 1 << 24;
+    static final int MAX_LIST = 1 << 24;
 
     private MappingCodec() {}
 
@@ -38,7 +38,7 @@ public final class MappingCodec {
     }
 
     public static List<MappingWrite> writes(WireReader in) throws MalformedMessageException {
-        return in.list(LIST, WRITE_BYTES, MappingCodec::write);
+        return in.list(MAX_LIST, WRITE_BYTES, MappingCodec::write);
     }
 
     private static MappingWrite write(WireReader in) throws MalformedMessageException {
@@ -72,14 +72,14 @@ public final class MappingCodec {
 
     public static List<WriterState> states(WireReader in) throws MalformedMessageException {
         return in.list(
-                LIST,
+                MAX_LIST,
                 STATE_BYTES,
                 r ->
                         new WriterState(
                                 r.writer(),
                                 r.count64("counter"),
                                 r.list(
-                                        LIST,
+                                        MAX_LIST,
                                         LIVE_BYTES,
                                         live ->
                                                 new LiveWrite(
@@ -87,6 +87,6 @@ public final class MappingCodec {
                                                         live.i64(),
                                                         live.key(),
                                                         live.bytes(Limits.VALUE_BYTES))),
-                                r.list(LIST, 8, WireReader::counter)));
+                                r.list(MAX_LIST, 8, WireReader::counter)));
     }
 }

@@ -1,7 +1,7 @@
 package io.epmesh.gossip.wire;
 
 import static io.epmesh.gossip.wire.MappingCodec.KEY_BYTES;
-import static io.epmesh.gossip.wire.MappingCodec.LIST;
+import static io.epmesh.gossip.wire.MappingCodec.MAX_LIST;
 
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Bytes;
@@ -95,7 +95,7 @@ public final class MessageCodec {
                     "poll",
                     "poll-answer");
 
-    private static final int TYPE_AT = 3;
+    private static final int TYPE_OFFSET = 3;
 
     private static final int PEER_BYTES = 16;
     private static final int OWNER_LINE_BYTES = 16 + 16 + 1 + 16 + 8 + 4 + 16 + 8 + 16;
@@ -114,7 +114,7 @@ public final class MessageCodec {
 
     /// The type of an encoded message; 0 if unknown.
     public static int typeIn(byte[] bytes) {
-        int type = bytes.length > TYPE_AT ? bytes[TYPE_AT] : 0;
+        int type = bytes.length > TYPE_OFFSET ? bytes[TYPE_OFFSET] : 0;
         return type > 0 && type < TYPES.size() ? type : 0;
     }
 
@@ -213,7 +213,7 @@ public final class MessageCodec {
                     new MappingsPull(
                             (in.u8() & 2) != 0,
                             in.list(
-                                    LIST,
+                                    MAX_LIST,
                                     WRITER_LINE_BYTES,
                                     r ->
                                             new WriterLine(
@@ -224,23 +224,23 @@ public final class MessageCodec {
             case NEWS -> {
                 PeerId origin = in.peer();
                 int inner = in.u8();
-                yield new News(origin, within(NEWS, inner, in));
+                yield new News(origin, nested(NEWS, inner, in));
             }
             case BUNDLE ->
                     new Bundle(
                             in.list(
-                                    LIST,
+                                    MAX_LIST,
                                     BUNDLED_BYTES,
                                     r -> {
                                         int inner = r.u8();
-                                        return within(BUNDLE, inner, new WireReader(r.slice()));
+                                        return nested(BUNDLE, inner, new WireReader(r.slice()));
                                     }));
             default -> new Unknown(type); // from a newer version
         };
     }
 
     /// A message within another. Only a bundle may hold one that holds a third.
-    private static Message within(int outer, int type, WireReader in)
+    private static Message nested(int outer, int type, WireReader in)
             throws MalformedMessageException {
         if (type == PART || type == BUNDLE || type == outer) {
             throw new MalformedMessageException("type " + type + " within another message");
@@ -353,7 +353,7 @@ public final class MessageCodec {
                 in.count64("base"),
                 in.count64("version"),
                 entries(in),
-                in.list(LIST, KEY_BYTES, WireReader::key));
+                in.list(MAX_LIST, KEY_BYTES, WireReader::key));
     }
 
     private static void entries(WireWriter out, Map<Key, Bytes> entries) {
@@ -364,7 +364,10 @@ public final class MessageCodec {
     /// Accepts more entries than an owner may have; the caller checks the limits.
     private static Map<Key, Bytes> entries(WireReader in) throws MalformedMessageException {
         Map<Key, Bytes> entries = new LinkedHashMap<>();
-        in.list(LIST, PUT_BYTES, r -> entries.put(r.key(), r.bytes(Limits.VALUE_BYTES)) == null);
+        in.list(
+                MAX_LIST,
+                PUT_BYTES,
+                r -> entries.put(r.key(), r.bytes(Limits.VALUE_BYTES)) == null);
         return entries;
     }
 

@@ -20,7 +20,7 @@ public final class Outbox {
     private final Parts parts;
     private final Supplier<Header> header;
     private final Predicate<PeerId> takesBundles;
-    private final Map<PeerId, List<Message>> letters = new LinkedHashMap<>();
+    private final Map<PeerId, List<Message>> pending = new LinkedHashMap<>();
     private final Map<Header, Message> replies = new LinkedHashMap<>();
     private Optional<Message> toStranger = Optional.empty();
 
@@ -32,7 +32,7 @@ public final class Outbox {
     }
 
     public void send(PeerId to, Message message) {
-        letters.computeIfAbsent(to, _ -> new ArrayList<>()).add(message);
+        pending.computeIfAbsent(to, _ -> new ArrayList<>()).add(message);
     }
 
     /// Sends to the run that wrote a header. A clone with the same id may be running too.
@@ -47,22 +47,22 @@ public final class Outbox {
 
     public List<Packet> drain() {
         List<Packet> packets = new ArrayList<>();
-        Header now = header.get();
-        letters.forEach((to, messages) -> {
+        Header from = header.get();
+        pending.forEach((to, messages) -> {
             Function<Bytes, Packet> address = bytes -> new Packet.To(to, bytes);
             if (takesBundles.test(to)) {
-                bundle(messages, now, address, packets);
+                bundle(messages, from, address, packets);
             } else {
-                messages.forEach(message -> pack(message, now, address, packets));
+                messages.forEach(message -> pack(message, from, address, packets));
             }
         });
-        toStranger.ifPresent(message -> pack(message, now, Packet.ToStranger::new, packets));
+        toStranger.ifPresent(message -> pack(message, from, Packet.ToStranger::new, packets));
         replies.forEach((to, message) -> {
             long run = to.beat().incarnation();
-            pack(message, now, bytes -> new Packet.ToRun(to.sender(), run, bytes), packets);
+            pack(message, from, bytes -> new Packet.ToRun(to.sender(), run, bytes), packets);
         });
         replies.clear();
-        letters.clear();
+        pending.clear();
         toStranger = Optional.empty();
         return packets;
     }
@@ -70,45 +70,45 @@ public final class Outbox {
     /// Puts as many messages as fit into one, in their order.
     private void bundle(
             List<Message> messages,
-            Header now,
+            Header from,
             Function<Bytes, Packet> address,
             List<Packet> packets) {
         List<Message> bundle = new ArrayList<>();
         int bytes = 0;
         for (Message message : messages) {
-            int size = messages.size() == 1 ? 0 : MessageCodec.encode(now, message).length;
+            int size = messages.size() == 1 ? 0 : MessageCodec.encode(from, message).length;
             if (bytes + size > Limits.PART_BYTES) {
-                close(bundle, now, address, packets);
+                flush(bundle, from, address, packets);
                 bytes = 0;
             }
             bundle.add(message);
             bytes += size;
         }
-        close(bundle, now, address, packets);
+        flush(bundle, from, address, packets);
     }
 
-    private void close(
+    private void flush(
             List<Message> bundle,
-            Header now,
+            Header from,
             Function<Bytes, Packet> address,
             List<Packet> packets) {
         if (bundle.size() == 1) {
-            pack(bundle.getFirst(), now, address, packets);
+            pack(bundle.getFirst(), from, address, packets);
         } else if (!bundle.isEmpty()) {
-            pack(new Bundle(List.copyOf(bundle)), now, address, packets);
+            pack(new Bundle(List.copyOf(bundle)), from, address, packets);
         }
         bundle.clear();
     }
 
     private void pack(
-            Message message, Header now, Function<Bytes, Packet> address, List<Packet> packets) {
-        byte[] whole = MessageCodec.encode(now, message);
+            Message message, Header from, Function<Bytes, Packet> address, List<Packet> packets) {
+        byte[] whole = MessageCodec.encode(from, message);
         if (whole.length <= Limits.PART_BYTES) {
             packets.add(address.apply(Bytes.wrap(whole)));
             return;
         }
-        for (Message part : parts.cut(whole)) {
-            packets.add(address.apply(Bytes.wrap(MessageCodec.encode(now, part))));
+        for (Message part : parts.split(whole)) {
+            packets.add(address.apply(Bytes.wrap(MessageCodec.encode(from, part))));
         }
     }
 }

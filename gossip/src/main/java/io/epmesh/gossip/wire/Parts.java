@@ -19,31 +19,31 @@ import org.jspecify.annotations.Nullable;
 public final class Parts {
     /// How long to wait for the next part of a message. Then the message is dropped, and peers that
     /// need it ask again.
-    static final long PATIENCE_NANOS = 5_000_000_000L;
+    static final long TIMEOUT_NANOS = 5_000_000_000L;
 
     /// Invariant: the one that has waited longest for a part comes first.
-    private final Map<Stream, Collected> streams = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Stream, Reassembly> streams = new LinkedHashMap<>(16, 0.75f, true);
 
     private long nextStream = 1;
     private long bytesHeld;
 
     private record Stream(PeerId sender, long incarnation, long number) {}
 
-    private static final class Collected {
+    private static final class Reassembly {
         /// Bytes that an empty slot takes.
         private static final int SLOT_BYTES = 8;
 
         final @Nullable Bytes[] slices;
 
         /// When the latest part arrived.
-        long since;
+        long lastPartAt;
 
         int missing;
 
         /// Size of the slices that are here.
         int bytes;
 
-        Collected(int count) {
+        Reassembly(int count) {
             this.slices = new Bytes[count];
             this.missing = count;
         }
@@ -54,7 +54,7 @@ public final class Parts {
     }
 
     /// Splits an encoded message.
-    List<Part> cut(byte[] message) {
+    List<Part> split(byte[] message) {
         int size = Limits.PART_BYTES;
         int count = (message.length + size - 1) / size;
         List<Part> parts = new ArrayList<>(count);
@@ -71,40 +71,40 @@ public final class Parts {
     public Optional<byte[]> collect(Message.Header header, Part part, long now)
             throws MalformedMessageException {
         Stream stream = new Stream(header.sender(), header.beat().incarnation(), part.stream());
-        Collected collected = streams.get(stream);
-        if (collected == null) {
-            collected = new Collected(part.count());
-            streams.put(stream, collected);
-            bytesHeld += collected.held();
+        Reassembly reassembly = streams.get(stream);
+        if (reassembly == null) {
+            reassembly = new Reassembly(part.count());
+            streams.put(stream, reassembly);
+            bytesHeld += reassembly.held();
         }
-        collected.since = now;
-        if (collected.slices.length != part.count()) {
+        reassembly.lastPartAt = now;
+        if (reassembly.slices.length != part.count()) {
             throw new MalformedMessageException(
-                    "parts: %d (expected: %d)".formatted(part.count(), collected.slices.length));
+                    "parts: %d (expected: %d)".formatted(part.count(), reassembly.slices.length));
         }
-        if (collected.slices[part.index()] != null) {
+        if (reassembly.slices[part.index()] != null) {
             return Optional.empty(); // a duplicate
         }
-        collected.slices[part.index()] = part.slice();
-        collected.missing--;
-        collected.bytes += part.slice().length();
+        reassembly.slices[part.index()] = part.slice();
+        reassembly.missing--;
+        reassembly.bytes += part.slice().length();
         bytesHeld += part.slice().length();
-        if (collected.bytes > Limits.MESSAGE_BYTES || bytesHeld > Limits.REASSEMBLY_BYTES) {
-            drop(stream, collected);
+        if (reassembly.bytes > Limits.MESSAGE_BYTES || bytesHeld > Limits.REASSEMBLY_BYTES) {
+            drop(stream, reassembly);
             throw new MalformedMessageException(
                     "message in parts: %d bytes, %d held (expected: <= %d, <= %d)"
                             .formatted(
-                                    collected.bytes,
+                                    reassembly.bytes,
                                     bytesHeld,
                                     Limits.MESSAGE_BYTES,
                                     Limits.REASSEMBLY_BYTES));
         }
-        if (collected.missing > 0) {
+        if (reassembly.missing > 0) {
             return Optional.empty();
         }
-        drop(stream, collected);
-        ByteBuffer whole = ByteBuffer.allocate(collected.bytes);
-        for (Bytes slice : collected.slices) {
+        drop(stream, reassembly);
+        ByteBuffer whole = ByteBuffer.allocate(reassembly.bytes);
+        for (Bytes slice : reassembly.slices) {
             if (slice != null) {
                 whole.put(slice.unsafeArray());
             }
@@ -114,19 +114,19 @@ public final class Parts {
 
     /// Drops messages whose next part is overdue.
     public void expire(long now) {
-        Iterator<Collected> oldestFirst = streams.values().iterator();
+        Iterator<Reassembly> oldestFirst = streams.values().iterator();
         while (oldestFirst.hasNext()) {
-            Collected collected = oldestFirst.next();
-            if (now - collected.since < PATIENCE_NANOS) {
+            Reassembly reassembly = oldestFirst.next();
+            if (now - reassembly.lastPartAt < TIMEOUT_NANOS) {
                 return;
             }
-            bytesHeld -= collected.held();
+            bytesHeld -= reassembly.held();
             oldestFirst.remove();
         }
     }
 
-    private void drop(Stream stream, Collected collected) {
+    private void drop(Stream stream, Reassembly reassembly) {
         streams.remove(stream);
-        bytesHeld -= collected.held();
+        bytesHeld -= reassembly.held();
     }
 }

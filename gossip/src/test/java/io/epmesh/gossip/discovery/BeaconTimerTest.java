@@ -24,7 +24,7 @@ class BeaconTimerTest {
         }
         beacons(2_000);
         assertThat(beacons(60_000)).as("at rest").isBetween(7, 20);
-        members.forEach(each -> each.asked(now));
+        members.forEach(each -> each.queryReceived(now));
         assertThat(beacons(1_001)).as("answers to a newcomer").isBetween(1, 5);
     }
 
@@ -35,7 +35,7 @@ class BeaconTimerTest {
             now += MILLI;
             int due = (int) members.stream().filter(each -> each.dueIn(now) <= 0).count();
             if (due > 0) {
-                members.forEach(each -> each.spoken(now));
+                members.forEach(each -> each.beaconSent(now));
             }
             sent += due;
         }

@@ -65,7 +65,7 @@ class FirstSearchTest {
     @Test
     void formerMember_triesItsKnownPeersForSomeSeconds() {
         FirstSearch search = listening(List.of(OTHER));
-        now += FirstSearch.RETURN_NANOS - 1;
+        now += FirstSearch.REJOIN_NANOS - 1;
         assertThat(search.isOver()).isFalse();
         now++;
         assertThat(search.isOver()).isTrue();

@@ -65,7 +65,7 @@ class RememberedPeersTest {
     }
 
     @Test
-    void store_directoryGone_isNoFault() {
+    void store_directoryMissing_doesNotThrow() {
         RememberedPeers remembered = new RememberedPeers(directory.resolve("none/peers"));
         remembered.store(Set.copyOf(PLACES));
         assertThat(remembered.load()).isEmpty();

@@ -39,7 +39,7 @@ class OwnEntriesTest {
     }
 
     @Test
-    void update_toOthers_tellsWhatCameChangedAndWent() {
+    void update_otherEntries_returnsPutsAndRemovals() {
         own.update(entries(1, "a").plus(key(2), Bytes.utf8("b")).plus(key(3), Bytes.utf8("c")));
         OwnerDelta delta = own.update(entries(2, "B").plus(key(3), Bytes.utf8("c"))).orElseThrow();
         assertThat(delta)

@@ -77,7 +77,7 @@ class OwnersTest {
     }
 
     @Test
-    void take_stateOfALowerStamp_isIgnoredForEver() {
+    void take_stateOfALowerStamp_isIgnoredForever() {
         Owner owner = living(owners, new Stamp(5, 9), Map.of(X, V));
         for (Stamp lower : List.of(new Stamp(5, 9), new Stamp(5, 8), new Stamp(4, 99))) {
             owners.take(owner, state(lower, Map.of(Y, V), Verdict.NONE), NOW);

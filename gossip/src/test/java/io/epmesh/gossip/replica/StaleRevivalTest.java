@@ -67,7 +67,7 @@ class StaleRevivalTest {
     }
 
     @Test
-    void beat_throughAWitnessThatHasNewerEntries_isNoLifeUntilTheyAreHere() {
+    void beat_reportedByAPeerWithNewerEntries_revivesOnlyWhenTheyAreHere() {
         receive(WITNESS, 2, 1, new Witness(List.of(line(3, 20, 3))));
         assertThat(phases).doesNotContain(Phase.LIVING);
         assertThat(pullsFrom(WITNESS)).as("who holds them is asked").hasSize(1);
@@ -77,13 +77,13 @@ class StaleRevivalTest {
     }
 
     @Test
-    void beat_throughAWitnessThatIsBehindItself_isNoLife() {
+    void beat_reportedByAPeerThatIsBehind_doesNotRevive() {
         receive(WITNESS, 2, 1, new Witness(List.of(line(2, 20, 3))));
         assertThat(phases).doesNotContain(Phase.LIVING);
     }
 
     @Test
-    void beat_throughAWitnessOfTheEntriesHeld_isLife() {
+    void beat_reportedWithTheEntriesHeld_revives() {
         receive(WITNESS, 2, 1, new Witness(List.of(line(2, 20, 2))));
         assertThat(view().phase()).isEqualTo(Phase.LIVING);
     }

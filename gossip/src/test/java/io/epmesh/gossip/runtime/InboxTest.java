@@ -52,8 +52,8 @@ class InboxTest {
     void events_withoutAPause_areNoStall() throws InterruptedException {
         Watchdog watchdog = new Watchdog();
         watchdog.watch(Thread.currentThread(), pulse);
-        for (int i = 0; i < 3 * Watchdog.PATIENCE_SECONDS; i++) {
-            inbox.tell((_, _) -> watchdog.look());
+        for (int i = 0; i < 3 * Watchdog.STALL_SECONDS; i++) {
+            inbox.tell((_, _) -> watchdog.check());
         }
 
         inbox.take(replica, 0, pulse);

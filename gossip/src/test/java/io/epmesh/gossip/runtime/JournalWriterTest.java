@@ -116,7 +116,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void whole_replacesTheRecords() throws Exception {
+    void rewrite_replacesTheRecords() throws Exception {
         writer.start();
         local(1, "a");
         Mappings all = mappings(put(LOCAL, 1, "a"), put(REMOTE, 1, "b"));
@@ -127,7 +127,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void whole_ofNothing_leavesNoRecord() throws Exception {
+    void rewrite_emptyState_leavesNoRecord() throws Exception {
         writer.start();
         writer.whole(Mappings.EMPTY);
         writer.stop(PATIENCE_MILLIS);
@@ -135,7 +135,7 @@ class JournalWriterTest {
     }
 
     @Test
-    void remote_queueFull_isMadeGoodByTheWhole() {
+    void remote_queueFull_isRepairedByARewrite() {
         byte[] record = JournalCodec.writes(List.of(put(REMOTE, 1, "r")));
         for (int i = 0; i < 1_024; i++) {
             writer.remote(record);
@@ -152,7 +152,7 @@ class JournalWriterTest {
     /// A removal used to be dropped while its writer's later state was kept, so a restart showed
     /// what had been removed.
     @Test
-    void remote_behindOneThatWasDropped_isLeftToTheWhole() throws Exception {
+    void remote_afterADroppedOne_waitsForTheRewrite() throws Exception {
         for (int i = 0; i < 1_024; i++) {
             writer.remote(JournalCodec.writes(List.of(put(LOCAL, 1, "kept"))));
         }
@@ -176,13 +176,13 @@ class JournalWriterTest {
     }
 
     @Test
-    void local_diskBroken_isReportedFailedAndTheWholeMakesItGood() throws Exception {
+    void local_diskBroken_isReportedFailedAndRepairedByARewrite() throws Exception {
         journal.close(); // each write fails from now on
         writer.start();
         local(1, "a");
         assertThat(report()).isEqualTo("failed 1");
         assertThat(writer.wantsWhole()).as("at once").isFalse();
-        clock.addAndGet(JournalWriter.PAUSE_NANOS);
+        clock.addAndGet(JournalWriter.RETRY_NANOS);
         assertThat(writer.wantsWhole()).as("after a pause").isTrue();
         writer.whole(mappings(put(REMOTE, 1, "b")));
         assertThat(writer.wantsWhole()).isFalse();
@@ -223,7 +223,7 @@ class JournalWriterTest {
 
     /// Islands that were filled separately can together hold more than fits into one record.
     @Test
-    void whole_beyondOneRecord_isCutBetweenWriters() throws Exception {
+    void rewrite_beyondOneRecord_isSplitBetweenWriters() throws Exception {
         writer.start();
         Mappings all = Mappings.EMPTY;
         Bytes value = Bytes.wrap(new byte[Limits.VALUE_BYTES]);
@@ -252,11 +252,11 @@ class JournalWriterTest {
         local(BUG, "a");
         assertThat(report()).isEqualTo("broken");
         writer.thread().join(PATIENCE_MILLIS);
-        assertThat(writer.pulse().work()).as("the watchdog has nothing to say").isZero();
+        assertThat(writer.pulse().currentTask()).as("the watchdog has nothing to say").isZero();
     }
 
     @Test
-    void journal_grown_wantsTheWhole() throws Exception {
+    void journal_grown_requestsARewrite() throws Exception {
         writer.start();
         byte[] value = new byte[Limits.VALUE_BYTES];
         int count = (5 << 20) / value.length;

@@ -43,11 +43,11 @@ class WatchdogTest {
     }
 
     @Test
-    void work_thatDoesNotEnd_isToldOnceWithItsStack() {
+    void task_thatDoesNotEnd_isLoggedOnceWithItsStack() {
         pulse.working();
-        look(Watchdog.PATIENCE_SECONDS);
+        check(Watchdog.STALL_SECONDS);
         assertThat(watchdog.stallCount()).isZero();
-        look(1);
+        check(1);
         assertThat(watchdog.stallCount()).isEqualTo(1);
         assertThat(logged)
                 .singleElement()
@@ -56,29 +56,29 @@ class WatchdogTest {
                     assertThat(record.getParameters()).contains(Thread.currentThread().getName());
                     assertThat(String.valueOf(record.getParameters()[2])).contains("WatchdogTest");
                 });
-        look(60);
+        check(60);
         assertThat(watchdog.stallCount()).isEqualTo(1);
         assertThat(logged).hasSize(1);
     }
 
     @Test
-    void work_thatEndsAfterAll_isToldAndWatchedAnew() {
+    void task_thatEndsLate_isLoggedAndWatchedAgain() {
         pulse.working();
-        look(Watchdog.PATIENCE_SECONDS + 3);
+        check(Watchdog.STALL_SECONDS + 3);
         pulse.waiting();
-        look(1);
+        check(1);
         assertThat(logged).hasSize(2);
         assertThat(logged.getLast().getLevel()).isEqualTo(Level.INFO);
         pulse.working();
-        look(Watchdog.PATIENCE_SECONDS + 1);
+        check(Watchdog.STALL_SECONDS + 1);
         assertThat(watchdog.stallCount()).isEqualTo(2);
     }
 
     @Test
     void work_afterWork_isNoStall() {
-        for (int i = 0; i < 3 * Watchdog.PATIENCE_SECONDS; i++) {
+        for (int i = 0; i < 3 * Watchdog.STALL_SECONDS; i++) {
             pulse.working();
-            look(1);
+            check(1);
             pulse.waiting();
         }
         assertThat(watchdog.stallCount()).isZero();
@@ -88,14 +88,14 @@ class WatchdogTest {
     void waiting_isNoStall() {
         pulse.working();
         pulse.waiting();
-        look(60);
+        check(60);
         assertThat(watchdog.stallCount()).isZero();
         assertThat(logged).isEmpty();
     }
 
-    private void look(int seconds) {
+    private void check(int seconds) {
         for (int i = 0; i < seconds; i++) {
-            watchdog.look();
+            watchdog.check();
         }
     }
 }

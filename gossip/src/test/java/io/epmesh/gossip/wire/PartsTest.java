@@ -30,45 +30,46 @@ class PartsTest {
 
     @Test
     void cut_message_givesPartsWithinTheLimit() {
-        List<Part> cut = parts.cut(message);
-        assertThat(cut).hasSize(4).allMatch(part -> part.count() == 4);
-        assertThat(cut).allMatch(part -> part.slice().length() <= Limits.PART_BYTES);
-        assertThat(parts.cut(message).getFirst().stream()).isNotEqualTo(cut.getFirst().stream());
+        List<Part> split = parts.split(message);
+        assertThat(split).hasSize(4).allMatch(part -> part.count() == 4);
+        assertThat(split).allMatch(part -> part.slice().length() <= Limits.PART_BYTES);
+        assertThat(parts.split(message).getFirst().stream())
+                .isNotEqualTo(split.getFirst().stream());
     }
 
     @Test
     void collect_inAnyOrder_givesTheMessageWithItsLastPart() throws MalformedMessageException {
         for (int seed = 0; seed < 20; seed++) {
-            List<Part> cut = new ArrayList<>(parts.cut(message));
-            Collections.shuffle(cut, new Random(seed));
-            for (Part part : cut.subList(0, 3)) {
+            List<Part> split = new ArrayList<>(parts.split(message));
+            Collections.shuffle(split, new Random(seed));
+            for (Part part : split.subList(0, 3)) {
                 assertThat(parts.collect(SENDER, part, NOW)).isEmpty();
             }
-            assertThat(parts.collect(SENDER, cut.getLast(), NOW)).contains(message);
+            assertThat(parts.collect(SENDER, split.getLast(), NOW)).contains(message);
         }
     }
 
     @Test
     void collect_doubledParts_countOnce() throws MalformedMessageException {
-        List<Part> cut = parts.cut(message);
-        for (Part part : cut.subList(0, 3)) {
+        List<Part> split = parts.split(message);
+        for (Part part : split.subList(0, 3)) {
             assertThat(parts.collect(SENDER, part, NOW)).isEmpty();
             assertThat(parts.collect(SENDER, part, NOW)).isEmpty();
         }
-        assertThat(parts.collect(SENDER, cut.getLast(), NOW)).contains(message);
+        assertThat(parts.collect(SENDER, split.getLast(), NOW)).contains(message);
     }
 
     @Test
     void collect_partsOfTwoSenders_areKeptApart() throws MalformedMessageException {
-        List<Part> cut = parts.cut(message);
+        List<Part> split = parts.split(message);
         Header other = new Header(new PeerId(0, 2), new Beat(7, 1), 1);
         Header restarted = new Header(SENDER.sender(), new Beat(8, 1), 1);
-        for (Part part : cut.subList(0, 3)) {
+        for (Part part : split.subList(0, 3)) {
             parts.collect(SENDER, part, NOW);
         }
-        assertThat(parts.collect(other, cut.getLast(), NOW)).isEmpty();
-        assertThat(parts.collect(restarted, cut.getLast(), NOW)).isEmpty();
-        assertThat(parts.collect(SENDER, cut.getLast(), NOW)).contains(message);
+        assertThat(parts.collect(other, split.getLast(), NOW)).isEmpty();
+        assertThat(parts.collect(restarted, split.getLast(), NOW)).isEmpty();
+        assertThat(parts.collect(SENDER, split.getLast(), NOW)).contains(message);
     }
 
     @Test
@@ -78,32 +79,32 @@ class PartsTest {
     }
 
     @Test
-    void expire_partMissingForFiveSeconds_startsAnew() throws MalformedMessageException {
-        List<Part> cut = parts.cut(message);
-        for (Part part : cut.subList(0, 3)) {
+    void expire_partMissingForFiveSeconds_startsAgain() throws MalformedMessageException {
+        List<Part> split = parts.split(message);
+        for (Part part : split.subList(0, 3)) {
             parts.collect(SENDER, part, NOW);
         }
-        parts.expire(NOW + Parts.PATIENCE_NANOS - 1);
-        assertThat(parts.collect(SENDER, cut.getLast(), NOW)).as("in time").isPresent();
-        for (Part part : cut.subList(0, 3)) {
+        parts.expire(NOW + Parts.TIMEOUT_NANOS - 1);
+        assertThat(parts.collect(SENDER, split.getLast(), NOW)).as("in time").isPresent();
+        for (Part part : split.subList(0, 3)) {
             parts.collect(SENDER, part, NOW);
         }
-        parts.expire(NOW + Parts.PATIENCE_NANOS);
-        assertThat(parts.collect(SENDER, cut.getLast(), NOW)).as("too late").isEmpty();
+        parts.expire(NOW + Parts.TIMEOUT_NANOS);
+        assertThat(parts.collect(SENDER, split.getLast(), NOW)).as("too late").isEmpty();
     }
 
     /// Over a slow link a large message takes longer than that.
     @Test
     void expire_messageThatGoesOnComing_isKept() throws MalformedMessageException {
-        List<Part> cut = parts.cut(message);
+        List<Part> split = parts.split(message);
         long now = NOW;
-        for (Part part : cut.subList(0, 3)) {
+        for (Part part : split.subList(0, 3)) {
             assertThat(parts.collect(SENDER, part, now)).isEmpty();
-            now += Parts.PATIENCE_NANOS - 1;
+            now += Parts.TIMEOUT_NANOS - 1;
             parts.expire(now);
         }
         parts.collect(SENDER, new Part(77, 0, 2, Bytes.utf8("another")), now);
-        assertThat(parts.collect(SENDER, cut.getLast(), now)).contains(message);
+        assertThat(parts.collect(SENDER, split.getLast(), now)).contains(message);
     }
 
     @Test
@@ -136,7 +137,7 @@ class PartsTest {
         assertThatThrownBy(() -> parts.collect(SENDER, new Part(limit, 0, 2, MEBIBYTE), NOW))
                 .isInstanceOf(MalformedMessageException.class)
                 .hasMessageContaining("held");
-        parts.expire(NOW + Parts.PATIENCE_NANOS);
+        parts.expire(NOW + Parts.TIMEOUT_NANOS);
         assertThat(parts.collect(SENDER, new Part(limit, 0, 2, MEBIBYTE), NOW)).isEmpty();
     }
 

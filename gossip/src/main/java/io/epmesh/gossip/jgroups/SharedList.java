@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 /// remaining members only check now and then that they still have a coordinator.
 ///
 /// Owned by the calls of [#find].
-final class Roster implements Source {
+final class SharedList implements Source {
     /// A store is read up to this many entries.
     static final int MAX_ENTRIES = 20_000;
 
     /// How long a stranger stays listed. By then a running one has been met, or lists itself again.
-    static final Duration GRACE = Duration.ofSeconds(30);
+    static final Duration EXPIRY = Duration.ofSeconds(30);
 
     /// The valid entries, in the dialects of both Java and PostgreSQL. JGroups would ask DNS for
     /// anything but an address literal.
@@ -48,7 +48,7 @@ final class Roster implements Source {
             "((%s[.]){3}%s|([0-9a-f]{1,4}:){7}[0-9a-f]{1,4}):%s".formatted(OCTET, OCTET, PORT);
 
     /// Turns between the checks of a member that has a coordinator.
-    private static final int RESTING_TURNS = 6;
+    private static final int FOLLOWER_INTERVALS = 6;
 
     /// In a large mesh members check more rarely, so that about this many do in a turn.
     private static final int READERS = 25;
@@ -57,7 +57,7 @@ final class Roster implements Source {
     ///
     /// JGroups would access the store on the threads that start the channel and install views, and
     /// only log its failures. So implementations turn that off, including the removal of their own
-    /// entry when they stop, which the next coordinator does. Only [Roster#find] calls these
+    /// entry when they stop, which the next coordinator does. Only [SharedList#find] calls these
     /// methods, which may block.
     interface Store {
         /// Reads up to [#MAX_ENTRIES] entries of this mesh.
@@ -66,24 +66,24 @@ final class Roster implements Source {
         /// Brings the last listing up to date.
         ///
         /// @param members of the coordinator's view; empty if this peer resigns
-        /// @param gone entries to remove
-        void update(List<PingData> members, Set<Address> gone) throws IOException;
+        /// @param expired entries to remove
+        void update(List<PingData> members, Set<Address> expired) throws IOException;
 
         /// See [Source#advice].
         String advice();
     }
 
-    /// @param flaw names what could not be read
-    record Listing(List<PingData> entries, Optional<String> flaw) {}
+    /// @param warning names what could not be read
+    record Listing(List<PingData> entries, Optional<String> warning) {}
 
     private final Store store;
     private final Supplier<View> view;
     private final LongSupplier nanoTime;
     private volatile @Nullable Address coordinator;
-    private Map<Address, Long> strangerSince = Map.of();
+    private Map<Address, Long> nonMemberSince = Map.of();
 
     /// @param view returns the current members, with this peer as the view's creator
-    Roster(Store store, Supplier<View> view, LongSupplier nanoTime) {
+    SharedList(Store store, Supplier<View> view, LongSupplier nanoTime) {
         this.store = store;
         this.view = view;
         this.nanoTime = nanoTime;
@@ -95,13 +95,14 @@ final class Roster implements Source {
     }
 
     @Override
-    public int turns() {
+    public int intervals() {
         View current = view.get();
         if (current.getCreator().equals(coordinator)) {
             return 1;
         }
         return Math.max(
-                current.containsMember(coordinator) ? RESTING_TURNS : 1, current.size() / READERS);
+                current.containsMember(coordinator) ? FOLLOWER_INTERVALS : 1,
+                current.size() / READERS);
     }
 
     /// Returns the listed strangers. The newest come first, since old ones are more likely dead.
@@ -112,15 +113,15 @@ final class Roster implements Source {
         Set<Address> members = Set.copyOf(current.getMembers());
         long now = nanoTime.getAsLong();
         Map<Address, Long> since = new HashMap<>();
-        List<PingData> strangers =
+        List<PingData> nonMembers =
                 listing.entries().stream()
                         .filter(it -> !members.contains(it.getAddress()))
                         .toList();
-        strangers.forEach(
-                it -> since.put(it.getAddress(), strangerSince.getOrDefault(it.getAddress(), now)));
-        strangerSince = since;
+        nonMembers.forEach(it ->
+                since.put(it.getAddress(), nonMemberSince.getOrDefault(it.getAddress(), now)));
+        nonMemberSince = since;
         List<InetSocketAddress> addresses =
-                strangers.stream()
+                nonMembers.stream()
                         .sorted(
                                 Comparator.comparingLong(
                                         it -> now - since.getOrDefault(it.getAddress(), now)))
@@ -130,7 +131,7 @@ final class Roster implements Source {
                         .toList();
         try {
             maintain(listing, current, now);
-            return new Found(addresses, listing.flaw());
+            return new Found(addresses, listing.warning());
         } catch (IOException readOnly) {
             return new Found(addresses, Optional.of("cannot write: " + readOnly.getMessage()));
         }
@@ -142,7 +143,7 @@ final class Roster implements Source {
                 listing.entries().stream()
                         .filter(PingData::isCoord)
                         .map(PingData::getAddress)
-                        .filter(it -> !strangerSince.containsKey(it))
+                        .filter(it -> !nonMemberSince.containsKey(it))
                         .sorted()
                         .toList();
         coordinator = claims.isEmpty() ? self : claims.getFirst();
@@ -152,8 +153,8 @@ final class Roster implements Source {
                             .sorted()
                             .map(it -> entry(it).coord(it.equals(self)))
                             .toList(),
-                    strangerSince.entrySet().stream()
-                            .filter(it -> now - it.getValue() > GRACE.toNanos())
+                    nonMemberSince.entrySet().stream()
+                            .filter(it -> now - it.getValue() > EXPIRY.toNanos())
                             .map(Map.Entry::getKey)
                             .collect(Collectors.toSet()));
         } else if (claims.contains(self)) {

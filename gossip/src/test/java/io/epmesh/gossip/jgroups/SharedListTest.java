@@ -25,10 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Peers that share a real directory, in manual time.
-class RosterTest {
+class SharedListTest {
     @TempDir Path directory;
 
-    private final Map<Integer, Roster> rosters = new HashMap<>();
+    private final Map<Integer, SharedList> lists = new HashMap<>();
     private final Map<Integer, View> views = new HashMap<>();
     private long now;
 
@@ -42,28 +42,28 @@ class RosterTest {
     }
 
     /// The first of some peers that see each other.
-    private Roster peer(int... members) {
+    private SharedList peer(int... members) {
         views.put(
                 members[0],
                 new View(
                         address(members[0]),
                         1,
-                        IntStream.of(members).mapToObj(RosterTest::address).toList()));
-        return rosters.computeIfAbsent(
+                        IntStream.of(members).mapToObj(SharedListTest::address).toList()));
+        return lists.computeIfAbsent(
                 members[0],
                 it ->
-                        new Roster(
+                        new SharedList(
                                 new FilePing(directory, "../m", new PeerId(0, it)),
                                 () -> Objects.requireNonNull(views.get(it)),
                                 () -> now));
     }
 
-    private Path lists() throws IOException {
+    private Path listDirectory() throws IOException {
         return Files.createDirectories(directory.resolve("%2E.%2Fm"));
     }
 
     private List<String> files() throws IOException {
-        try (Stream<Path> all = Files.list(lists())) {
+        try (Stream<Path> all = Files.list(listDirectory())) {
             return all.map(it -> it.getFileName().toString().replaceFirst("^0+", "")).toList();
         }
     }
@@ -75,19 +75,19 @@ class RosterTest {
         peer(1, 2).find();
         peer(2, 1).find();
         assertThat(files()).containsExactly("1.list");
-        assertThat(peer(1, 2).turns()).isOne();
-        assertThat(peer(2, 1).turns()).isGreaterThan(1);
+        assertThat(peer(1, 2).intervals()).isOne();
+        assertThat(peer(2, 1).intervals()).isGreaterThan(1);
         assertThat(peer(3).find().addresses()).containsExactly(place(1), place(2));
     }
 
     @Test
-    void coordinator_gone_isReplacedAndRemovedAfterTheGrace() throws IOException {
+    void coordinator_dead_isReplacedAndRemovedAfterItsExpiry() throws IOException {
         peer(1, 2).find();
         peer(2, 1).find();
-        assertThat(peer(2).turns()).isOne();
+        assertThat(peer(2).intervals()).isOne();
         peer(2).find();
         assertThat(files()).containsExactlyInAnyOrder("1.list", "2.list");
-        now += Roster.GRACE.toNanos() + 1;
+        now += SharedList.EXPIRY.toNanos() + 1;
         peer(2).find();
         assertThat(files()).containsExactly("2.list");
     }
@@ -101,13 +101,13 @@ class RosterTest {
     @Test
     void deadEntries_tenThousand_comeAfterANewcomerAndAreRemoved() throws IOException {
         Files.write(
-                lists().resolve("dead.list"),
+                listDirectory().resolve("dead.list"),
                 IntStream.range(100, 10_100)
                         .mapToObj(i -> "x %s 127.0.0.1:%d F".formatted(new UUID(1, i), i))
                         .toList());
-        assertThat(peer(1).find().flaw()).isEmpty();
+        assertThat(peer(1).find().warning()).isEmpty();
         peer(2).find();
-        now += Roster.GRACE.toNanos() + 1;
+        now += SharedList.EXPIRY.toNanos() + 1;
         assertThat(peer(1).find().addresses()).startsWith(place(2));
         assertThat(files()).containsExactlyInAnyOrder("1.list", "2.list");
     }
@@ -116,11 +116,12 @@ class RosterTest {
     @ValueSource(strings = {"localhost:1", "127.0.0.256:1", "127.0.0.1:65536", "\0ÿ", ""})
     void garbage_isNamedAndKept_andHidesNoPeer(String address) throws IOException {
         Files.writeString(
-                lists().resolve("bad.list"), "x %s %s T\n".formatted(new UUID(1, 1), address));
+                listDirectory().resolve("bad.list"),
+                "x %s %s T\n".formatted(new UUID(1, 1), address));
         peer(1).find();
         Source.Found found = peer(2).find();
         assertThat(found.addresses()).containsExactly(place(1));
-        assertThat(found.flaw().orElseThrow()).contains("bad.list");
+        assertThat(found.warning().orElseThrow()).contains("bad.list");
         assertThat(files()).contains("bad.list");
     }
 }
