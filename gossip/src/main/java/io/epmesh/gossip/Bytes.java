@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /// An immutable byte string, compared by content as unsigned bytes. Thread-safe.
 public final class Bytes implements Comparable<Bytes> {
-    /// The empty byte string.
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
     private final byte[] content;
@@ -16,17 +15,10 @@ public final class Bytes implements Comparable<Bytes> {
         this.content = content;
     }
 
-    /// Copies `content`.
-    ///
-    /// @param content the bytes
-    /// @return the same bytes, immutable
     public static Bytes copyOf(byte[] content) {
         return content.length == 0 ? EMPTY : new Bytes(content.clone());
     }
 
-    /// {@return the UTF-8 bytes of `text`}
-    ///
-    /// @param text any text
     public static Bytes utf8(String text) {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -36,22 +28,20 @@ public final class Bytes implements Comparable<Bytes> {
         return content.length == 0 ? EMPTY : new Bytes(content);
     }
 
-    /// The array itself, for reading only.
+    /// Returns the array without a copy. The caller must not change it.
     public byte[] unsafeArray() {
         return content;
     }
 
-    /// {@return the number of bytes}
     public int length() {
         return content.length;
     }
 
-    /// {@return a copy of the bytes}
     public byte[] toArray() {
         return content.clone();
     }
 
-    /// {@return the bytes decoded as UTF-8, malformed ones replaced}
+    /// Malformed sequences are replaced.
     public String toUtf8() {
         return new String(content, StandardCharsets.UTF_8);
     }
@@ -71,7 +61,6 @@ public final class Bytes implements Comparable<Bytes> {
         return Arrays.hashCode(content);
     }
 
-    /// {@return the bytes in hexadecimal}
     @Override
     public String toString() {
         return HexFormat.of().formatHex(content);

@@ -6,8 +6,8 @@ import java.util.Set;
 /// The differences between a snapshot and the one published before it.
 ///
 /// @param entries by owner, the keys whose values were added, removed or changed
-/// @param owners those whose phase, quarantine or findings changed, which may affect all their
-///   entries, and those that are no longer known
+/// @param owners owners whose phase, quarantine or findings changed, which may affect all their
+///   entries, and owners that are no longer known
 /// @param mappings keys whose candidates changed
 public record Changes(Map<PeerId, Set<Key>> entries, Set<PeerId> owners, Set<Key> mappings) {
     public boolean isEmpty() {

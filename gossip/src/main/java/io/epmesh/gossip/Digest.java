@@ -7,7 +7,6 @@ import java.util.HexFormat;
 /// @param owners covers every owner's stamp, verdict, and whether it is living or quarantined
 /// @param mappings covers every writer's counter, live writes and doomed set
 public record Digest(long owners, long mappings) {
-    /// {@return 32 hexadecimal digits}
     @Override
     public String toString() {
         return HexFormat.of().toHexDigits(owners) + HexFormat.of().toHexDigits(mappings);

@@ -2,10 +2,8 @@ package io.epmesh.gossip;
 
 /// Identifies one write. Each value of a mapping has the dot of its put.
 ///
-/// @param writer the writer
 /// @param counter the writer's own count of its writes, contiguous from 1
 public record Dot(WriterId writer, long counter) implements Comparable<Dot> {
-    /// Checks the range.
     public Dot {
         if (counter < 1) {
             throw new IllegalArgumentException("counter: %d (expected: >= 1)".formatted(counter));

@@ -6,6 +6,6 @@ public enum Finding {
     PROVEN,
     /// Something answers there, but its identity is unknown.
     ACCEPTS,
-    /// No proof: the entry is withdrawn.
+    /// The entry could not be confirmed, and is withdrawn.
     GONE
 }

@@ -2,8 +2,8 @@ package io.epmesh.gossip;
 
 import org.jspecify.annotations.Nullable;
 
-/// The key of a value. Its kind says what the value's bytes mean; this module carries all kinds
-/// alike.
+/// The key of a value. Its kind says what the value's bytes mean; this module replicates all kinds
+/// in the same way.
 ///
 /// @param kind 0..65,535, assigned by the users of this module, never reused
 /// @param name at most [Limits#KEY_BYTES] bytes
@@ -11,7 +11,6 @@ public record Key(int kind, Bytes name) implements Comparable<Key> {
     /// The entry in which a peer describes itself. Its last value outlives the owner's entries.
     public static final Key DESCRIPTION = new Key(2, Bytes.EMPTY);
 
-    /// Checks the ranges.
     public Key {
         if (kind < 0 || kind > 0xffff) {
             throw new IllegalArgumentException("kind: %d (expected: 0..65535)".formatted(kind));
@@ -28,7 +27,7 @@ public record Key(int kind, Bytes name) implements Comparable<Key> {
         return other instanceof Key key && kind == key.kind && name.equals(key.name);
     }
 
-    /// Written by hand, like that of [PeerId].
+    /// Written by hand for speed; see [PeerId#hashCode].
     @Override
     public int hashCode() {
         return 31 * kind + name.hashCode();

@@ -50,7 +50,7 @@ public final class Limits {
     public static final int REASSEMBLY_BYTES = 64 << 20;
 
     /// Bytes that wait to be sent, to all peers together: the largest message, and room for small
-    /// ones. With reassembly and the inbox, messages under way take half a heap of 256 MiB at most.
+    /// ones. With reassembly and the inbox, messages in flight take half a heap of 256 MiB at most.
     public static final int UNSENT_BYTES = 46 << 20;
 
     /// Deltas of its own entries that an owner keeps for peers that lag behind.

@@ -6,7 +6,6 @@ import java.util.List;
 
 /// The value of one key. It has several candidates after concurrent puts, until the next put.
 ///
-/// @param key the mapping's key
 /// @param candidates at least one; the first is the winner on every peer that knows them all
 public record Mapping(Key key, List<Candidate> candidates) {
     /// The later clock first, then the higher dot. The clock only decides between concurrent puts.
@@ -15,7 +14,6 @@ public record Mapping(Key key, List<Candidate> candidates) {
                     .thenComparing(Candidate::dot)
                     .reversed();
 
-    /// Sorts a copy of `candidates`.
     public Mapping {
         if (candidates.isEmpty()) {
             throw new IllegalArgumentException("candidates: none (expected: >= 1)");
@@ -27,12 +25,9 @@ public record Mapping(Key key, List<Candidate> candidates) {
 
     /// A put that was not superseded.
     ///
-    /// @param dot identifies the put
     /// @param wallMillis ms since 1970 on the writer's clock
-    /// @param value the value
     public record Candidate(Dot dot, long wallMillis, Bytes value) {}
 
-    /// {@return the winning candidate}
     public Candidate winner() {
         return candidates.getFirst();
     }

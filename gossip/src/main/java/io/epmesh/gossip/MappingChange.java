@@ -6,35 +6,24 @@ import java.util.Set;
 /// A local change of one key. It supersedes what its writer saw under the key, except for [#end],
 /// which names what it supersedes.
 ///
-/// @param key the mapping's key
 /// @param value the new value; empty to remove
 /// @param only the writes to remove; empty for all
 public record MappingChange(Key key, Optional<Bytes> value, Optional<Set<Dot>> only) {
-    /// Copies `only`.
     public MappingChange {
         only = only.map(Set::copyOf);
     }
 
-    /// {@return a put}
-    ///
-    /// @param key the mapping's key
-    /// @param value at most [Limits#VALUE_BYTES]
+    /// The value may have at most [Limits#VALUE_BYTES].
     public static MappingChange put(Key key, Bytes value) {
         return new MappingChange(key, Optional.of(value), Optional.empty());
     }
 
-    /// {@return a removal of all values of a key}
-    ///
-    /// @param key the mapping's key
+    /// Removes all values of a key.
     public static MappingChange remove(Key key) {
         return new MappingChange(key, Optional.empty(), Optional.empty());
     }
 
-    /// Removes writes that are known to be over. Newer writes stay.
-    ///
-    /// @param key the mapping's key
-    /// @param dots the writes
-    /// @return the removal
+    /// Removes only the given writes, so that newer ones stay.
     public static MappingChange end(Key key, Set<Dot> dots) {
         return new MappingChange(key, Optional.empty(), Optional.of(dots));
     }

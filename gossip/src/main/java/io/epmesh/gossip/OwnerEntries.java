@@ -7,15 +7,10 @@ import org.pcollections.PMap;
 
 /// The entries of one owner and their size. Immutable and thread-safe.
 ///
-/// @param byKey the entries
 /// @param bytes of all keys' names and values
 public record OwnerEntries(PMap<Key, Bytes> byKey, long bytes) {
-    /// No entries.
     public static final OwnerEntries EMPTY = new OwnerEntries(HashTreePMap.<Key, Bytes>empty(), 0);
 
-    /// {@return entries and their size}
-    ///
-    /// @param entries of an owner
     public static OwnerEntries of(Map<Key, Bytes> entries) {
         return new OwnerEntries(HashTreePMap.from(entries), bytes(entries));
     }
@@ -28,18 +23,11 @@ public record OwnerEntries(PMap<Key, Bytes> byKey, long bytes) {
         return bytes;
     }
 
-    /// {@return the entries with one added or replaced}
-    ///
-    /// @param key any key
-    /// @param value any value
     public OwnerEntries plus(Key key, Bytes value) {
         OwnerEntries without = minus(key);
         return new OwnerEntries(without.byKey.plus(key, value), without.bytes + size(key, value));
     }
 
-    /// {@return the entries without that of a key, if there is one}
-    ///
-    /// @param key any key
     public OwnerEntries minus(Key key) {
         Bytes value = byKey.get(key);
         return value == null ? this : new OwnerEntries(byKey.minus(key), bytes - size(key, value));
@@ -56,7 +44,7 @@ public record OwnerEntries(PMap<Key, Bytes> byKey, long bytes) {
         return after;
     }
 
-    /// {@return whether other peers accept them; otherwise they show none of this owner's}
+    /// Other peers quarantine an owner whose entries exceed the limits.
     public boolean areWithinLimits() {
         return byKey.size() <= Limits.OWNER_ENTRIES && bytes <= Limits.OWNER_BYTES;
     }

@@ -3,15 +3,11 @@ package io.epmesh.gossip;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// 128 random bits that identify a peer for as long as its data directory lives.
-///
-/// @param high upper 64 bits
-/// @param low lower 64 bits
+/// 128 random bits that identify a peer for as long as its data directory exists.
 public record PeerId(long high, long low) implements Comparable<PeerId> {
-    /// {@return the id written as `hex`}
+    /// Parses the format of [#toString].
     ///
-    /// @param hex 32 hexadecimal digits
-    /// @throws IllegalArgumentException if `hex` is anything else
+    /// @throws IllegalArgumentException unless `hex` is 32 hexadecimal digits
     public static PeerId parse(String hex) {
         if (hex.length() != 32) {
             throw new IllegalArgumentException(
@@ -40,7 +36,6 @@ public record PeerId(long high, long low) implements Comparable<PeerId> {
         return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
     }
 
-    /// {@return 32 hexadecimal digits}
     @Override
     public String toString() {
         return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);

@@ -7,17 +7,13 @@ import java.util.Optional;
 public final class UnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /// Says why.
-    ///
-    /// @param reason one sentence
     public UnavailableException(String reason) {
         super(reason, null, false, false);
     }
 
     /// Looks for this exception among the causes of a failure.
     ///
-    /// @param failure of a stage
-    /// @return its reason; empty if the failure is a bug
+    /// @return its message; empty if the failure is a bug
     public static Optional<String> reason(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof UnavailableException) {

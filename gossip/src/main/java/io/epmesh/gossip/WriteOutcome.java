@@ -2,16 +2,12 @@ package io.epmesh.gossip;
 
 /// The outcome of a write.
 public sealed interface WriteOutcome {
-    /// It happened, and survives kill -9 of all peers.
+    /// The write happened, and survives kill -9 of all peers.
     record Done() implements WriteOutcome {}
 
-    /// It did not happen, and will not.
-    ///
-    /// @param reason one sentence
+    /// The write did not happen, and will not. The reason is one sentence.
     record Refused(String reason) implements WriteOutcome {}
 
-    /// It may have happened, or may still happen.
-    ///
-    /// @param reason one sentence
+    /// The write may have happened, or may still happen. The reason is one sentence.
     record Unknown(String reason) implements WriteOutcome {}
 }

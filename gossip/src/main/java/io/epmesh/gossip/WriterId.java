@@ -4,9 +4,6 @@ import java.util.HexFormat;
 
 /// 128 random bits that identify a writer of mappings. Each run of a peer draws them at its first
 /// write, so a cloned or rolled-back data directory never gives two writes the same number.
-///
-/// @param high upper 64 bits
-/// @param low lower 64 bits
 public record WriterId(long high, long low) implements Comparable<WriterId> {
     @Override
     public int compareTo(WriterId other) {
@@ -14,7 +11,6 @@ public record WriterId(long high, long low) implements Comparable<WriterId> {
         return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
     }
 
-    /// {@return 32 hexadecimal digits}
     @Override
     public String toString() {
         return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);

@@ -1,4 +1,4 @@
-/// The ids and values that all packages of the module share.
+/// The module's public types: ids, keys, versions, snapshots and the interface to the network.
 @NullMarked
 package io.epmesh.gossip;
 

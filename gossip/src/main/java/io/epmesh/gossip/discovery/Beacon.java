@@ -6,20 +6,20 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// A datagram to a whole network: a peer of this mesh listens at the sender's address.
+/// A multicast datagram which announces that a peer of this mesh listens at the sender's address.
 ///
 /// ```
-/// magic:4 "EPMB"  version:1  kind:1 (0 tells, 1 asks as well)  port:2
+/// magic:4 "EPMB"  version:1  kind:1 (0 announcement, 1 also a query)  port:2
 /// mesh:8          first bytes of the SHA-256 of the mesh name
 /// high:8 low:8    peer id
 /// tag:32          with a key: HMAC-SHA256 of the bytes above and the sender's address
 /// ```
 ///
 /// The tag keeps out beacons from senders without the mesh's key. A replayed one names an address
-/// where a peer once was. A beacon only says where to ask: TLS proves there who is a peer.
+/// where a peer once was. A beacon only supplies an address; TLS authenticates the peer there.
 ///
 /// @param isQuery whether others must answer with their address
-/// @param port of the gossip, 1..65535
+/// @param port the gossip port, 1..65535
 /// @param mesh digest of the mesh name
 /// @param peer the sender
 public record Beacon(boolean isQuery, int port, long mesh, PeerId peer) {

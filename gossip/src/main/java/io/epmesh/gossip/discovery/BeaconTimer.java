@@ -3,17 +3,18 @@ package io.epmesh.gossip.discovery;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/// Decides when a peer sends a beacon. One member speaks for its whole mesh: each waits a random
-/// time, and starts over when it hears another, as in Trickle (RFC 6206). So the number of beacons
-/// does not grow with the mesh, and islands still hear each other. For one thread.
+/// Decides when a peer sends a beacon. One beacon is enough for a whole mesh: each member waits a
+/// random time, and restarts its timer when it receives the beacon of another, as in Trickle (RFC
+/// 6206). So the number of beacons does not grow with the mesh, and partitions still find each
+/// other. Not thread-safe.
 final class BeaconTimer {
-    /// The first beacons ask for an answer. There are several, since a datagram may be lost.
+    /// The first beacons are queries. There are several, since a datagram may be lost.
     private static final int QUERIES = 4;
 
     private static final long QUERY_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /// The longest delay of an answer, and the shortest time between two of one mesh.
+    /// The longest delay of an answer, and the shortest time between two answers of one mesh.
     private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final RandomGenerator random;
@@ -32,7 +33,6 @@ final class BeaconTimer {
         return due - now;
     }
 
-    /// Whether the next beacon asks for an answer.
     boolean isQuery() {
         return queriesLeft > 0;
     }
@@ -45,7 +45,6 @@ final class BeaconTimer {
         due = now + pause + random.nextLong(pause);
     }
 
-    /// Another peer has asked.
     void queryReceived(long now) {
         long wait = Math.max(0, lastBeaconAt + ANSWER_NANOS - now);
         if (dueIn(now) > wait + ANSWER_NANOS) {

@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Finds the peers of this network by UDP multicast, without seeds. [BeaconTimer] says when a peer
-/// sends. Packets stay on the link.
+/// Finds the peers of this network by UDP multicast, without seeds. [BeaconTimer] decides when a
+/// peer sends. Packets stay on the link.
 ///
 /// The thread `gossip-beacon` owns the sockets.
 public final class Beacons implements AutoCloseable {
@@ -38,10 +38,10 @@ public final class Beacons implements AutoCloseable {
 
     public static final int MAX_HEARD = 64;
 
-    /// An island that is still there sends several beacons in this time.
+    /// A partition that is still running sends several beacons in this time.
     private static final Duration EXPIRY = Duration.ofSeconds(30);
 
-    /// What beacons need of the mesh. Called on the thread `gossip-beacon`.
+    /// Callbacks into the mesh, called on the thread `gossip-beacon`.
     ///
     /// @param isMember whether a peer is a living member
     /// @param heard receives the addresses of recent beacons
@@ -83,9 +83,9 @@ public final class Beacons implements AutoCloseable {
 
     /// Starts to send and receive.
     ///
-    /// @param own where this peer listens
-    /// @param source address that it listens on; its network is used
-    /// @param port of the beacons
+    /// @param own the beacon that this peer sends
+    /// @param source the address that this peer listens on; its network is used
+    /// @param port the UDP port of the beacons
     /// @throws IOException if multicast is not available
     public static Beacons start(
             Beacon own, InetAddress source, int port, Optional<MeshKey> key, Mesh mesh)
@@ -114,7 +114,6 @@ public final class Beacons implements AutoCloseable {
         }
     }
 
-    /// Switches to another key.
     public void use(MeshKey newKey) {
         key = Optional.of(newKey);
     }

@@ -29,7 +29,8 @@ public final class DatabaseAdvice {
         };
     }
 
-    /// PgBouncer has one code for all its errors, and the driver one for most failed connections.
+    /// PgBouncer has one code for all its errors, and the driver one for most failed connections,
+    /// so only the message distinguishes them.
     private static String ofMessage(String message) {
         if (message.contains("unsupported startup parameter")) {
             return "a pooler refuses this setting; remove it from the URL";

@@ -13,13 +13,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a peer that has met nobody since its start stops waiting for others. A new peer
-/// whose `join` names another host never does: it cannot tell an empty mesh from a broken network.
-/// The thread `gossip-join` writes the fields; any thread may ask.
+/// whose `join` names another host never does: it cannot distinguish an empty mesh from a broken
+/// network. The thread `gossip-join` writes the fields; any thread may read them.
 public final class FirstSearch {
     /// How long a peer tries the peers of its earlier runs.
     static final long REJOIN_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-    /// Hosts that start together appear in DNS or in a shared list one by one.
+    /// How long to wait for DNS or a shared list, where hosts that start together appear one by
+    /// one.
     static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final List<JoinTarget> targets;
@@ -35,8 +36,8 @@ public final class FirstSearch {
     private volatile boolean isOver;
 
     private record Listening(InetSocketAddress bound, InetSocketAddress advertised, long since) {
-        /// Any address of this host counts, since its name often leads to 127.0.1.1. But next to a
-        /// peer on loopback, another one may listen at another address of 127.0.0.0/8.
+        /// Any address of this host counts, since its name often resolves to 127.0.1.1. But if this
+        /// peer is bound to loopback, another one may listen at another address of 127.0.0.0/8.
         boolean isAt(InetSocketAddress address) {
             boolean mayBeAnother =
                     bound.getAddress().isLoopbackAddress()

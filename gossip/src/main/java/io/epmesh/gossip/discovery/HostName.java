@@ -7,7 +7,7 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The addresses of a name, by the system's resolver. It is no JGroups protocol because its answer
+/// Resolves a name with the system's resolver. This is not a JGroups protocol, because the result
 /// is needed before there is a channel: a peer listens on the address that leads to these hosts.
 record HostName(String name, int port) implements Source {
     @Override

@@ -15,7 +15,6 @@ public record JoinProblem(String target, String text, String advice) {
                         .replaceAll("\\p{Cntrl}+ *", " ");
     }
 
-    /// {@return the target, what fails and what to do, in one line}
     public String sentence() {
         return "join " + target + ": " + text + ": " + advice;
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentMap;
 public final class JoinProblems {
     private static final System.Logger LOG = System.getLogger(JoinProblems.class.getName());
 
-    /// A source may list thousands of dead addresses. A few show what is wrong.
+    /// A source may list thousands of dead addresses. A few examples show what is wrong.
     private static final int MAX_EXAMPLES = 3;
 
     private final ConcurrentMap<String, JoinProblem> sources = new ConcurrentHashMap<>();
@@ -28,7 +28,8 @@ public final class JoinProblems {
 
     private final Set<Logged> logged = ConcurrentHashMap.newKeySet();
 
-    /// Each is logged once until the source works again, so that one does not hide the next.
+    /// Each kind is logged once until the source works again, so that one kind does not mask
+    /// another.
     public enum Fault {
         HANGS,
         FAILS,
@@ -39,7 +40,6 @@ public final class JoinProblems {
 
     public JoinProblems() {}
 
-    /// A source has a fault.
     public void fails(Fault fault, JoinProblem problem) {
         sources.put(problem.target(), problem);
         if (faults.computeIfAbsent(problem.target(), _ -> ConcurrentHashMap.newKeySet())
@@ -48,7 +48,6 @@ public final class JoinProblems {
         }
     }
 
-    /// A source has answered.
     public void works(String target) {
         faults.remove(target);
         if (sources.remove(target) != null) {
@@ -87,7 +86,7 @@ public final class JoinProblems {
                 });
     }
 
-    /// This peer has company, so earlier failures explain nothing.
+    /// This peer has met another, so earlier dial failures are irrelevant.
     public void joined() {
         logged.clear();
         dials.invalidateAll();

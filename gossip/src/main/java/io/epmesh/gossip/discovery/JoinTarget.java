@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// Where a peer looks for others of its mesh, at its start and later.
 public sealed interface JoinTarget {
-    /// {@return its name in the log and in `doctor`}
+    /// The target's name in the log and in `doctor`.
     default String label() {
         return switch (this) {
             case Peer peer -> peer.host();
@@ -25,7 +25,6 @@ public sealed interface JoinTarget {
 
     /// All addresses of a DNS name, resolved again each time.
     ///
-    /// @param name the name
     /// @param port gossip port of all of them, 1..65535
     record DnsName(String name, int port) implements JoinTarget {}
 

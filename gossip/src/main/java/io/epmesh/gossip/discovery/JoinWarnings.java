@@ -2,7 +2,8 @@ package io.epmesh.gossip.discovery;
 
 import java.lang.System.Logger.Level;
 
-/// Logs why this peer has no mesh: once, and again only if the reason changes. One thread.
+/// Logs why this peer cannot join its mesh: once, and again only if the reason changes. Not
+/// thread-safe.
 public final class JoinWarnings {
     private static final System.Logger LOG = System.getLogger(JoinWarnings.class.getName());
 
@@ -10,7 +11,7 @@ public final class JoinWarnings {
 
     public JoinWarnings() {}
 
-    /// The next failure is logged, whatever it is.
+    /// After a successful join, the next failure is logged even if it repeats the last one.
     public void joined() {
         last = "";
     }
@@ -24,7 +25,8 @@ public final class JoinWarnings {
         }
     }
 
-    /// Only the system's message tells the reasons apart: Netty and the JDK use one class for both.
+    /// Only the system's message distinguishes the reasons: Netty and the JDK use one class for
+    /// both.
     private static String text(String meshName, NetworkSettings.Place place, String reason) {
         String address = place.address().getHostAddress();
         if (reason.contains("in use")) {

@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 public final class NameServers {
     private static final Pattern LINE = Pattern.compile("nameserver[ \t]+([^\\s#;]+)");
 
-    /// JNDI also takes a port there.
+    /// JNDI also accepts a port in a `nameserver` line.
     private static final Pattern WITH_PORT = Pattern.compile("([0-9.]+|\\[.+\\])(:[0-9]{1,5})");
 
-    /// As many as JNDI takes from the file.
+    /// As many as JNDI reads from the file.
     private static final int MAX_SERVERS = 5;
 
     private NameServers() {}

@@ -11,12 +11,10 @@ import java.util.function.Supplier;
 /// What a peer needs to know to join its mesh.
 ///
 /// @param meshName 1 to 64 printable ASCII characters; meshes of different names never mix
-/// @param self this peer
 /// @param incarnation rises at each start of this peer; if two processes claim to be one peer, the
 ///   higher one counts
-/// @param place where this peer is; asked before each attempt to join, and every few seconds
+/// @param place where this peer listens; called before each attempt to join, and every few seconds
 ///   afterwards. If it changes, the peer leaves and joins again from there
-/// @param join where to find others
 /// @param keyFile the mesh's shared identity (`MeshKey`), read again while it is used; without it
 ///   nothing is encrypted, and anyone who can reach the port can be a peer
 public record NetworkSettings(
@@ -28,9 +26,6 @@ public record NetworkSettings(
         Optional<Path> keyFile) {
     private static final int MAX_NAME_LENGTH = 64;
 
-    /// Checks the values.
-    ///
-    /// @throws IllegalArgumentException naming the value and what is expected
     public NetworkSettings {
         if (meshName.isEmpty()
                 || meshName.length() > MAX_NAME_LENGTH
@@ -48,9 +43,6 @@ public record NetworkSettings(
     /// @param advertised the address that others dial if it is not the bound one, as behind NAT;
     ///   port 0 stands for the bound port
     public record Place(InetAddress address, int port, Optional<InetSocketAddress> advertised) {
-        /// Checks the values.
-        ///
-        /// @throws IllegalArgumentException naming the value and what is expected
         public Place {
             if (address.isAnyLocalAddress()
                     || advertised.filter(it -> it.getAddress().isAnyLocalAddress()).isPresent()) {
@@ -63,9 +55,7 @@ public record NetworkSettings(
             }
         }
 
-        /// {@return the address that others dial}
-        ///
-        /// @param bound where this peer listens
+        /// The address that others dial if this peer is bound to `bound`.
         public InetSocketAddress listens(InetSocketAddress bound) {
             return advertised
                     .map(it ->
@@ -76,7 +66,7 @@ public record NetworkSettings(
         }
     }
 
-    /// Where to find other peers. Those that answer tell about more.
+    /// Where to find other peers. Peers that answer report further ones.
     ///
     /// @param targets may be empty, or include this peer
     /// @param remembered a file that keeps the addresses of known peers for the next start, if it

@@ -12,10 +12,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Asks one [Source] regularly, on its own threads, so that a source that hangs holds up nothing.
-/// While it fails, its last answer stays in use.
+/// Polls one [Source] on its own threads, so that a source that hangs blocks nothing else. While
+/// the source fails, its last answer stays in use.
 public final class Poller implements AutoCloseable {
-    /// Hosts that start together appear in a source one by one, so the first pauses are short.
+    /// Hosts that start together appear in a source one by one, so the first intervals are short.
     private static final long FIRST_INTERVAL_MILLIS = 500;
 
     private static final long TIMEOUT_SECONDS = 8;
@@ -27,7 +27,7 @@ public final class Poller implements AutoCloseable {
     private final CountDownLatch polled = new CountDownLatch(1);
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    /// Starts to ask.
+    /// Starts polling at once.
     Poller(
             String name,
             Source source,

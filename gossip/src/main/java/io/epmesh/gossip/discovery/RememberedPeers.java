@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The file in which a peer stores where it met others. With it a mesh forms again after all peers
-/// were down, even if the seeds are gone. One `address:port` a line, IPv6 in brackets. Best effort:
-/// the first failure is logged, and the peer continues without. Confined to the thread
-/// `gossip-join`.
+/// The file in which a peer stores the addresses of other peers. With it a mesh forms again after
+/// all peers were down, even if the seeds no longer exist. One `address:port` a line, IPv6 in
+/// brackets. Best effort: the first failure is logged, and the peer continues without. Confined to
+/// the thread `gossip-join`.
 public final class RememberedPeers {
     static final int MAX = 256;
 

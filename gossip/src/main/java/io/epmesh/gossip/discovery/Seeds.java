@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// The addresses that the targets of `join` stand for. Passes them on to the [AddressBook]. Guarded
-/// by itself.
+/// Resolves the targets of `join` to addresses, and passes these on to the [AddressBook].
+/// Thread-safe: its monitor guards the addresses.
 public final class Seeds implements AutoCloseable {
-    /// How long a peer waits for names before it chooses the address to listen on.
+    /// How long a peer waits for DNS before it chooses the address to listen on.
     private static final long RESOLVE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final AddressBook book;
@@ -57,7 +57,8 @@ public final class Seeds implements AutoCloseable {
         return new Poller(target.label(), source, addresses -> offer(target, addresses), problems);
     }
 
-    /// Replaces the addresses of a target. Single hosts count as one source, so they take turns.
+    /// Replaces the addresses of a target. All single hosts count as one source, so that they share
+    /// its rate of attempts.
     public synchronized void offer(JoinTarget target, List<InetSocketAddress> addresses) {
         found.put(target, addresses);
         answered.add(target);

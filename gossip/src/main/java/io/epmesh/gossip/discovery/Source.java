@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Knows addresses where peers may be. It only says where to ask: the key decides who is a peer.
+/// Supplies addresses where peers may be. A source need not be trusted, since the mesh key
+/// authenticates each peer.
 public interface Source {
     /// The usual time between two calls of [#find].
     Duration INTERVAL = Duration.ofSeconds(5);
@@ -19,12 +20,12 @@ public interface Source {
     /// What an operator can do if this source fails.
     String advice();
 
-    /// How many turns of [#INTERVAL] may pass between two calls now.
+    /// How many times [#INTERVAL] to wait before the next call of [#find].
     default int intervals() {
         return 1;
     }
 
-    /// An answer.
+    /// The result of [#find].
     ///
     /// @param warning what is wrong with the source, although it has answered
     record Found(List<InetSocketAddress> addresses, Optional<String> warning) {}

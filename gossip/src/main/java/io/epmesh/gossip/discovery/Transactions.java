@@ -16,7 +16,7 @@ import java.util.Properties;
 import java.util.regex.Pattern;
 
 /// Runs transactions in the database of `join`, each on a new connection. No connection stays open,
-/// since a fleet would take all that a database allows.
+/// since a fleet would exhaust the database's connections.
 ///
 /// The driver's timeout only closes the socket, and PostgreSQL does not notice that while a
 /// statement runs. So each transaction gets limits that the server enforces. All settings are local
@@ -87,8 +87,9 @@ public final class Transactions {
         }
     }
 
-    /// The server gives up before the driver does; limits that are already lower stay. No limit
-    /// applies to a commit that waits for a standby, so it waits for none: the list repairs itself.
+    /// Makes the server time out before the driver does; lower timeouts stay. No timeout applies to
+    /// a commit that waits for a standby, so commits are local. A row that is lost that way is
+    /// written again.
     private static void setTimeouts(Connection connection) throws SQLException {
         int socketMillis = connection.getNetworkTimeout();
         int millis = (socketMillis == 0 ? TIMEOUT_SECONDS * 1_000 : socketMillis) / 5 * 4;
@@ -115,7 +116,7 @@ public final class Transactions {
         }
     }
 
-    /// Parameters of the URL override these.
+    /// Parameters in the URL override the properties that are set here.
     private Connection connect() throws SQLException {
         Properties properties = new Properties();
         properties.setProperty("ApplicationName", "epmesh");
@@ -129,7 +130,8 @@ public final class Transactions {
         return DriverManager.getConnection(url, properties);
     }
 
-    /// Read for each connection, so that it can be changed while the peer runs.
+    /// The file is read for each connection, so that the password can be changed while the peer
+    /// runs.
     private static String password(Path file) throws SQLException {
         String problem;
         try {

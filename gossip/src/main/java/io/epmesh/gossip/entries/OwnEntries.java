@@ -46,7 +46,6 @@ public final class OwnEntries {
         return entries;
     }
 
-    /// Size of the entries.
     public long bytes() {
         return bytes;
     }

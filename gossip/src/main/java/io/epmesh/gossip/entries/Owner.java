@@ -22,16 +22,17 @@ import java.util.Objects;
 import java.util.Set;
 import org.pcollections.PMap;
 
-/// The entries of another peer, and the findings about them while it is an orphan. Owned by the
+/// The entries of another peer, and the findings about them while they are orphaned. Owned by the
 /// gossip thread.
 ///
 /// Invariants: `stamp` never falls; `verdict` is [Verdict#NONE] while the owner is living;
 /// `entries` are within the limits, and empty while it is quarantined.
 public final class Owner {
-    /// Pause between equal requests to one peer.
+    /// Minimum time between two pulls of the same state.
     public static final long PULL_NANOS = 200_000_000L;
 
-    /// The same for a quarantined owner: its entries are large, and probably still too many.
+    /// A quarantined owner is pulled more rarely: its entries are large, and probably still too
+    /// many.
     static final long QUARANTINE_PULL_NANOS = 5_000_000_000L;
 
     /// Flags in a fingerprint.
@@ -43,13 +44,13 @@ public final class Owner {
     private Stamp stamp = Stamp.NONE;
     private OwnerEntries entries = OwnerEntries.EMPTY;
 
-    /// Names the owner while it has no entries.
+    /// Keeps the description available while the owner has no entries.
     private Bytes lastDescription = Bytes.EMPTY;
 
-    /// Its entries at `stamp` exceed the limits of one owner.
+    /// Whether the entries at `stamp` exceed the limits of one owner.
     private boolean quarantined;
 
-    /// The newest stamp that the owner announced, directly or through a witness.
+    /// The newest stamp that the owner announced, directly or through another peer.
     private Stamp announced = Stamp.NONE;
 
     private Beat beat = Beat.NONE;
@@ -61,7 +62,6 @@ public final class Owner {
 
     private long pulledAt;
 
-    /// An owner whose entries are not known yet.
     public Owner(PeerId id, long now) {
         this.id = id;
         this.pulledAt = now - QUARANTINE_PULL_NANOS;
@@ -83,7 +83,6 @@ public final class Owner {
         return entries().getOrDefault(Key.DESCRIPTION, lastDescription);
     }
 
-    /// Size of its entries.
     public long bytes() {
         return entries.bytes();
     }
@@ -96,7 +95,7 @@ public final class Owner {
         return verdict;
     }
 
-    /// Its part of [Owners#fingerprint].
+    /// This owner's part of [Owners#fingerprint].
     public long print() {
         int flags = (living || stamp.isLeft() ? CURRENT : 0) | (quarantined ? QUARANTINED : 0);
         return isKnown() ? print(id, stamp, flags, verdict) : 0;
@@ -124,7 +123,7 @@ public final class Owner {
         return living;
     }
 
-    /// Whether its entries are known, but it is neither living nor gone for good.
+    /// Whether its entries are known, but it is not living and has not left.
     public boolean isOrphaned() {
         return isKnown() && !living && !stamp.isLeft();
     }
@@ -140,7 +139,7 @@ public final class Owner {
         }
     }
 
-    /// Whether its entries may be requested now. If so, notes the request.
+    /// Whether its entries may be requested now. If so, records the request.
     public boolean mayPull(long now) {
         if (now - pulledAt < (quarantined ? QUARANTINE_PULL_NANOS : PULL_NANOS)) {
             return false;
@@ -149,7 +148,7 @@ public final class Owner {
         return true;
     }
 
-    /// Takes a state with a newer stamp. Returns the changed keys.
+    /// Replaces the entries with a state that has a newer stamp. Returns the changed keys.
     public Set<Key> replace(OwnerState state) {
         OwnerLine line = state.line();
         boolean isEmpty = line.stamp().isLeft() || line.is(Mark.QUARANTINED);
@@ -189,15 +188,15 @@ public final class Owner {
         changed.removeIf(key -> Objects.equals(entries().get(key), next.byKey().get(key)));
         if (newer.isLeft() || newer.incarnation() != stamp.incarnation()) {
             verdict = Verdict.NONE;
-            living = false; // a new run lives once its newest entries are known
+            living = false; // until its newest entries have arrived
         }
         stamp = newer;
         entries = next;
         return changed;
     }
 
-    /// Takes the state of its member. An orphan lives again only when its newest entries are here,
-    /// so that names which ended meanwhile never come back.
+    /// Applies the owner's membership state. An orphaned owner becomes living only when its newest
+    /// entries have arrived, so that names which it removed meanwhile never come back.
     public void follow(MemberState state) {
         beat = state.beat();
         boolean isCurrent = !isBehind() && beat.incarnation() == stamp.incarnation();
@@ -216,7 +215,7 @@ public final class Owner {
         return true;
     }
 
-    /// Its line, with the marks and the age of its member.
+    /// The owner's line for other peers, with the marks and the age from membership.
     public OwnerLine line(Set<Mark> marks, long ageNanos) {
         long age = Math.max(0, ageNanos / 1_000_000);
         Verdict brief = verdict.withoutFindings();

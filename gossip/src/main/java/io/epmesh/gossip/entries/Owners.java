@@ -39,10 +39,10 @@ public final class Owners {
     /// Invariant: the sum of the others' fingerprints.
     private long othersFingerprint;
 
-    /// Owners that announced newer entries than were known here then.
+    /// Owners whose announced entries had not arrived. [#behind()] removes those that have caught
+    /// up.
     private final Set<Owner> behind = new LinkedHashSet<>();
 
-    /// Knows no others yet.
     public Owners(PeerId self, long incarnation) {
         this(
                 new Members(self),
@@ -91,7 +91,7 @@ public final class Owners {
         return others.values();
     }
 
-    /// Records a stamp that an owner announced, directly or through a witness.
+    /// Records a stamp that an owner announced, directly or through another peer.
     public void announce(PeerId id, Stamp heard) {
         Owner owner = find(id).orElseThrow();
         owner.announce(heard);
@@ -113,7 +113,7 @@ public final class Owners {
 
     /// Applies another peer's state of an owner, if it is newer.
     ///
-    /// @return whether its entries were news
+    /// @return whether its entries were newer
     public boolean take(Owner owner, OwnerState state, long now) {
         Stamp newer = state.line().stamp();
         boolean isNewer = newer.isAfter(owner.stamp());
@@ -129,11 +129,11 @@ public final class Owners {
         return isNewer;
     }
 
-    /// What became of a delta.
+    /// The result of applying a delta.
     public enum Arrival {
         APPLIED,
         KNOWN,
-        /// Its base is not known here: pull.
+        /// The delta's base is missing, so the caller must pull.
         GAP
     }
 
@@ -150,7 +150,7 @@ public final class Owners {
         return Arrival.APPLIED;
     }
 
-    /// Applies a verdict. Returns whether it was news.
+    /// Applies a verdict. Returns whether it was newer than the current one.
     public boolean judge(Owner owner, Verdict verdict) {
         long before = owner.print();
         boolean applied = owner.judge(verdict);
@@ -167,7 +167,7 @@ public final class Owners {
         take(owner, new OwnerState(left, Map.of(), Verdict.NONE), now);
     }
 
-    /// Makes a change that returns its keys, and keeps fingerprint and snapshot in step.
+    /// Runs `change`, which returns the changed keys, and updates the fingerprint and the snapshot.
     private void update(Owner owner, Supplier<Set<Key>> change) {
         OwnerView before = owner.view();
         othersFingerprint -= owner.print();

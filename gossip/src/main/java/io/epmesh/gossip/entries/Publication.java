@@ -3,8 +3,5 @@ package io.epmesh.gossip.entries;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Snapshot;
 
-/// A snapshot and how it differs from the one before.
-///
-/// @param snapshot the newest state
-/// @param changes since the last publication
+/// A snapshot, and its changes since the previous one.
 public record Publication(Snapshot snapshot, Changes changes) {}

@@ -37,7 +37,6 @@ public final class Publisher {
         owners.add(view.id());
     }
 
-    /// An owner is no longer known.
     void ownerDropped(PeerId id) {
         OwnerView last = views.get(id);
         if (last != null) {
@@ -47,7 +46,7 @@ public final class Publisher {
         }
     }
 
-    /// Changed keys are added to this set.
+    /// The set to which callers add the keys of changed mappings.
     public Set<Key> mappingsChanged() {
         return mappings;
     }

@@ -109,7 +109,7 @@ final class FilePing extends FILE_PING implements SharedList.Store {
         }
     }
 
-    /// Takes the valid lines of a file. Returns whether it has no others.
+    /// Loads the valid lines of a file. Returns whether all its lines are valid.
     private boolean load(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             List<String> lines = new String(in.readNBytes(MAX_BYTES), ISO_8859_1).lines().toList();

@@ -19,7 +19,7 @@ import org.jgroups.stack.Protocol;
 /// A connected JGroups channel. Owned by the thread `gossip-join`.
 ///
 /// ```
-/// MembershipProtocol             messages of the gossip; hands down views
+/// MembershipProtocol             gossip messages; passes views down
 /// SrvPing, FilePing, JdbcPing    one for each such target of join
 /// NettyTransport
 /// ```
@@ -68,7 +68,8 @@ final class GossipChannel implements AutoCloseable {
                 : (Source) discovery;
     }
 
-    /// The protocol of a target. A peer without such a target loads neither driver nor resolver.
+    /// The discovery protocol of a target, if it needs one. A peer without such a target loads
+    /// neither the JDBC driver nor JNDI.
     private static Optional<Protocol> discovery(JoinTarget target, NetworkSettings settings) {
         return switch (target) {
             case JoinTarget.Service(String name) -> Optional.of(new SrvPing(name));
@@ -80,7 +81,7 @@ final class GossipChannel implements AutoCloseable {
         };
     }
 
-    /// Tells the discovery protocols of the current members.
+    /// Passes the current members to the discovery protocols.
     void refresh() {
         if (!pollers.isEmpty()) {
             top.installView();

@@ -7,7 +7,7 @@ import java.util.logging.Logger;
 import org.jgroups.logging.LogFactory;
 import org.jgroups.util.ExtendedUUID;
 
-/// Sets what JGroups has once per process: logging, deserialization, and how addresses are printed.
+/// Applies JGroups' process-wide settings: logging, deserialization, and how addresses are printed.
 final class JGroupsProcess {
     /// Minimum log levels. Configured levels stay.
     private static final Map<String, Level> LEVELS =
@@ -16,7 +16,7 @@ final class JGroupsProcess {
                     // Repeats many times that a host has only a loopback address.
                     "org.jgroups.stack.Configurator", Level.SEVERE);
 
-    /// Referenced here, or the loggers could be collected with their levels.
+    /// Strong references: a logger that is garbage-collected loses its level.
     private static final List<Logger> LOGGERS =
             LEVELS.keySet().stream().map(Logger::getLogger).toList();
 
@@ -24,7 +24,7 @@ final class JGroupsProcess {
 
     /// Applies the settings. Must be called before the first channel is made.
     static void prepare() {
-        // Read once, when JGroups first deserializes a Java object, which ours never are.
+        // Read once, when JGroups first deserializes a Java object, which our messages never are.
         System.setProperty("jgroups.deserialization.filter", "!*");
         LogFactory.useJdkLogger(true);
         ExtendedUUID.setPrintFunction(PeerAddress::print);

@@ -115,7 +115,7 @@ final class JdbcPing extends JDBC_PING2 implements SharedList.Store {
         return all;
     }
 
-    /// JGroups' own reading would close the connection before the commit.
+    /// JGroups' own query would close the connection before the commit.
     private List<PingData> select(Connection connection) throws Exception {
         List<PingData> all = new ArrayList<>();
         try (PreparedStatement query = connection.prepareStatement(select_all_pingdata_sql)) {
@@ -171,8 +171,8 @@ final class JdbcPing extends JDBC_PING2 implements SharedList.Store {
         }
     }
 
-    /// The driver's message often says only that the attempt failed. The server's may have several
-    /// lines, such as a position in the statement.
+    /// Adds the cause, since the driver's message often says only that the attempt failed. Joins
+    /// the lines of the server's message, which may include a position in the statement.
     private IOException failure(Exception e) {
         advice = DatabaseAdvice.of(e);
         String text = e.getMessage() + (e.getCause() == null ? "" : " (" + e.getCause() + ")");

@@ -34,7 +34,7 @@ final class MembershipProtocol extends Protocol {
         this.listener = listener;
     }
 
-    /// Hands the living members down, with this peer as the view's creator.
+    /// Passes the living members down the stack, with this peer as the view's creator.
     void installView() {
         Stream<Address> others =
                 book.living().stream()

@@ -13,7 +13,7 @@ import org.jgroups.util.ExtendedUUID;
 /// A peer as a JGroups address. The UUID is the peer's id. The address also holds the incarnation
 /// and where the peer listens, so it is enough to reach the peer.
 ///
-/// It has one entry for them, big-endian, under the key `p`: `high:8 low:8 incarnation:8 port:2
+/// These values are stored big-endian under the key `p`: `high:8 low:8 incarnation:8 port:2
 /// address:4|16`.
 final class PeerAddress {
     private static final byte[] KEY = {'p'};
@@ -38,7 +38,8 @@ final class PeerAddress {
         return new ExtendedUUID(peer.high(), peer.low()).put(KEY.clone(), value);
     }
 
-    /// Formats an address for the log: peer, incarnation and place, or what JGroups would print.
+    /// Formats an address for the log: peer, incarnation and socket address, or what JGroups would
+    /// print.
     static String print(ExtendedUUID address) {
         return read(address)
                 .map(it ->

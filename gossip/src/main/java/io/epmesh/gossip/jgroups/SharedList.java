@@ -22,23 +22,26 @@ import org.jgroups.protocols.PingData;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the list of a mesh's members in a store that all of them share, and finds strangers there.
+/// Keeps the list of a mesh's members in a store that all of them share, and finds other peers
+/// there.
 ///
 /// As in JGroups, one member is the *coordinator* and writes the whole view. Views are local here,
-/// so the store decides which: a peer that finds no coordinator among its members takes over, and
-/// of several the lowest stays. Every island therefore lists itself and reads the others often. The
-/// remaining members only check now and then that they still have a coordinator.
+/// so the store decides which member that is: a peer that finds no coordinator among its members
+/// takes over, and of several coordinators the lowest address stays. So every partition lists
+/// itself and reads the others often. The remaining members only check now and then that they still
+/// have a coordinator.
 ///
 /// Owned by the calls of [#find].
 final class SharedList implements Source {
     /// A store is read up to this many entries.
     static final int MAX_ENTRIES = 20_000;
 
-    /// How long a stranger stays listed. By then a running one has been met, or lists itself again.
+    /// How long a peer that is not a member stays listed. By then a running one has joined, or
+    /// lists itself again.
     static final Duration EXPIRY = Duration.ofSeconds(30);
 
-    /// The valid entries, in the dialects of both Java and PostgreSQL. JGroups would ask DNS for
-    /// anything but an address literal.
+    /// Patterns of valid entries, in the dialects of both Java and PostgreSQL. JGroups would ask
+    /// DNS for anything but an address literal.
     static final String UUID_PATTERN = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}";
 
     private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
@@ -47,10 +50,10 @@ final class SharedList implements Source {
     static final String ADDRESS_PATTERN =
             "((%s[.]){3}%s|([0-9a-f]{1,4}:){7}[0-9a-f]{1,4}):%s".formatted(OCTET, OCTET, PORT);
 
-    /// Turns between the checks of a member that has a coordinator.
+    /// Intervals between the checks of a member that is not the coordinator.
     private static final int FOLLOWER_INTERVALS = 6;
 
-    /// In a large mesh members check more rarely, so that about this many do in a turn.
+    /// In a large mesh members check more rarely, so that about this many check in each interval.
     private static final int READERS = 25;
 
     /// Where the list is kept: a discovery protocol of JGroups, which supplies the format.
@@ -105,7 +108,8 @@ final class SharedList implements Source {
                 current.size() / READERS);
     }
 
-    /// Returns the listed strangers. The newest come first, since old ones are more likely dead.
+    /// Returns the listed peers that are not members. The newest come first, since old ones are
+    /// more likely dead.
     @Override
     public Found find() throws IOException {
         Listing listing = store.list();
@@ -167,7 +171,8 @@ final class SharedList implements Source {
         return new PingData(member, true, peer.peer().toString(), new IpAddress(peer.listens()));
     }
 
-    /// The entries that a list lacks, or has with other values. [PingData#equals] ignores these.
+    /// The entries that a list lacks, or has with other values. [PingData#equals] ignores these
+    /// values.
     static List<PingData> missing(List<PingData> entries, List<PingData> listed) {
         Function<PingData, List<Object>> values =
                 it -> List.of(it.getAddress(), it.getPhysicalAddr(), it.isCoord());

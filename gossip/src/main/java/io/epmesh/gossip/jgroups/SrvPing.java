@@ -36,12 +36,12 @@ final class SrvPing extends DNS_PING implements Source {
     private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
     private static final int LOOKUPS_PER_ROUND = 8;
 
-    /// About this many members of a mesh ask in each turn.
+    /// About this many members of a mesh query DNS in each interval.
     private static final int READERS = 10;
 
     private record Service(String host, String port) {}
 
-    /// Invariant: the one to resolve next comes first.
+    /// Invariant: the service to resolve next comes first.
     private final SequencedMap<Service, List<Address>> services = new LinkedHashMap<>();
 
     private final List<InetSocketAddress> requested = new ArrayList<>();
@@ -81,7 +81,7 @@ final class SrvPing extends DNS_PING implements Source {
         return new Found(List.copyOf(requested), Optional.empty());
     }
 
-    /// The answer grows with the mesh, and one member that finds a stranger is enough.
+    /// The answer grows with the mesh, and it is enough if one member finds a new peer.
     @Override
     public int intervals() {
         return Math.max(1, view.size() / READERS);

@@ -1,4 +1,4 @@
-/// Carries gossip over JGroups: best-effort messages, and hints that peers are gone.
+/// Carries gossip over JGroups: best-effort messages, and hints that a peer has failed.
 @NullMarked
 package io.epmesh.gossip.jgroups;
 

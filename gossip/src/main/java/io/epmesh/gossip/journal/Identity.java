@@ -20,8 +20,9 @@ import java.util.random.RandomGenerator;
 public record Identity(PeerId peer, long incarnation, boolean persistent) {
     private static final String FILE = "identity";
 
-    /// Microseconds. Otherwise two copies of a directory that start at the same moment, or on
-    /// boards without a clock, could get the same incarnation and not notice each other.
+    /// A random addition to the incarnation. Without it, two copies of a directory that start at
+    /// the same moment, or on boards without a clock, could get the same incarnation and not notice
+    /// each other.
     private static final int JITTER_MICROS = 1 << 20;
 
     /// The file can be read, but holds no identity.
@@ -36,9 +37,8 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
     /// Loads the directory's identity with the next incarnation, or creates one.
     ///
     /// @param directory must exist and be writable
-    /// @param random for a new id
-    /// @param micros since 1970, so that a restored backup gets ahead of its original
-    /// @return the identity of this run
+    /// @param micros since 1970, so that a restored backup gets a higher incarnation than its
+    ///   original
     /// @throws IOException if the file cannot be read or written, or is not an identity
     public static Identity load(Path directory, RandomGenerator random, long micros)
             throws IOException {
@@ -49,12 +49,8 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
         return next;
     }
 
-    /// The identity of the run after `last`. A run after a copy of `last` gets another one.
-    ///
-    /// @param last empty for the first run
-    /// @param random for a new id
-    /// @param micros since 1970
-    /// @return must be on disk before it is used
+    /// The identity of the run after `last`, or of the first run. The caller must store it before
+    /// it is used. Two runs after copies of `last` get different incarnations.
     public static Identity next(Optional<Identity> last, RandomGenerator random, long micros) {
         PeerId peer =
                 last.map(Identity::peer)
@@ -64,13 +60,8 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
         return new Identity(peer, incarnation, true);
     }
 
-    /// Replaces an id that another peer uses too.
-    ///
-    /// @param directory as in [#load]
-    /// @param random for the new id
-    /// @param micros as in [#load]
-    /// @return the new identity, already on disk
-    /// @throws IOException if it cannot be written
+    /// Replaces an id that another peer uses too, and stores the new one. The parameters are those
+    /// of [#load].
     public static Identity renew(Path directory, RandomGenerator random, long micros)
             throws IOException {
         Identity fresh = new Identity(transientOne(random, micros).peer(), micros, true);
@@ -78,18 +69,13 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
         return fresh;
     }
 
-    /// {@return an identity for a run without a directory}
-    ///
-    /// @param random for the id
-    /// @param micros since 1970
+    /// An identity for a run without a data directory.
     public static Identity transientOne(RandomGenerator random, long micros) {
         return new Identity(new PeerId(random.nextLong(), random.nextLong()), micros, false);
     }
 
-    /// Reads the peer id in a directory.
+    /// Reads the peer id in a directory, which may be in use. Empty if there is none.
     ///
-    /// @param directory may be in use
-    /// @return the id; empty if there is none
     /// @throws IOException if the file cannot be read, or is not an identity
     public static Optional<PeerId> kept(Path directory) throws IOException {
         Path file = directory.resolve(FILE);

@@ -24,8 +24,9 @@ import java.util.zip.CRC32C;
 /// ```
 ///
 /// A crash can leave an incomplete record at the end, which is cut off when the file is opened. The
-/// length's own checksum tells a truncated record from a damaged one. Other damage is not caused by
-/// a crash: the file is set aside under another name, and the records before the damage are kept.
+/// length's own checksum distinguishes a truncated record from a damaged one. Other damage is not
+/// caused by a crash: the file is set aside under another name, and the records before the damage
+/// are kept.
 public final class Journal implements AutoCloseable {
     /// Maximum payload size in bytes.
     public static final int RECORD_BYTES = 64 << 20;
@@ -73,12 +74,9 @@ public final class Journal implements AutoCloseable {
     public record Opened(
             Journal journal, List<byte[]> records, long cutBytes, Optional<Path> setAside) {}
 
-    /// Opens `file`, or creates it.
+    /// Opens `file`, or creates it. Its directory must exist.
     ///
-    /// @param file its directory must exist
-    /// @return the journal and its records
     /// @throws NewerFormatException if the file was written by a newer version
-    /// @throws IOException if the file cannot be read or written
     public static Opened open(Path file) throws IOException {
         return open(file, UnaryOperator.identity());
     }
@@ -136,7 +134,7 @@ public final class Journal implements AutoCloseable {
 
     /// Makes everything appended so far durable.
     ///
-    /// @throws IOException if that is uncertain: [#rewrite] what matters
+    /// @throws IOException if the records may not be durable; the caller must then [#rewrite] them
     public void force() throws IOException {
         channel.force(false);
         if (renamed) {
@@ -147,7 +145,6 @@ public final class Journal implements AutoCloseable {
 
     /// Replaces all records with `payloads`, atomically and durably.
     ///
-    /// @param payloads the new records
     /// @throws IOException if that failed; the file has either the old records or the new ones
     public void rewrite(List<byte[]> payloads) throws IOException {
         FileChannel before = channel;
@@ -158,7 +155,7 @@ public final class Journal implements AutoCloseable {
         force();
     }
 
-    /// {@return the size of the file in bytes}
+    /// The size of the file in bytes.
     public long size() {
         return end;
     }
@@ -212,9 +209,6 @@ public final class Journal implements AutoCloseable {
     }
 
     /// Makes the rename of `file` durable.
-    ///
-    /// @param file was renamed just now
-    /// @throws IOException if the system refuses
     public static void forceDirectoryOf(Path file) throws IOException {
         Path directory =
                 requireNonNull(file.toAbsolutePath().getParent(), "a file has a directory");

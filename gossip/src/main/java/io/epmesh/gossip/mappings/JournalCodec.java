@@ -32,9 +32,6 @@ public final class JournalCodec {
     /// Applies a record. Writes after a gap are left out: the missing ones were lost with an
     /// unsynced tail, and a peer will send both again.
     ///
-    /// @param before the mappings so far
-    /// @param record a complete record
-    /// @return the mappings with the record
     /// @throws MalformedMessageException if this version cannot read the record
     public static Mappings replay(Mappings before, byte[] record) throws MalformedMessageException {
         try {

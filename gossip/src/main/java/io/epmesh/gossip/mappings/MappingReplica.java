@@ -52,7 +52,7 @@ public final class MappingReplica {
         return gap;
     }
 
-    /// Merges what another peer held. Returns whether any of it was news.
+    /// Merges another peer's state. Returns whether the mappings have changed.
     public boolean merge(List<WriterState> states) {
         long before = mappings.fingerprint();
         mappings = mappings.merge(states, changed);

@@ -36,7 +36,6 @@ import org.pcollections.PSet;
 /// Baquero, Balegas, Duarte; 2012), with a contiguous version vector, and the doomed set for
 /// removals that overtake their puts.
 public final class Mappings {
-    /// No mappings.
     public static final Mappings EMPTY =
             new Mappings(
                     HashTreePMap.<WriterId, Writer>empty(),
@@ -123,11 +122,11 @@ public final class Mappings {
         }
     }
 
-    /// What became of a write from another peer.
+    /// How another peer's write relates to the writes that are known here.
     enum Arrival {
         APPLIED,
         KNOWN,
-        /// Earlier writes of the same writer are missing: pull.
+        /// Earlier writes of the same writer are missing, so the caller must pull.
         GAP
     }
 
@@ -148,14 +147,13 @@ public final class Mappings {
         return bytes;
     }
 
-    /// Covers everything; equal on peers that hold the same.
+    /// Covers the whole state, so it is equal on peers that have converged.
     public long fingerprint() {
         return fingerprint;
     }
 
-    /// The number of known writes of each writer. There are no gaps, so it tells which ones.
-    ///
-    /// @return by writer; unmodifiable
+    /// The version vector: the number of known writes of each writer. There are no gaps, so the
+    /// number identifies these writes.
     public Map<WriterId, Long> counters() {
         Map<WriterId, Long> counters = new HashMap<>();
         writers.values().forEach(writer -> counters.put(writer.id(), writer.counter()));
@@ -250,7 +248,7 @@ public final class Mappings {
         return new Difference(Optional.empty(), missing, ahead);
     }
 
-    /// Everything, to rewrite the journal and for tests.
+    /// The state of all writers, for a rewrite of the journal.
     public List<WriterState> states() {
         return writers.values().stream().map(Writer::state).toList();
     }

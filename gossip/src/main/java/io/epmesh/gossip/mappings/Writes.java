@@ -40,13 +40,12 @@ public final class Writes {
         this.random = random;
     }
 
-    /// A write whose caller waits: all of its changes happen, in one batch, or none.
+    /// An atomic write: either all its changes happen, in one batch, or none.
     ///
-    /// @param ticket identifies it in its answer
+    /// @param ticket returned in the [Answer]
     /// @param wallMillis ms since 1970 on this peer's clock
     /// @param changes 1..[Limits#CHANGES]
     public record Request(long ticket, long wallMillis, List<MappingChange> changes) {
-        /// Copies the list and checks its length.
         public Request {
             changes = List.copyOf(changes);
             if (changes.isEmpty() || changes.size() > Limits.CHANGES) {
@@ -56,19 +55,14 @@ public final class Writes {
         }
     }
 
-    /// The answer to a write.
-    ///
-    /// @param ticket of its request
-    /// @param outcome of the write
     public record Answer(long ticket, WriteOutcome outcome) {}
 
     /// Writes that go to the disk together.
     ///
-    /// @param id identifies it in reports
+    /// @param id identifies the batch in [Writes#durable], [Writes#failed] and [Writes#refused]
     /// @param writes in the order of their counters
     /// @param tickets for each write, that of its request
     public record Batch(long id, List<MappingWrite> writes, List<Long> tickets) {
-        /// {@return the batch as a record of the journal}
         public Bytes record() {
             return Bytes.wrap(JournalCodec.writes(writes));
         }
@@ -85,7 +79,7 @@ public final class Writes {
         }
     }
 
-    /// The next batch to be made durable, unless one is on its way.
+    /// The next batch to be made durable, unless one is in flight.
     public Optional<Batch> stage(Mappings mappings) {
         if (inFlight.isPresent() || waiting.isEmpty()) {
             return Optional.empty();
@@ -112,10 +106,10 @@ public final class Writes {
                 }
             }
             if (writes.size() == before && removesAny(request, mappings)) {
-                waiting.addFirst(request); // this batch does its work, but may yet be refused
+                waiting.addFirst(request); // this batch removes the same, but may yet fail
                 break;
             }
-            if (writes.size() == before) { // nothing is there that it could remove
+            if (writes.size() == before) { // there is nothing to remove
                 answers.add(new Answer(request.ticket(), new WriteOutcome.Done()));
             }
         }
@@ -151,7 +145,7 @@ public final class Writes {
         answer(ended, new WriteOutcome.Refused(reason));
     }
 
-    /// Refuses the writes that are in no batch.
+    /// Refuses the writes that are not in a batch yet.
     public void refuseWaiting(String reason) {
         waiting.forEach(request -> refuse(request, reason));
         waiting.clear();

@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
 /// Finds differences between peers, and repairs them. Owned by the gossip thread.
 ///
 /// ```
-/// to each neighbour that is probed, and to a few when a pull has brought news:
+/// to each neighbour that is probed, and to a few when a pull has brought updates:
 ///   A → B  Summary              digests of both sections, an answer is wanted
 ///   B → A  Summary              the same
 ///   A → B  OwnersPull           where they differ: what A holds, in lines
@@ -47,26 +47,25 @@ import java.util.random.RandomGenerator;
 /// Mappings are compared the same way, by writer. This is push-pull anti-entropy, after Demers et
 /// al., "Epidemic algorithms for replicated database maintenance" (1987).
 final class AntiEntropy {
-    /// How soon to act when peers differ.
+    /// The delay before a pending sync or pull.
     static final long SOON_NANOS = 50_000_000L;
 
     /// The longest pause between two searches for unknown peers.
     private static final long SEEK_NANOS = 1_000_000_000L;
 
-    /// The first such pause. It grows with this peer's age while the peer is alone.
+    /// The first pause between searches. While this peer is alone, the pause grows with its uptime.
     private static final long FIRST_SEEK_NANOS = 50_000_000L;
 
     private static final int SEEK_AGE_DIVISOR = 16;
 
-    /// How many neighbours are asked at once when there is news.
+    /// How many peers get a digest request at once.
     private static final int SYNC_FANOUT = 3;
 
-    /// A question for all that differs has a line for each known peer. If there are more than this,
-    /// it is sent only for a difference that lasts, since in a large mesh some news is always under
-    /// way.
+    /// A full pull has a line for each known peer. With more peers than this, it is sent only for a
+    /// difference that persists, since in a large mesh some update is always in flight.
     private static final int LARGE_MESH = 1_000;
 
-    /// How long news may be under way in a large mesh. The end of a peer takes longest.
+    /// How long a broadcast may take in a large mesh. The death of a peer takes longest.
     private static final long DISSEMINATION_NANOS = 500_000_000L;
 
     private final PeerId self;
@@ -81,20 +80,20 @@ final class AntiEntropy {
     private final long startedAt;
     private long soughtAt;
 
-    /// Neighbours may lack news that this peer has.
+    /// Whether to compare digests with some neighbours at the next tick.
     private boolean syncScheduled;
 
-    /// When all that differs was last asked for, or first left to what is under way.
+    /// When the last full pull was sent or deferred.
     private long pulledAt;
 
-    /// Peers that differed, and by how much. They may be equal as soon as what is under way has
-    /// arrived.
+    /// Peers whose full pull was deferred, with the difference of the digests. Updates in flight
+    /// may remove that difference.
     private final Map<PeerId, Long> differing = new LinkedHashMap<>();
 
-    /// The peers of `differing` that were asked again after the pause.
+    /// The peers of `differing` whose digests were requested again after [#recheckNanos].
     private final Map<PeerId, Long> rechecked = new HashMap<>();
 
-    /// The peers that were asked for missing writes since `gapAt`. One answer closes all gaps.
+    /// The peers from which missing writes were pulled since `gapAt`. One answer closes all gaps.
     private final Set<PeerId> pulledForGap = new HashSet<>();
 
     private long gapAt;
@@ -158,7 +157,7 @@ final class AntiEntropy {
         pullAnnounced(now);
     }
 
-    /// Asks again for entries that were announced.
+    /// Repeats the pull of entries that were announced but have not arrived.
     private void pullAnnounced(long now) {
         List<Owner> wanted = new ArrayList<>();
         for (Owner owner : owners.behind()) {
@@ -184,7 +183,7 @@ final class AntiEntropy {
         if (!differing.isEmpty()) {
             return Math.max(1, pulledAt + recheckNanos() - now);
         }
-        // Among others, the search waits for their next question, to wake this peer only once.
+        // With other members, the search shares the tick of the next probe, to save a wake-up.
         return owners.members().isAlone()
                 ? Math.max(1, soughtAt + seekNanos(now) - now)
                 : Membership.PERIOD_NANOS;
@@ -194,7 +193,7 @@ final class AntiEntropy {
         return owners.all().size() > LARGE_MESH;
     }
 
-    /// How long after [#pulledAt] to compare again with those that differed.
+    /// How long after [#pulledAt] to compare digests again with the peers that differed.
     private long recheckNanos() {
         return isLarge() ? DISSEMINATION_NANOS : Owner.PULL_NANOS;
     }
@@ -205,8 +204,8 @@ final class AntiEntropy {
                 : SEEK_NANOS;
     }
 
-    /// Chooses whom to ask for an owner's entries. The owner may be the only one that has them, but
-    /// it may also be unreachable, or take a new connection.
+    /// Chooses the peer from which to pull an owner's entries. The owner may be the only one that
+    /// has them, but it may also be unreachable, or need a new connection.
     private PeerId chooseSource(PeerId owner) {
         List<PeerId> others = new ArrayList<>(membership.neighbours().all());
         others.remove(owner);
@@ -215,7 +214,7 @@ final class AntiEntropy {
                 : others.get(random.nextInt(others.size()));
     }
 
-    /// Compares state with some of these peers.
+    /// Requests the digests of a sample of these peers.
     private void requestDigests(Set<PeerId> peers, long now) {
         membership
                 .neighbours()
@@ -223,12 +222,13 @@ final class AntiEntropy {
                 .forEach(peer -> membership.greet(peer, now));
     }
 
-    /// Notes that neighbours may lack news that no flood brings them.
+    /// Schedules a comparison with neighbours, which may lack updates that no broadcast carries.
     void stir() {
         syncScheduled = true;
     }
 
-    /// Pulls what differs. A peer that wants an answer does so itself; in a [Survey] both do.
+    /// Pulls the sections whose digests differ. If the sender wants an answer, it pulls instead; in
+    /// a [Survey] both peers pull.
     void compare(PeerId sender, Summary theirs, long now) {
         if (theirs.answerWanted() && theirs.question().isEmpty()) {
             return;
@@ -243,7 +243,7 @@ final class AntiEntropy {
         }
     }
 
-    /// Asks for all that differs, now or when what is under way has arrived.
+    /// Sends a full pull, or defers it until updates in flight have arrived.
     private void pullAll(PeerId peer, long difference, boolean isSurvey, long now) {
         boolean hasWaited = now - pulledAt >= recheckNanos();
         Long before = rechecked.remove(peer);
@@ -257,12 +257,12 @@ final class AntiEntropy {
         }
     }
 
-    /// Asks an owner for its newest entries. This is repeated until they are here.
+    /// Pulls an owner's newest entries from that owner. [#tick] repeats the pull until they arrive.
     void pull(Owner owner, long now) {
         pull(owner, owner.id(), now);
     }
 
-    /// Asks a peer that holds newer entries of an owner for them.
+    /// Pulls an owner's entries from a peer that holds newer ones.
     void pull(Owner owner, PeerId holder, long now) {
         if (owner.mayPull(now)) {
             outbox.send(holder, new OwnersPull(false, false, List.of(lines.of(owner, now))));
@@ -371,8 +371,8 @@ final class AntiEntropy {
         }
     }
 
-    /// Whether `one` could change what `other` says of an owner: that it runs, is in doubt, or
-    /// gone. Two that both know it to be running need not agree on its last beat.
+    /// Whether `one` could change the membership state that `other` reports: alive, in doubt, or
+    /// suspect or dead. If both report the owner as alive, their beats may differ.
     private static boolean isFresher(OwnerLine one, OwnerLine other) {
         if (one.is(Mark.GONE) != other.is(Mark.GONE)) {
             return one.is(Mark.GONE) || one.beat().isAfter(other.beat());

@@ -4,10 +4,11 @@ import io.epmesh.gossip.entries.Owner;
 import io.epmesh.gossip.entries.Owners;
 import java.util.OptionalLong;
 
-/// Finds out when a peer that has started holds the state of another one. The first entries do not
-/// show that, because a state arrives in many messages. Owned by the gossip thread.
+/// Detects when a peer that has just started has received another peer's whole state. The first
+/// entries do not show that, because a state arrives in many messages. Owned by the gossip thread.
 final class CatchUp {
-    /// In a mesh that changes all the time, two digests may never be equal.
+    /// A timeout is needed, since two digests may never be equal in a mesh that changes all the
+    /// time.
     static final long LIMIT_NANOS = 5_000_000_000L;
 
     private final Owners owners;

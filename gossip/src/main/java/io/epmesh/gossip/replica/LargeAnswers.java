@@ -7,21 +7,21 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Remembers answers in many parts that are still on their way. A peer that repeats a request, and
-/// holds the same state as before, is still waiting. A further copy would only delay the answer and
-/// block the link, so it gets none for as long as a slow link takes. Owned by the gossip thread.
+/// Tracks multi-part answers that are still in flight. A peer that repeats a pull with the same
+/// state is still waiting for the first answer. A second copy would only delay it and block the
+/// link, so none is sent for as long as a slow link needs. Owned by the gossip thread.
 final class LargeAnswers {
-    /// For a link of 1 MiB/s. A slower one carries a few copies.
+    /// Assumes a link of 1 MiB/s. A slower link gets a few duplicates.
     private static final long NANOS_PER_BYTE = 1_000;
 
-    /// Limit for all of them together. Beyond it, peers must ask again later.
+    /// Limit for all answers in flight. Beyond it, peers must pull again later.
     static final long BYTES = Limits.MESSAGE_BYTES;
 
-    /// @param incarnation of the asker, since a restarted one has lost what it was sent
+    /// @param incarnation of the requester, since a restarted one has lost what it was sent
     /// @param owner of the entries; empty for the mappings
     private record Request(PeerId requester, long incarnation, Optional<PeerId> owner) {}
 
-    /// @param held what the asker already had
+    /// @param held what the requester already had
     private record Sent(Object held, long bytes, long until) {}
 
     private final Map<Request, Sent> sent = new HashMap<>();
@@ -29,7 +29,7 @@ final class LargeAnswers {
     /// Whether to answer; if so, the answer counts as sent.
     ///
     /// @param owner of the requested entries; empty for the mappings
-    /// @param held what the asker says it already has
+    /// @param held what the requester says it already has
     /// @param bytes approximate size of the answer
     boolean maySend(Header requester, Optional<PeerId> owner, Object held, long bytes, long now) {
         if (bytes <= Limits.PART_BYTES) {

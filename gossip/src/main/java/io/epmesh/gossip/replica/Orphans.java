@@ -21,10 +21,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.pcollections.PMap;
 
-/// What this peer decides about silent owners: verdicts on their entries, and forgetting them.
-/// Owned by the gossip thread.
+/// Issues verdicts on orphaned entries, and forgets dead owners. Owned by the gossip thread.
 ///
-/// @param announce sends news to all other peers
+/// @param announce broadcasts a message to all other peers
 record Orphans(Owners owners, Lines lines, Consumer<Message> announce, RandomGenerator random) {
     WriteOutcome forget(PeerId peer, long now) {
         Optional<Owner> known = owners.find(peer);
@@ -44,7 +43,8 @@ record Orphans(Owners owners, Lines lines, Consumer<Message> announce, RandomGen
         return new WriteOutcome.Done();
     }
 
-    /// Ends an incarnation whose entries are not here, so that other peers forget it too.
+    /// Marks an incarnation as left although its entries are unknown here, so that other peers
+    /// forget it too.
     WriteOutcome forget(PeerId peer, long incarnation, Bytes description, long now) {
         Beat beat = new Beat(incarnation, 0);
         if (owners.members().state(peer).isUp()

@@ -7,15 +7,14 @@ import io.epmesh.gossip.wire.Packet;
 import java.util.List;
 import java.util.Optional;
 
-/// What a [Replica] wants done after a step, in this order: append, send, publish, answer.
+/// The output of a step of a [Replica]. The caller handles it in this order: append, send, publish,
+/// answer.
 ///
 /// @param batch local writes, to be made durable and reported by [Replica#durable],
 ///   [Replica#refused] or [Replica#failed]
 /// @param taken journal records of other peers' changes; need no sync
-/// @param packets to be sent
-/// @param answers to requests
-/// @param publication if anything has changed
-/// @param foreignSelf another peer uses this peer's id: take a new one
+/// @param publication empty if nothing has changed
+/// @param foreignSelf another peer uses this peer's id, so this peer must take a new one
 public record Ready(
         Optional<Writes.Batch> batch,
         List<Bytes> taken,

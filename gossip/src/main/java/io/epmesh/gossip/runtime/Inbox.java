@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 ///
 /// ```
 /// full    messages are dropped and counted, and anti-entropy repairs the loss;
-///         requests are refused; reports of the disk wait
-/// closed  no queued event happens any more, and requests are refused
+///         requests are refused; the journal's reports wait for room
+/// closed  queued events are abandoned, and requests are refused
 /// ```
 final class Inbox {
     private static final Logger LOG = System.getLogger(Inbox.class.getName());
@@ -24,7 +24,7 @@ final class Inbox {
     /// Limit for messages, since a full queue of large ones would fill a peer's memory.
     static final long BYTES = 18 << 20;
 
-    /// Events that are taken at once, before their effects are carried out.
+    /// The replica's output is handled after at most this many events.
     private static final int MAX_EVENTS_PER_STEP = 1_000;
 
     static final String STOPPED = "this peer has stopped";
@@ -34,11 +34,10 @@ final class Inbox {
     private final AtomicLong dropped = new AtomicLong();
     private volatile boolean closed;
 
-    /// An event for the core.
     interface Event {
         void happen(Replica replica, long now);
 
-        /// The event will not happen.
+        /// Called instead of [#happen] if the queue is closed.
         default void abandon() {}
     }
 
@@ -55,7 +54,6 @@ final class Inbox {
         }
     }
 
-    /// A message that has arrived.
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Received(byte[] message, AtomicLong bytes) implements Event {
         @Override
@@ -79,7 +77,7 @@ final class Inbox {
         }
     }
 
-    /// Adds an event that will be repeated if it is lost.
+    /// Adds an event that may be dropped, because its source repeats it.
     void tell(Event event) {
         if (!queue.offer(event)) {
             drop();
@@ -93,7 +91,7 @@ final class Inbox {
         }
     }
 
-    /// Adds an event whose caller waits: it happens, or is refused with a reason.
+    /// Adds an event whose caller waits: it is either run or refused with a reason.
     void ask(Event event, Consumer<String> refuse) {
         if (closed) {
             refuse.accept(STOPPED);
@@ -138,7 +136,7 @@ final class Inbox {
         }
     }
 
-    /// No event happens from now on.
+    /// Abandons the queued events, and refuses new requests.
     void close() {
         closed = true;
         abandonQueued();

@@ -23,9 +23,9 @@ import java.util.function.LongSupplier;
 /// within half a second.
 ///
 /// If the disk cannot keep up with remote changes, or a write fails, further remote records are
-/// dropped and the gossip thread is asked for the whole state instead: a record after a missing one
-/// could claim to know a writer whose removals are lost. The whole state is also requested when the
-/// journal has grown. The thread owns the journal.
+/// dropped and a rewrite with the whole state is requested from the gossip thread instead: a record
+/// after a missing one could claim to know a writer whose removals are lost. A rewrite is also
+/// requested when the journal has grown. The thread owns the journal.
 final class JournalWriter {
     private static final Logger LOG = System.getLogger(JournalWriter.class.getName());
     private static final int QUEUE = 1_024;
@@ -69,18 +69,18 @@ final class JournalWriter {
     private final Pulse pulse = new Pulse();
     private final Stopwatch syncs = new Stopwatch();
 
-    /// Whether to write the whole state. Set by either thread, cleared by the gossip thread.
+    /// Whether a rewrite is needed. Set by either thread, cleared by the gossip thread.
     private volatile boolean wantsWhole;
 
     /// Set by the journal's thread after a failure, to pause before the next attempt.
     private volatile long rewriteNotBefore;
 
-    /// A remote record was dropped, and the whole state that replaces it is not queued yet. Owned
-    /// by the gossip thread.
+    /// A remote record was dropped, and the rewrite that replaces it is not queued yet. Owned by
+    /// the gossip thread.
     private boolean dropping;
 
-    /// A record was not written, nor the whole state since then. Owned by the journal's thread,
-    /// like all fields below.
+    /// A write has failed, and no rewrite has succeeded since. Owned by the journal's thread, like
+    /// all fields below.
     private boolean recordMissing;
 
     /// A sync has failed, so appended records may never reach the disk, even if later syncs
@@ -109,7 +109,6 @@ final class JournalWriter {
         return thread;
     }
 
-    /// How long syncs took.
     Stopwatch syncs() {
         return syncs;
     }
@@ -133,7 +132,7 @@ final class JournalWriter {
         }
     }
 
-    /// Whether to queue the whole state now. After a failure, this waits some seconds.
+    /// Whether to queue a rewrite now. After a failure, this is false for [#RETRY_NANOS].
     boolean wantsWhole() {
         return wantsWhole && nanoTime.getAsLong() - rewriteNotBefore >= 0;
     }

@@ -7,12 +7,10 @@ final class Pulse {
     /// Rises with each task (odd) and each wait (even).
     private final AtomicLong counter = new AtomicLong();
 
-    /// The thread begins a task.
     void working() {
         counter.set((counter.get() + 1) | 1);
     }
 
-    /// The thread has nothing to do and waits.
     void waiting() {
         if (counter.get() % 2 != 0) {
             counter.incrementAndGet();

@@ -17,7 +17,6 @@ final class Traffic {
         return adders;
     }
 
-    /// Counts an encoded message.
     void count(byte[] message) {
         int type = MessageCodec.typeIn(message);
         messages[type].increment();

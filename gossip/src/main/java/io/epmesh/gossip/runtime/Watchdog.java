@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 final class Watchdog {
     private static final Logger LOG = System.getLogger(Watchdog.class.getName());
 
-    /// On a busy disk a sync takes tens of milliseconds, or a second or two.
+    /// Well above a sync on a busy disk, which takes tens of milliseconds, or a second or two.
     static final int STALL_SECONDS = 5;
 
     private static final int FRAMES = 20;
@@ -50,7 +50,6 @@ final class Watchdog {
         stopped.countDown();
     }
 
-    /// How often a thread has stalled.
     long stallCount() {
         return stalls.get();
     }

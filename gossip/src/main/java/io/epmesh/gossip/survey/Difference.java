@@ -4,8 +4,7 @@ import io.epmesh.gossip.PeerId;
 import java.util.Optional;
 
 /// A difference between another peer's state and this one's. If both numbers are 0, the entries are
-/// equal but judged differently: only one of the peers hears the owner, or their findings about its
-/// entries differ.
+/// equal, but only one of the peers counts the owner as living, or their verdicts differ.
 ///
 /// @param owner of the entries; empty for mappings and cuts
 /// @param missing changes that the other peer does not have

@@ -8,10 +8,9 @@ import java.util.Optional;
 /// The state of a peer, as it reported it.
 ///
 /// @param digest of its replicated state
-/// @param told its condition; empty if it sent none, like peers of version 0.1
+/// @param told its vitals and timing; empty if it sent none, like peers of version 0.1
 /// @param differences between its state and this peer's, as far as it reported them
 public record Standing(Digest digest, Optional<Told> told, List<Difference> differences) {
-    /// Copies the list.
     public Standing {
         differences = List.copyOf(differences);
     }
@@ -19,7 +18,7 @@ public record Standing(Digest digest, Optional<Told> told, List<Difference> diff
     /// What a peer reported about itself.
     ///
     /// @param vitals its uptime, memory and clock
-    /// @param roundTrip from question to answer, including the queues of both peers
+    /// @param roundTrip from request to answer, including the queues of both peers
     /// @param clockAhead how far its wall clock was ahead of this peer's in the middle of the round
     ///   trip, negative if behind; the error is at most half the round trip plus 1 ms
     public record Told(Vitals vitals, Duration roundTrip, Duration clockAhead) {}

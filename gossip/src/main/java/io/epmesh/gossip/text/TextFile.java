@@ -26,16 +26,11 @@ public final class TextFile {
     /// @param file must fit into memory
     /// @return its text in [#plain] characters
     /// @throws NotTextException if it is neither; the message says what to do
-    /// @throws IOException if it cannot be read
     public static String read(Path file) throws IOException {
         return text(Files.readAllBytes(file));
     }
 
     /// Decodes the content of a file, as [#read] does.
-    ///
-    /// @param bytes the whole content
-    /// @return its text in [#plain] characters
-    /// @throws NotTextException if it is not text; the message says what to do
     public static String text(byte[] bytes) throws NotTextException {
         Charset charset = UTF_8;
         if (bytes.length >= 2 && bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe) {
@@ -51,11 +46,8 @@ public final class TextFile {
         return text;
     }
 
-    /// Removes invisible characters, and replaces those that look like a space.
-    ///
-    /// @param text any text
-    /// @return the text with spaces for no-break spaces, and without byte order marks and other
-    ///   zero-width characters
+    /// Replaces no-break spaces with spaces, and removes byte order marks and other zero-width
+    /// characters.
     public static String plain(String text) {
         return text.replaceAll(NO_BREAK_SPACES, " ").replaceAll(WITHOUT_WIDTH, "");
     }

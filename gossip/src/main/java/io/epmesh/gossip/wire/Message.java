@@ -23,7 +23,7 @@ public sealed interface Message {
     /// @param version of the sender's newest entries
     /// @param speaks the sender's protocol version
     record Header(PeerId sender, Beat beat, long version, int speaks) {
-        /// The header of a peer that speaks this version.
+        /// A header with the current protocol version.
         public Header(PeerId sender, Beat beat, long version) {
             this(sender, beat, version, MessageCodec.VERSION);
         }
@@ -36,7 +36,8 @@ public sealed interface Message {
     /// Only the header.
     record Alive() implements Message {}
 
-    /// Asks `target`, or a peer that may reach it, for a later beat of `target` than `known`.
+    /// Requests a later beat of `target` than `known`. If the receiver is another peer, this is an
+    /// indirect probe.
     record Ping(PeerId target, Beat known) implements Message {}
 
     /// What the sender knows about other peers.
@@ -46,7 +47,7 @@ public sealed interface Message {
     ///
     /// @param answerWanted whether the receiver must answer with its own
     /// @param digest by section; the receiver ignores sections that it does not know
-    /// @param question returned with the answer; only the asker knows its meaning
+    /// @param question a survey's token, opaque to the receiver and returned with the answer
     /// @param vitals the sender's vitals; only in answers
     /// @param probe absent in surveys, and from earlier versions
     record Summary(
@@ -78,9 +79,9 @@ public sealed interface Message {
 
     /// What membership adds to a [Summary].
     ///
-    /// @param number returned with the answer; only the asker knows its meaning
+    /// @param number opaque to the receiver, and returned with the answer
     /// @param relies the sender wants the receiver as a neighbour, whatever the rings say
-    /// @param seeks the question went to an address, not to a member; returned with the answer
+    /// @param seeks the probe went to an address, not to a member; returned with the answer
     record Probe(long number, boolean relies, boolean seeks) {}
 
     /// A survey's question, broadcast for the members that its origin does not reach.
@@ -89,10 +90,11 @@ public sealed interface Message {
     /// An answer on its way back along the path of its [Poll].
     record PollAnswer(PeerId origin, PeerId member, Summary summary) implements Message {}
 
-    /// Asks for what is newer than `lines`.
+    /// Requests the entries and verdicts that are newer than `lines`.
     ///
-    /// @param all `lines` has all that the sender knows, so owners missing in it are news too
-    /// @param mayAskBack the receiver may in turn ask for what is newer in `lines`
+    /// @param all `lines` lists every owner that the sender knows, so unlisted owners are requested
+    ///   too
+    /// @param mayAskBack the receiver may in turn pull what is newer in `lines`
     record OwnersPull(boolean all, boolean mayAskBack, List<OwnerLine> lines) implements Message {}
 
     /// Changes of the sender's own entries, from the version `base` to `version`.
@@ -112,7 +114,7 @@ public sealed interface Message {
         }
     }
 
-    /// All that the sender knows of one owner.
+    /// The sender's full state of one owner.
     ///
     /// @param description sent only for an owner that left; empty from peers that keep none
     record OwnerState(OwnerLine line, Map<Key, Bytes> entries, Verdict verdict, Bytes description)
@@ -128,15 +130,15 @@ public sealed interface Message {
     /// Writes of mappings. Those of one writer are in the order of their counters.
     record MappingWrites(List<MappingWrite> writes) implements Message {}
 
-    /// Asks for every writer whose state differs at the receiver.
+    /// Requests every writer whose state differs at the receiver.
     ///
     /// @param mayAskBack as in [OwnersPull]
     record MappingsPull(boolean mayAskBack, List<WriterLine> lines) implements Message {}
 
-    /// All that the sender holds of some writers, at one moment.
+    /// The sender's full state of some writers, at one moment.
     ///
-    /// @param asker the incarnation that asked. Writers that were equal then are left out, so a
-    ///   later incarnation, which may have lost some of them, ignores the message
+    /// @param asker the incarnation that sent the pull. Writers that were equal then are left out,
+    ///   so a later incarnation, which may have lost some of them, ignores the message
     record MappingsState(long asker, List<WriterState> writers) implements Message {}
 
     /// A slice of a message too large to be sent in one piece.
@@ -162,7 +164,7 @@ public sealed interface Message {
     /// @param marks what else the sender knows
     /// @param beat the newest one that the sender has heard of
     /// @param version of the entries that the owner announced with that beat
-    /// @param ageMillis since it was last known to be running, capped at 32 bits
+    /// @param ageMillis since the owner was last known to be running, capped at 32 bits
     /// @param verdict that the sender holds, without its findings
     record OwnerLine(
             PeerId owner,
@@ -202,13 +204,13 @@ public sealed interface Message {
     enum Mark {
         /// The sender holds no entries of that stamp, since there are too many.
         QUARANTINED(1),
-        /// It is suspect or dead as of that beat. Only a later beat refutes that.
+        /// The owner is suspect or dead as of that beat. Only a later beat refutes that.
         GONE(2),
-        /// The sender is not sure whether it is running.
+        /// The sender is not sure whether the owner is running.
         DOUBTED(4),
-        /// It speaks version 1 of this protocol.
+        /// The owner speaks version 1 of this protocol.
         OLD(8),
-        /// It is gone, and its host refused connections: most likely the process has ended.
+        /// Only with [#GONE]: its host refused connections, so most likely the process has ended.
         REFUSED(16);
 
         final int bit;

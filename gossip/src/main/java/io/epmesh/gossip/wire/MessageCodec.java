@@ -109,7 +109,6 @@ public final class MessageCodec {
 
     private MessageCodec() {}
 
-    /// A message with its header.
     public record Envelope(Header header, Message message) {}
 
     /// The type of an encoded message; 0 if unknown.
@@ -239,7 +238,7 @@ public final class MessageCodec {
         };
     }
 
-    /// A message within another. Only a bundle may hold one that holds a third.
+    /// Decodes a message within another. Only a bundle may nest two levels deep.
     private static Message nested(int outer, int type, WireReader in)
             throws MalformedMessageException {
         if (type == PART || type == BUNDLE || type == outer) {
@@ -334,7 +333,7 @@ public final class MessageCodec {
         out.i64(verdict.round()).peer(verdict.verifier());
     }
 
-    /// Without its findings, which follow later.
+    /// Reads a verdict without its findings, which follow later.
     private static Verdict verdict(WireReader in) throws MalformedMessageException {
         return new Verdict(
                 beat(in), in.count64("verdict round"), in.peer(), Verdict.NONE.findings());
@@ -421,7 +420,7 @@ public final class MessageCodec {
         };
     }
 
-    /// An unknown finding of a newer version only means that something answers.
+    /// A newer version's unknown finding reads as [Finding#ACCEPTS], which withdraws nothing.
     private static Finding finding(int code) {
         return code == 1 ? Finding.PROVEN : code == 3 ? Finding.GONE : Finding.ACCEPTS;
     }

@@ -35,7 +35,8 @@ public final class Outbox {
         pending.computeIfAbsent(to, _ -> new ArrayList<>()).add(message);
     }
 
-    /// Sends to the run that wrote a header. A clone with the same id may be running too.
+    /// Sends to the incarnation that wrote a header, since a clone with the same id may be running
+    /// too.
     public void reply(Header to, Message message) {
         replies.put(to, message);
     }
@@ -67,7 +68,7 @@ public final class Outbox {
         return packets;
     }
 
-    /// Puts as many messages as fit into one, in their order.
+    /// Packs the messages into as few bundles as possible, in their order.
     private void bundle(
             List<Message> messages,
             Header from,

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// all. Owned by the gossip thread.
 public final class Parts {
     /// How long to wait for the next part of a message. Then the message is dropped, and peers that
-    /// need it ask again.
+    /// need it pull again.
     static final long TIMEOUT_NANOS = 5_000_000_000L;
 
-    /// Invariant: the one that has waited longest for a part comes first.
+    /// Invariant: the stream that has waited longest for a part comes first.
     private final Map<Stream, Reassembly> streams = new LinkedHashMap<>(16, 0.75f, true);
 
     private long nextStream = 1;
@@ -35,7 +35,6 @@ public final class Parts {
 
         final @Nullable Bytes[] slices;
 
-        /// When the latest part arrived.
         long lastPartAt;
 
         int missing;
@@ -53,7 +52,6 @@ public final class Parts {
         }
     }
 
-    /// Splits an encoded message.
     List<Part> split(byte[] message) {
         int size = Limits.PART_BYTES;
         int count = (message.length + size - 1) / size;

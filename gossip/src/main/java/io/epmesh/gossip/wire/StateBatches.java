@@ -5,11 +5,12 @@ import io.epmesh.gossip.wire.Message.WriterState;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Splits the state of the mappings if it is too large for one message or record, which takes
-/// islands that were filled separately. It splits between writers, whose states are independent. A
-/// single writer always fits, since no local write is accepted beyond `Limits.MAPPINGS_BYTES`.
+/// Splits the state of the mappings if it is too large for one message or record. That happens only
+/// after partitions that were filled separately have merged. It splits between writers, whose
+/// states are independent. A single writer always fits, since no local write is accepted beyond
+/// `Limits.MAPPINGS_BYTES`.
 public final class StateBatches {
-    /// Half of a message, and of a record.
+    /// Below the limits of a message and of a journal record.
     static final long BATCH_BYTES = 32 << 20;
 
     private StateBatches() {}

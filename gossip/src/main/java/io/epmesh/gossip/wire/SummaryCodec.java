@@ -69,7 +69,7 @@ final class SummaryCodec {
                         .map(it -> new Probe(it, (flags & RELIES) != 0, (flags & SEEKS) != 0)));
     }
 
-    /// A later version may leave some of them out. Then none of them counts.
+    /// A later version may omit some of these sections. The vitals are then ignored.
     private static Optional<Vitals> vitals(Map<Integer, Long> sections) {
         Long uptime = sections.get(SECTION_UPTIME);
         Long resident = sections.get(SECTION_RESIDENT);
