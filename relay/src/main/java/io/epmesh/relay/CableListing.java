@@ -7,7 +7,6 @@ import java.util.List;
 /// @param cables oldest first; as many as a listing can hold
 /// @param total how many the relay has
 public record CableListing(List<CableView> cables, int total) {
-    /// Copies the list.
     public CableListing {
         cables = List.copyOf(cables);
     }

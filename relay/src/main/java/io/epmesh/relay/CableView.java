@@ -7,8 +7,6 @@ import java.time.Duration;
 /// @param id unique in one relay, never reused
 /// @param source name of the node that opened it
 /// @param target name of the node at the other end
-/// @param state of the connection
-/// @param treatment of its data
 /// @param age since its connection was accepted
 /// @param bytesToTarget forwarded so far
 /// @param bytesToSource forwarded so far
@@ -21,7 +19,6 @@ public record CableView(
         Duration age,
         long bytesToTarget,
         long bytesToSource) {
-    /// The state of a cable.
     public enum State {
         /// The target is not connected: it is being dialled, or the direction to it is stalled.
         WAITING,

@@ -20,9 +20,8 @@ final class Cables {
         this.limit = limit;
     }
 
-    /// Counts a connection that may become a cable, or resets it if there are too many.
-    ///
-    /// @return whether it was admitted
+    /// Counts a connection that may become a cable, or resets it if there are too many. Returns
+    /// whether it was admitted.
     boolean admit(Channel source) {
         if (Math.max(sources, cables.size()) >= limit) {
             Cable.abort(source);

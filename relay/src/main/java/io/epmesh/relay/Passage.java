@@ -14,9 +14,6 @@ public sealed interface Passage {
     record Delayed(Duration latency, Duration jitter) implements Passage {
         private static final Duration LONGEST = Duration.ofSeconds(60);
 
-        /// Checks the ranges.
-        ///
-        /// @throws IllegalArgumentException if a duration is out of range
         public Delayed {
             check("latency", latency);
             check("jitter", jitter);

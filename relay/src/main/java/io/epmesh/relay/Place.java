@@ -7,11 +7,9 @@ import java.util.List;
 public sealed interface Place {
     /// This relay dials the target.
     ///
-    /// @param addresses resolved; where the node's distribution port may be, tried in this order
+    /// @param addresses resolved, at least one; where the node's distribution port may be, tried in
+    ///   this order
     record Near(List<InetSocketAddress> addresses) implements Place {
-        /// Copies the list.
-        ///
-        /// @throws IllegalArgumentException if it is empty
         public Near {
             addresses = List.copyOf(addresses);
             if (addresses.isEmpty()) {

@@ -8,8 +8,6 @@ public interface Policy {
     ///
     /// @param source name of the node that opened the connection, from its route or handshake
     /// @param target name of the node at the other end
-    /// @param span how much of the connection this relay carries
-    /// @return the treatment
     Treatment between(String source, String target, Span span);
 
     /// How much of a connection between two nodes one relay carries.

@@ -8,7 +8,6 @@ public record PortRange(int first, int last) {
     /// Any free port.
     public static final PortRange ANY = new PortRange(0, 0);
 
-    /// Checks the range.
     public PortRange {
         if (first < 0 || last < first || last > 0xffff || (first == 0 && last > 0)) {
             throw new IllegalArgumentException(

@@ -40,13 +40,11 @@ public final class Relay implements AutoCloseable {
                         .scheduleAtFixedRate(listeners::sweep, sweep, sweep, TimeUnit.NANOSECONDS);
     }
 
-    /// Starts a relay. Its cables are open until [#govern] is called.
+    /// Starts a relay and opens its tunnel port. Its cables are open until [#govern] is called.
     ///
     /// @param tunnelSettings how relays reach each other; if empty, this one has no tunnel port and
     ///   calls others in clear text
-    /// @param limits of connections and times
     /// @param sources finds the node that opened a connection if its first message does not name it
-    /// @return the relay; its tunnel port is open
     /// @throws IOException if the tunnel port cannot be opened, with the address and the reason
     public static Relay start(
             Optional<TunnelSettings> tunnelSettings, RelayLimits limits, SourceFinder sources)
@@ -97,9 +95,7 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    /// Where other relays reach this one.
-    ///
-    /// @return address and port of the tunnel; empty if there is none
+    /// Where other relays reach this one; empty if there is no tunnel port.
     public Optional<InetSocketAddress> tunnelAddress() {
         return tunnel.map(TunnelListener::address);
     }
@@ -116,7 +112,6 @@ public final class Relay implements AutoCloseable {
 
     /// Opens a listener for a route, or keeps it open for longer.
     ///
-    /// @param route the way to the target
     /// @return where to connect, within [RelayLimits#listenerIdle] of the last call
     public CompletionStage<OpenResult> open(Route route) {
         CompletableFuture<OpenResult> result = new CompletableFuture<>();
@@ -143,9 +138,7 @@ public final class Relay implements AutoCloseable {
         return done;
     }
 
-    /// Lists the cables.
-    ///
-    /// @return oldest first; none if the relay is closed
+    /// Lists the cables, oldest first; none if the relay is closed.
     public CompletionStage<List<CableView>> cables() {
         CompletableFuture<List<CableView>> views = new CompletableFuture<>();
         loop.run(() -> views.complete(cables.views()), () -> views.complete(List.of()));

@@ -6,8 +6,7 @@ import java.util.Optional;
 /// A way from a listener to a node. Immutable; equal routes share a listener.
 ///
 /// @param listenOn address of the listener
-/// @param target name of the node to reach, at most 1,500 bytes of UTF-8
-/// @param place where the target is
+/// @param target name of the node to reach, 1 to 1,500 bytes of UTF-8
 /// @param source name of the node that will connect; if empty, the handshake tells it
 /// @param fallback name of the source if it cannot be found out
 /// @param ports the listener takes one of these that is free
@@ -18,9 +17,6 @@ public record Route(
         Optional<String> source,
         String fallback,
         PortRange ports) {
-    /// Checks the length of the names.
-    ///
-    /// @throws IllegalArgumentException if a name is empty or too long
     public Route {
         TunnelCodec.checkName("target", target);
         source.ifPresent(name -> TunnelCodec.checkName("source", name));

@@ -6,9 +6,6 @@ import java.util.Optional;
 /// so it must return at once.
 @FunctionalInterface
 public interface Targets {
-    /// Looks up a node of this host.
-    ///
-    /// @param target its name, as in the other relay's route
-    /// @return where it is; empty if this host has no such node
+    /// Looks up a node by its name in the other relay's route. Empty if this host has no such node.
     Optional<Place.Near> find(String target);
 }

@@ -11,7 +11,7 @@ import java.util.List;
 final class TunnelCall extends ByteToMessageDecoder {
     /// Receives the outcome.
     interface Caller {
-        /// {@return the reader of the answer, from its first byte on}
+        /// The reader of the answer, from its first byte on.
         ChannelHandler answered();
 
         /// The other relay speaks only other versions. The connection is closed.

@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 ///
 /// @param listenOn address of the tunnel port, port 0..65535; 0 takes a free one
 /// @param tls for new connections; clear text if empty
-/// @param targets finds this host's nodes
 public record TunnelSettings(
         InetSocketAddress listenOn, Supplier<Optional<Tls>> tls, Targets targets) {
     /// TLS with mutual authentication.
