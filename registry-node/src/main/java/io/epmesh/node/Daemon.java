@@ -184,8 +184,7 @@ public final class Daemon {
                         replication::running,
                         new Convergence(
                                 replication::table,
-                                replication::running,
-                                task -> later(task, Convergence.AGAIN_MILLIS),
+                                reach -> replication.running().standings(reach),
                                 network::joinProblems),
                         new ReplicatedMesh.ThisPeer(
                                 task -> Thread.ofVirtual().name("resolve").start(task),

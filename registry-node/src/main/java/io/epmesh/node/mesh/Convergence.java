@@ -2,7 +2,6 @@ package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinProblem;
-import io.epmesh.gossip.runtime.Gossip;
 import io.epmesh.gossip.survey.Difference;
 import io.epmesh.gossip.survey.Reach;
 import io.epmesh.gossip.survey.Standing;
@@ -15,23 +14,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/// Whether all peers have the same data, and how long they did not. Once a caller finds a
-/// difference, this checks every [#AGAIN_MILLIS] until the peers agree, to time the end, but not
-/// for longer than [#LOOKING_NANOS] after the last call. Thread-safe.
+/// Finds out whether all peers have the same data, and for how long they did not. Each call is one
+/// survey, and nothing is sent between calls. Thread-safe.
 public final class Convergence {
-    /// The time between two checks.
-    public static final long AGAIN_MILLIS = 400;
-
-    private static final long LOOKING_NANOS = 60_000_000_000L;
-
     /// The most lags reported for one peer, so that an answer for hundreds of peers fits into a
     /// frame.
     private static final int LAGS = 20;
@@ -40,67 +33,48 @@ public final class Convergence {
     private static final Executor READER = Thread.ofVirtual().name("agreement")::start;
 
     private final Supplier<NameTable> table;
-    private final Supplier<Gossip> gossip;
-    private final Executor again;
+    private final Surveys surveys;
     private final Supplier<List<JoinProblem>> joinProblems;
     private final AtomicReference<DivergenceTimes> divergence =
             new AtomicReference<>(DivergenceTimes.NONE);
-    private final AtomicBoolean looking = new AtomicBoolean();
-    private volatile long askedAt;
 
-    /// @param again runs a task in [#AGAIN_MILLIS], or not at all if this peer is stopping
+    /// Starts a survey of the running gossip.
+    public interface Surveys {
+        CompletionStage<Map<PeerId, Optional<Standing>>> start(Reach reach);
+    }
+
     public Convergence(
-            Supplier<NameTable> table,
-            Supplier<Gossip> gossip,
-            Executor again,
-            Supplier<List<JoinProblem>> joinProblems) {
+            Supplier<NameTable> table, Surveys surveys, Supplier<List<JoinProblem>> joinProblems) {
         this.table = table;
-        this.gossip = gossip;
-        this.again = again;
+        this.surveys = surveys;
         this.joinProblems = joinProblems;
     }
 
-    /// Asks all peers. The answer takes up to 3 s, half of that to wait for a survey under way.
+    /// Asks all peers, which takes up to 1.5 s.
     CompletionStage<Status> ask() {
-        askedAt = System.nanoTime();
-        return look().thenApply(status -> status.with(joinProblems.get()));
+        return surveys.start(Reach.MESH)
+                .thenApplyAsync(standings -> status(standings).with(joinProblems.get()), READER);
     }
 
-    /// Asks this peer's neighbours. That they agree says too little to time anything.
+    /// Asks this peer's neighbours. Their agreement is not that of the mesh, so no spell is timed.
     CompletionStage<Status> askNearby() {
-        return gossip.get()
-                .standings(Reach.NEIGHBOURS)
-                .thenApplyAsync(standings -> status(standings, _ -> divergence.get()), READER);
+        return surveys.start(Reach.NEIGHBOURS)
+                .thenApplyAsync(standings -> status(standings, (_, _) -> divergence.get()), READER);
     }
 
-    private CompletionStage<Status> look() {
-        return gossip.get().standings(Reach.MESH).thenApplyAsync(this::seen, READER);
-    }
-
-    private Status seen(Map<PeerId, Optional<Standing>> standings) {
-        Status status = status(standings);
-        if (!status.converged()
-                && System.nanoTime() - askedAt < LOOKING_NANOS
-                && looking.compareAndSet(false, true)) {
-            again.execute(() -> {
-                looking.set(false);
-                var _ = look();
-            });
-        }
-        return status;
-    }
-
-    /// What the answers say; counts how long peers differ.
+    /// Groups the answers of all peers, and records the check.
     Status status(Map<PeerId, Optional<Standing>> standings) {
         return status(
                 standings,
-                converged ->
-                        divergence.updateAndGet(it -> it.looked(converged, System.nanoTime())));
+                (agree, digests) ->
+                        divergence.updateAndGet(
+                                it -> it.checked(agree, digests, System.nanoTime())));
     }
 
-    /// @param times how long peers have differed, given whether they agree now
+    /// @param times how long peers have differed, given whether they agree now, and their digests
     private Status status(
-            Map<PeerId, Optional<Standing>> standings, Function<Boolean, DivergenceTimes> times) {
+            Map<PeerId, Optional<Standing>> standings,
+            BiFunction<Boolean, Set<String>, DivergenceTimes> times) {
         NameTable now = table.get();
         String self = now.snapshot().self().toString();
         Map<String, List<PeerRef>> groups = new TreeMap<>();
@@ -120,7 +94,12 @@ public final class Convergence {
         });
         grouped.sort(Comparator.comparing(group -> !isIn(group, self)));
         boolean converged = groups.size() == 1 && silent.isEmpty();
-        return new Status(self, converged, grouped, silent, times.apply(converged).summary());
+        return new Status(
+                self,
+                converged,
+                grouped,
+                silent,
+                times.apply(converged, groups.keySet()).summary());
     }
 
     private static PeerRef ref(NameTable table, PeerId peer, Standing standing) {

@@ -4,25 +4,33 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// How long the peers' data has differed. A spell begins with the first check that finds a
-/// difference and ends with the first that finds none. Immutable.
+/// difference and ends with the first that finds none. Checks happen only on request, so there may
+/// be long gaps between them. Immutable.
 ///
 /// @param begunAt when the current spell began; empty: the last check found no difference
-/// @param lookedAt when the last check was, whatever it found
+/// @param checkedAt when the last check was
+/// @param digests what it found
 /// @param past lengths of the newest [#KEPT] spells, oldest first
-public record DivergenceTimes(Optional<Long> begunAt, long lookedAt, List<Duration> past) {
-    /// No spells yet.
-    public static final DivergenceTimes NONE = new DivergenceTimes(Optional.empty(), 0, List.of());
+public record DivergenceTimes(
+        Optional<Long> begunAt, long checkedAt, Set<String> digests, List<Duration> past) {
+    public static final DivergenceTimes NONE =
+            new DivergenceTimes(Optional.empty(), 0, Set.of(), List.of());
 
-    /// How many spells are remembered.
-    static final int KEPT = 100;
+    private static final int KEPT = 100;
 
-    /// If two checks are further apart, the end of a spell between them is unknown.
-    private static final long PAUSE_NANOS = 2_000_000_000L;
+    /// If two checks are further apart, a spell may have ended at any time between them. A
+    /// dashboard checks every 3 s, and a survey takes up to 1.5 s.
+    private static final long GAP_NANOS = 5_000_000_000L;
 
-    /// Copies the list.
+    /// A spell continues across a gap of up to this length if both checks find the same differing
+    /// digests.
+    private static final long STUCK_GAP_NANOS = 60_000_000_000L;
+
     public DivergenceTimes {
+        digests = Set.copyOf(digests);
         past = List.copyOf(past);
     }
 
@@ -37,7 +45,6 @@ public record DivergenceTimes(Optional<Long> begunAt, long lookedAt, List<Durati
             int count,
             Optional<Duration> last,
             Optional<Duration> p99) {
-        /// Without any spells.
         public static final Summary NONE =
                 new Summary(Optional.empty(), 0, Optional.empty(), Optional.empty());
     }
@@ -45,28 +52,28 @@ public record DivergenceTimes(Optional<Long> begunAt, long lookedAt, List<Durati
     /// {@return the times after one more check}
     ///
     /// @param agree whether all peers answered, and with the same digest
+    /// @param found the digests of those that answered
     /// @param nanos when, on the monotonic clock
-    public DivergenceTimes looked(boolean agree, long nanos) {
+    DivergenceTimes checked(boolean agree, Set<String> found, long nanos) {
+        long longestGap = found.size() > 1 && found.equals(digests) ? STUCK_GAP_NANOS : GAP_NANOS;
+        Optional<Long> begun = begunAt.filter(_ -> nanos - checkedAt <= longestGap);
         if (!agree) {
-            return new DivergenceTimes(Optional.of(begunAt.orElse(nanos)), nanos, past);
+            return new DivergenceTimes(Optional.of(begun.orElse(nanos)), nanos, found, past);
         }
-        if (begunAt.isEmpty() || nanos - lookedAt > PAUSE_NANOS) {
-            return new DivergenceTimes(Optional.empty(), nanos, past);
-        }
-        List<Duration> more = new ArrayList<>(past);
-        more.add(Duration.ofNanos(nanos - begunAt.get()));
+        List<Duration> all = new ArrayList<>(past);
+        begun.ifPresent(at -> all.add(Duration.ofNanos(nanos - at)));
         return new DivergenceTimes(
                 Optional.empty(),
                 nanos,
-                more.subList(Math.max(0, more.size() - KEPT), more.size()));
+                found,
+                all.subList(Math.max(0, all.size() - KEPT), all.size()));
     }
 
-    /// {@return a summary}
     public Summary summary() {
         int count = past.size();
         List<Duration> sorted = past.stream().sorted().toList();
         return new Summary(
-                begunAt.map(begun -> Duration.ofNanos(lookedAt - begun)),
+                begunAt.map(begun -> Duration.ofNanos(checkedAt - begun)),
                 count,
                 count == 0 ? Optional.empty() : Optional.of(past.getLast()),
                 count == 0

@@ -3,38 +3,58 @@ package io.epmesh.node.mesh;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
-/// Answers concurrent callers with one query to the other peers, and pauses between queries, so an
-/// impatient client costs the mesh no more than a patient one. A caller that comes during a query
-/// waits for the next, so no answer is older than its question. Thread-safe.
+/// Answers concurrent callers with one query to the other peers, and limits the rate of queries:
+/// [#BURST] in a row, then one each [#INTERVAL_NANOS], however many callers there are. A caller
+/// that comes during a query waits for the next, so no answer is older than its question. No query
+/// runs without a caller. Thread-safe.
 ///
 /// @param <T> type of the answer
 public final class SharedQuery<T> {
-    /// Too short to notice, and long enough for at most ten queries a second.
-    static final long REST_MILLIS = 100;
+    /// Enough that a person or a short script never waits.
+    private static final int BURST = 5;
 
-    private final Supplier<CompletionStage<T>> question;
-    private final Executor afterRest;
+    /// This and the 1.5 s of a survey must fit into the 5 s that clients wait.
+    private static final long INTERVAL_NANOS = 2_000_000_000L;
+
+    private final Supplier<CompletionStage<T>> query;
+    private final LongSupplier clock;
+    private final ObjLongConsumer<Runnable> scheduler;
     private final AtomicBoolean busy = new AtomicBoolean();
 
     /// The answer of the next query; empty: nobody waits for one.
     private final AtomicReference<Optional<CompletableFuture<T>>> next =
             new AtomicReference<>(Optional.empty());
 
-    /// @param question asks the other peers
-    public SharedQuery(Supplier<CompletionStage<T>> question) {
-        this(question, CompletableFuture.delayedExecutor(REST_MILLIS, TimeUnit.MILLISECONDS));
+    /// When a whole burst is allowed again. Only the thread that has set `busy` writes it.
+    private volatile long refilledAt;
+
+    /// @param query asks the other peers
+    public SharedQuery(Supplier<CompletionStage<T>> query) {
+        this(
+                query,
+                System::nanoTime,
+                (task, nanos) ->
+                        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS)
+                                .execute(task));
     }
 
-    /// @param afterRest runs a task after the pause
-    SharedQuery(Supplier<CompletionStage<T>> question, Executor afterRest) {
-        this.question = question;
-        this.afterRest = afterRest;
+    /// @param clock monotonic, in nanoseconds
+    /// @param scheduler runs a task after that many nanoseconds
+    SharedQuery(
+            Supplier<CompletionStage<T>> query,
+            LongSupplier clock,
+            ObjLongConsumer<Runnable> scheduler) {
+        this.query = query;
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.refilledAt = clock.getAsLong();
     }
 
     public CompletionStage<T> ask() {
@@ -52,27 +72,31 @@ public final class SharedQuery<T> {
         }
         Optional<CompletableFuture<T>> round = next.getAndSet(Optional.empty());
         if (round.isEmpty()) { // another thread's query took it, and has ended
-            ready();
+            release();
             return;
         }
-        asked().whenComplete((answer, bug) -> {
-            if (bug == null) {
-                round.get().complete(answer);
-            } else {
-                round.get().completeExceptionally(bug);
-            }
-            afterRest.execute(this::ready);
-        });
+        long now = clock.getAsLong();
+        refilledAt = now + Math.max(0, refilledAt - now) + INTERVAL_NANOS;
+        runQuery()
+                .whenComplete((answer, bug) -> {
+                    if (bug == null) {
+                        round.get().complete(answer);
+                    } else {
+                        round.get().completeExceptionally(bug);
+                    }
+                    long pause = refilledAt - (BURST - 1) * INTERVAL_NANOS - clock.getAsLong();
+                    scheduler.accept(this::release, Math.max(0, pause));
+                });
     }
 
-    private void ready() {
+    private void release() {
         busy.set(false);
         begin();
     }
 
-    private CompletionStage<T> asked() {
+    private CompletionStage<T> runQuery() {
         try {
-            return question.get();
+            return query.get();
         } catch (RuntimeException bug) {
             return CompletableFuture.failedStage(bug);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.Reach;
 import io.epmesh.gossip.survey.Standing;
 import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.node.mesh.Status.Lag;
@@ -15,6 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class ConvergenceTest {
@@ -25,10 +30,9 @@ class ConvergenceTest {
     private final Convergence convergence =
             new Convergence(
                     () -> mesh.table(1),
-                    () -> {
+                    _ -> {
                         throw new AssertionError("nobody asks");
                     },
-                    Runnable::run,
                     List::of);
 
     ConvergenceTest() {
@@ -104,6 +108,33 @@ class ConvergenceTest {
         assertThat(after.divergence().count()).isEqualTo(1);
         assertThat(after.divergence().last()).isEqualTo(after.divergence().p99()).isPresent();
         assertThat(after.divergence().differing()).isEmpty();
+    }
+
+    /// One status used to be followed by a survey every 400 ms, for a minute.
+    @Test
+    void status_ofASickMesh_isOneSurvey() throws Exception {
+        BlockingQueue<Reach> surveys = new LinkedBlockingQueue<>();
+        var sick =
+                Map.of(
+                        id(1),
+                        standing(ONE),
+                        id(2),
+                        standing(OTHER),
+                        id(3),
+                        Optional.<Standing>empty());
+        Convergence counted =
+                new Convergence(
+                        () -> mesh.table(1),
+                        reach -> {
+                            surveys.add(reach);
+                            return CompletableFuture.completedStage(sick);
+                        },
+                        List::of);
+
+        assertThat(counted.ask().toCompletableFuture().get().converged()).isFalse();
+
+        assertThat(surveys.poll()).isEqualTo(Reach.MESH);
+        assertThat(surveys.poll(1, TimeUnit.SECONDS)).isNull();
     }
 
     private static Optional<Standing> standing(Digest digest) {

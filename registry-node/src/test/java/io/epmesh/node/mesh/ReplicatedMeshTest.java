@@ -322,7 +322,7 @@ class ReplicatedMeshTest {
     }
 
     private Convergence convergence(Supplier<NameTable> table) {
-        return new Convergence(table, replication::running, Runnable::run, List::of);
+        return new Convergence(table, reach -> replication.running().standings(reach), List::of);
     }
 
     private Optional<Integer> port(String node) {

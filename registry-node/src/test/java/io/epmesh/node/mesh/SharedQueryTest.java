@@ -11,11 +11,28 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class SharedQueryTest {
+    private static final long SECOND = 1_000_000_000L;
+
     private final List<CompletableFuture<Integer>> asked = new ArrayList<>();
     private final Queue<Runnable> resting = new ArrayDeque<>();
-    private final SharedQuery<Integer> rounds = new SharedQuery<>(this::question, resting::add);
+    private final List<Long> startTimes = new ArrayList<>();
+    private long now;
+
+    /// Running a task of `resting` moves the clock to its time.
+    private final SharedQuery<Integer> rounds =
+            new SharedQuery<>(
+                    this::question,
+                    () -> now,
+                    (task, nanos) -> {
+                        long due = now + nanos;
+                        resting.add(() -> {
+                            now = Math.max(now, due);
+                            task.run();
+                        });
+                    });
 
     private CompletionStage<Integer> question() {
+        startTimes.add(now);
         asked.add(new CompletableFuture<>());
         return asked.getLast();
     }
@@ -69,6 +86,35 @@ class SharedQueryTest {
     }
 
     @Test
+    void callersThatNeverPause_cause35QueriesAMinute_andWaitTwoSecondsAtMost() {
+        now += 3_600 * SECOND; // idle time saves up no more than the burst
+        long start = now;
+        while (now - start <= 60 * SECOND) {
+            long before = now;
+            CompletableFuture<Integer> answer = ask();
+            asked.getLast().complete(1);
+            assertThat(answer).isDone();
+            resting.remove().run();
+            assertThat(now - before).isLessThanOrEqualTo(2 * SECOND);
+        }
+
+        assertThat(startTimes).hasSize(35);
+        assertThat(startTimes.subList(0, 5)).containsOnly(start);
+    }
+
+    @Test
+    void callerEveryThreeSeconds_neverWaits() {
+        for (int i = 0; i < 100; i++) {
+            CompletableFuture<Integer> answer = ask();
+            asked.getLast().complete(i);
+            assertThat(answer).isCompletedWithValue(i);
+            resting.remove().run();
+            assertThat(now).isEqualTo(3 * SECOND * i);
+            now += 3 * SECOND;
+        }
+    }
+
+    @Test
     void roundThatFails_failsItsOwnAskersAlone() {
         CompletableFuture<Integer> first = ask();
         CompletableFuture<Integer> second = ask();
@@ -87,7 +133,8 @@ class SharedQueryTest {
                         () -> {
                             throw new IllegalStateException("a bug");
                         },
-                        Runnable::run);
+                        () -> now,
+                        (task, _) -> task.run());
 
         assertThat(broken.ask().toCompletableFuture()).isCompletedExceptionally();
         assertThat(broken.ask().toCompletableFuture()).isCompletedExceptionally();
