@@ -2,7 +2,7 @@
 
 import {show} from '/dom.js';
 import {duration} from '/format.js';
-import {listen, mesh, start} from '/mesh.js';
+import {listen, mesh, pollCables, start} from '/mesh.js';
 import {strip} from '/strip.js';
 import {mapView} from '/map.js';
 import {namesView} from '/names.js';
@@ -21,7 +21,7 @@ const VIEWS = {'': mapView, names: namesView, mappings: mappingsView,
 const TITLES = {'': 'Map', names: 'Names', mappings: 'Mappings',
   peers: 'Peers', events: 'Events', node: 'Node'};
 
-/** Shows the view in the URL: {element, update(parts), full?, go?, search?, close?}. */
+/** Shows the view in the URL: {element, update(parts), full?, showsCables?, go?, search?, close?}. */
 function go() {
   const [, name = '', ...rest] = location.hash.split('/');
   const known = name in VIEWS ? name : '';
@@ -30,6 +30,7 @@ function go() {
   view?.close?.();
   route = known;
   view = VIEWS[known](argument, {search});
+  pollCables(Boolean(view.showsCables));
   main.className = view.full ? 'full' : '';
   show(main, view.element);
   view.update(new Set(['all']));

@@ -85,7 +85,7 @@ export function mapView() {
     sizes.disconnect();
   }
 
-  return {element, update, close};
+  return {element, update, close, showsCables: true};
 }
 
 function draw(hosts, links, width, choice) {

@@ -22,6 +22,7 @@ export const mesh = {
 };
 
 const KEPT = 8192;
+const POLL_MILLIS = 3000;
 const listeners = new Set();
 let pending = new Set();
 let scheduled = false;
@@ -87,9 +88,8 @@ function takeEvent(event) {
     mesh.events.unshift(...ofPeers);
   }
   changed('events');
-  if (event.kind.startsWith('peer-')) soon(askPeers);
-  if (/^(cut|slow|fix)/.test(event.kind)) soon(askCables);
-  soon(askStatus);
+  if (event.kind.startsWith('peer-')) [fetchPeers, fetchStatus].forEach(refresh);
+  if (/^(cut|slow|fix)/.test(event.kind)) refresh(fetchCables);
 }
 
 let source = null;
@@ -99,7 +99,7 @@ function follow() {
   source.onopen = () => {
     snapshot = null;
     link('live');
-    askAll();
+    refreshAll();
   };
   source.onmessage = (message) => takeEvent(JSON.parse(message.data));
   source.addEventListener('names', (message) => takeNames(JSON.parse(message.data)));
@@ -120,7 +120,7 @@ async function get(path) {
 }
 
 /** Fetches a part. Logs no error while the peer is away: the page already shows that. */
-async function ask(part, path, take) {
+async function fetchPart(part, path, take) {
   try {
     take(await (await get(path)).json());
     changed(part);
@@ -129,22 +129,31 @@ async function ask(part, path, take) {
   }
 }
 
-const askPeers = () => Promise.all([
-  ask('peers', '/api/v1/peers', (body) => { mesh.peers = body.peers; }),
-  ask('peers', '/api/v1/services', (body) => { mesh.services = body; })]);
-const askCables = () => ask('cables', '/api/v1/cables', (body) => {
-  mesh.cables = {...body, at: Date.now()};
-});
-const askStatus = () => ask('status', '/api/v1/status', takeStatus);
+const fetchPeers = () => Promise.all([
+  fetchPart('peers', '/api/v1/peers', (body) => { mesh.peers = body.peers; }),
+  fetchPart('peers', '/api/v1/services', (body) => { mesh.services = body; })]);
+const fetchStatus = () => fetchPart('status', '/api/v1/status', takeStatus);
+
+/** Whether the last fetch of the cables succeeded. If not, the next poll repeats it. */
+let cablesKnown = false;
+
+function fetchCables() {
+  cablesKnown = false;
+  return fetchPart('cables', '/api/v1/cables', (body) => {
+    mesh.cables = {...body, at: Date.now()};
+    cablesKnown = true;
+  });
+}
 
 function takeStatus(status) {
+  // A new difference is usually a change on its way, so check once more before the next poll.
+  if (!status.converged && mesh.status?.converged !== false) setTimeout(() => refresh(fetchStatus), 400);
   mesh.status = {...status, at: Date.now()};
-  if (!status.converged) setTimeout(() => soon(askStatus), 400);
 }
 
 let lastLookups = null;
 
-async function askMetrics() {
+async function fetchMetrics() {
   try {
     const text = await (await get('/metrics')).text();
     const figures = new Map();
@@ -166,26 +175,45 @@ async function askMetrics() {
   }
 }
 
-/** Merges equal requests within 150 ms. */
-const waiting = new Set();
+/** The fetches that are scheduled or running, and those that must run again afterwards. */
+const active = new Set();
+const repeat = new Set();
 
-function soon(question) {
-  if (waiting.has(question)) return;
-  waiting.add(question);
-  setTimeout(() => {
-    waiting.delete(question);
-    question();
+/**
+ * Runs a fetch in 150 ms, which merges a burst of calls, and never twice at once. The status, the
+ * cables and the metrics make the peer ask others, so a hidden tab fetches nothing.
+ */
+function refresh(fetcher) {
+  repeat.add(fetcher);
+  if (active.has(fetcher)) return;
+  active.add(fetcher);
+  setTimeout(async () => {
+    repeat.delete(fetcher);
+    if (!document.hidden) await fetcher();
+    active.delete(fetcher);
+    if (repeat.has(fetcher)) refresh(fetcher);
   }, 150);
 }
 
-function askAll() {
-  [askPeers, askStatus, askCables, askMetrics].forEach(soon);
+function refreshAll() {
+  [fetchPeers, fetchStatus, fetchCables, fetchMetrics].forEach(refresh);
 }
 
-function every(millis, question) {
-  setInterval(() => {
-    if (!document.hidden && mesh.link === 'live') question();
-  }, millis);
+let showsCables = false;
+
+/**
+ * Listing the cables opens a connection to each relay, so they are polled only for a view that
+ * shows them. Other views need just the cuts, and an event announces each change of those.
+ */
+export function pollCables(isShown) {
+  if (isShown && !showsCables && mesh.link === 'live') refresh(fetchCables);
+  showsCables = isShown;
+}
+
+function poll() {
+  if (document.hidden || mesh.link !== 'live') return;
+  [fetchPeers, fetchStatus, fetchMetrics].forEach(refresh);
+  if (showsCables || !cablesKnown) refresh(fetchCables);
 }
 
 export function start() {
@@ -193,11 +221,11 @@ export function start() {
   // A page in the back/forward cache would keep its connection, and there are few.
   addEventListener('pagehide', () => source?.close());
   addEventListener('pageshow', (event) => event.persisted && follow());
-  every(3000, askPeers);
-  every(3000, askStatus);
-  every(3000, askCables);
-  every(2000, askMetrics);
-  every(1000, () => changed('time'));
+  document.addEventListener('visibilitychange', () => mesh.link === 'live' && refreshAll());
+  setInterval(poll, POLL_MILLIS);
+  setInterval(() => {
+    if (!document.hidden && mesh.link === 'live') changed('time');
+  }, 1000);
 }
 
 // Orders.
@@ -205,7 +233,7 @@ export function start() {
 /** Sends an order for cables. Returns the same as write. */
 export async function order(verb, body) {
   const answer = await write('POST', 'cables/' + verb, body);
-  soon(askCables);
+  refresh(fetchCables);
   return answer;
 }
 

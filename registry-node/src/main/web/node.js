@@ -52,7 +52,7 @@ export function nodeView(name) {
     }
   }
 
-  return {element: [facts, rivals, cables, history], update};
+  return {element: [facts, rivals, cables, history], update, showsCables: true};
 }
 
 const peerName = (id) => {

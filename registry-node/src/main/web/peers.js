@@ -123,7 +123,7 @@ function showAgreement(element) {
     status.silent.length > 0 && h('div', {class: 'group'},
       h('span', {class: 'alarm'}, '◐ silent'),
       h('span', {}, status.silent.map(nameOf).join(', '),
-        h('span', {class: 'soft'}, ' did not answer within 0.6 s'))),
+        h('span', {class: 'soft'}, ' did not answer within 1.5 s'))),
     status.orphaned.length > 0 && h('div', {class: 'group'},
       h('span', {class: 'alarm'}, '◐ orphaned'),
       h('span', {}, status.orphaned.map(nameOf).join(', '), h('span', {class: 'soft'}, ' not asked'))));

@@ -110,6 +110,17 @@ final class Browser implements AutoCloseable {
         ask("Page.navigate", "\"url\":" + Json.quote(url));
     }
 
+    /// Hides the page behind a new tab, until the result is closed.
+    AutoCloseable hide() throws Exception {
+        Object tab = ask("Target.createTarget", "\"url\":\"about:blank\"");
+        until("document.hidden");
+        return () -> {
+            ask("Target.closeTarget", "\"targetId\":" + Json.quote(text(tab, "targetId")));
+            ask("Page.bringToFront", "");
+            until("!document.hidden");
+        };
+    }
+
     /// The value of an expression, or of its promise.
     @Nullable Object eval(String script) throws Exception {
         Object answer =

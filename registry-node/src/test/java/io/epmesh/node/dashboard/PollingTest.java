@@ -1,0 +1,107 @@
+package io.epmesh.node.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Counts the dashboard's requests in a real browser. The page used to request the status every
+/// half second while peers differed, and after each event, even in a hidden tab.
+@Tag("integration")
+class PollingTest {
+    /// Records the path of each request, and makes each status say that the peers differ.
+    private static final String RECORD_ON_A_SICK_MESH =
+            """
+            window.requests = [];
+            const original = window.fetch;
+            window.fetch = async (path, options) => {
+              requests.push(path);
+              const response = await original(path, options);
+              return path.endsWith('/status')
+                ? Response.json({...await response.json(), converged: false}) : response;
+            };
+            """;
+
+    @TempDir private static Path temp;
+
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static MeshOfThree mesh;
+
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static Browser browser;
+
+    @BeforeAll
+    static void start() throws Exception {
+        Optional<Path> program = Browser.find();
+        assumeTrue(program.isPresent(), "chromium is not installed");
+        mesh = new MeshOfThree(temp);
+        browser = new Browser(program.get(), Files.createDirectory(temp.resolve("chromium")));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (browser != null) {
+            browser.close();
+        }
+        if (mesh != null) {
+            mesh.close();
+        }
+    }
+
+    @Test
+    void hiddenTab_requestsNothing_andCatchesUpWhenShown() throws Exception {
+        show("/");
+        try (var _ = browser.hide()) {
+            browser.eval("requests.length = 0");
+            mesh.register("late@h2");
+            letPass(4);
+            assertThat(browser.eval("requests.join()")).isEqualTo("");
+        }
+        browser.until("requests.includes('/api/v1/status') && requests.includes('/api/v1/cables')");
+        browser.awaitText(".map title", "late@h2");
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
+    void visibleTab_onASickAndBusyMesh_keepsItsPace() throws Exception {
+        show("/names");
+        browser.eval("requests.length = 0; window.since = performance.now()");
+        for (int i = 0; i < 6; i++) {
+            mesh.register("busy%d@h3".formatted(i));
+            letPass(1);
+        }
+        double seconds = number("(performance.now() - since) / 1000");
+
+        assertThat(count("/api/v1/status")).isBetween(1.0, seconds / 3 + 2);
+        assertThat(count("/metrics")).isBetween(1.0, seconds / 3 + 1);
+        assertThat(count("/api/v1/cables")).as("this page shows no cables").isZero();
+    }
+
+    private static void show(String hash) throws Exception {
+        browser.open("about:blank");
+        browser.open("http://127.0.0.1:%d/#%s".formatted(mesh.peer(0).httpPort(), hash));
+        browser.until("/Converged[^–]/.test(document.querySelector('#strip')?.textContent)");
+        browser.eval(RECORD_ON_A_SICK_MESH);
+        browser.awaitText("#strip", "◐ no");
+    }
+
+    /// Waits by the page's own timers, so that those that are due earlier have run.
+    private static void letPass(int seconds) throws Exception {
+        browser.eval("new Promise((done) => setTimeout(done, %d))".formatted(seconds * 1000));
+    }
+
+    private static double count(String path) throws Exception {
+        return number("requests.filter((it) => it === %s).length".formatted(Json.quote(path)));
+    }
+
+    private static double number(String script) throws Exception {
+        return Double.parseDouble(String.valueOf(browser.eval(script)));
+    }
+}
