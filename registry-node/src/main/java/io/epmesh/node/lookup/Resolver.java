@@ -85,7 +85,7 @@ public final class Resolver {
 
     /// {@return the names of the mesh host that an address of this host stands for; usually none}
     public List<String> meshHostsAt(InetAddress local) {
-        return meshAddresses.getOrDefault(local, List.of());
+        return meshAddresses.isEmpty() ? List.of() : meshAddresses.getOrDefault(local, List.of());
     }
 
     /// {@return where the relay reaches a registered node of this host, for another peer's relay}

@@ -42,7 +42,7 @@ public final class TargetLocator {
     /// The place of a node; empty if it takes no connections or has no address.
     Optional<Place> of(NodeEntry entry, NameTable now) {
 
-        if (entry.peer().equals(Optional.of(now.snapshot().self().toString()))) {
+        if (now.isOwn(entry)) {
             return here(entry.node(), now).map(Place.class::cast);
         }
         return peer(now, entry)

@@ -25,7 +25,7 @@ public record NameLookup(NameTable table, Own own) {
     public Optional<NodeEntry> full(FullName node) {
 
         Optional<NodeEntry> shown = table.lookup(node);
-        return shown.isPresent() && !isOwn(shown.get())
+        return shown.isPresent() && !table.isOwn(shown.get())
                 ? shown
                 : own(node.name(), shown)
                         .filter(entry -> answers(entry, node))
@@ -39,7 +39,7 @@ public record NameLookup(NameTable table, Own own) {
     public Optional<NodeEntry> here(String name) {
 
         Optional<NodeEntry> shown = table.lookupHere(name);
-        return own(name, shown).or(() -> shown.filter(entry -> !isOwn(entry)));
+        return own(name, shown).or(() -> shown.filter(entry -> !table.isOwn(entry)));
     }
 
     /// The node with a short name and an assumed host part, as [NameTable#lookupAssumed].
@@ -49,7 +49,7 @@ public record NameLookup(NameTable table, Own own) {
     public Optional<NodeEntry> assumed(String name) {
 
         Optional<NodeEntry> shown = table.lookupAssumed(name);
-        return shown.isPresent() && !isOwn(shown.get())
+        return shown.isPresent() && !table.isOwn(shown.get())
                 ? shown
                 : own(name, shown).filter(entry -> entry.hostIs() == HostIs.ASSUMED);
     }
@@ -58,13 +58,9 @@ public record NameLookup(NameTable table, Own own) {
     private Optional<NodeEntry> own(String name, Optional<NodeEntry> shown) {
         return own.entry(name, table.snapshot().self())
                 .map(entry ->
-                        shown.filter(it -> isOwn(it))
+                        shown.filter(table::isOwn)
                                 .map(it -> entry.as(it.standing()))
                                 .orElse(entry));
-    }
-
-    private boolean isOwn(NodeEntry entry) {
-        return entry.peer().equals(Optional.of(table.snapshot().self().toString()));
     }
 
     private boolean answers(NodeEntry entry, FullName node) {

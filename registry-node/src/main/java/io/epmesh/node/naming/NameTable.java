@@ -32,6 +32,10 @@ import org.pcollections.TreePSet;
 public final class NameTable {
     private final EntryDecoder entries;
 
+    /// This peer's id as entries carry it. It is kept, since each lookup of a full name compares
+    /// it.
+    private final Optional<String> selfId;
+
     /// Invariant: the place and the full name of each entry of the table.
     private final PMap<Ref, FullName> names;
 
@@ -76,6 +80,7 @@ public final class NameTable {
             Set<FullName> touched,
             List<FullName> changed) {
         this.entries = entries;
+        this.selfId = Optional.of(entries.self().toString());
         this.names = names;
         this.byName = byName;
         this.here = here;
@@ -358,6 +363,11 @@ public final class NameTable {
                 .or(() -> peerOfHost(node.host()))
                 .map(PeerDescription::hosts)
                 .orElse(List.of());
+    }
+
+    /// {@return whether an entry is a registration of this peer}
+    public boolean isOwn(NodeEntry entry) {
+        return entry.peer().equals(selfId);
     }
 
     /// {@return this host's names, the canonical one first}
