@@ -105,7 +105,7 @@ final class PeerExamination {
                         .toList();
         joinProblems(peer.status());
         others.forEach(this::reach);
-        HostNames.examine(peer.peers(), findings);
+        DuplicateHostNames.examine(peer.peers(), findings);
         peer.peers().stream()
                 .filter(PeerEntry::self)
                 .forEach(

@@ -12,7 +12,7 @@ class HostNamesTest {
 
     @Test
     void examine_twoHostsOfOneName_isWrong() {
-        HostNames.examine(
+        DuplicateHostNames.examine(
                 List.of(h1("192.0.2.1", PeerEntry.State.UP), h1("192.0.2.9", PeerEntry.State.UP)),
                 findings);
 
@@ -28,7 +28,8 @@ class HostNamesTest {
     void examine_peersOfOneHostAndTheirPredecessor_findsNothing() {
         PeerEntry up = h1("192.0.2.1", PeerEntry.State.UP);
 
-        HostNames.examine(List.of(up, up, h1("192.0.2.9", PeerEntry.State.ORPHANED)), findings);
+        DuplicateHostNames.examine(
+                List.of(up, up, h1("192.0.2.9", PeerEntry.State.ORPHANED)), findings);
 
         assertThat(findings.all()).isEmpty();
     }

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Finds hosts of the mesh that have the same name, as clones do.
-final class HostNames {
-    private HostNames() {}
+final class DuplicateHostNames {
+    private DuplicateHostNames() {}
 
     /// Only main names count, since hosts may share others, such as a bridge's address. Peers at
     /// one address are on one host.
