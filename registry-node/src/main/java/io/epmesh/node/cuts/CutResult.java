@@ -20,6 +20,10 @@ public record CutResult(WriteOutcome outcome, List<Remark> remarks) {
         return new CutResult(new WriteOutcome.Refused(reason), List.of());
     }
 
+    public static CutResult unknown(String reason) {
+        return new CutResult(new WriteOutcome.Unknown(reason), List.of());
+    }
+
     /// What the order does not do yet.
     ///
     /// @param one a side; or the cable's source, or the silent peer

@@ -239,9 +239,7 @@ class EpmeshTest {
         mesh.ordered = CompletableFuture.completedFuture(CutResult.refused("relay: off"));
         assertThat(run("cut", "a@h1", "b@h2")).isEqualTo(1);
         assertThat(err()).isEqualTo("epmesh: refused: relay: off\n");
-        mesh.ordered =
-                CompletableFuture.completedFuture(
-                        new CutResult(new WriteOutcome.Unknown("slow disk"), List.of()));
+        mesh.ordered = CompletableFuture.completedFuture(CutResult.unknown("slow disk"));
         assertThat(run("fix", "--all")).isEqualTo(3);
         assertThat(err())
                 .isEqualTo(

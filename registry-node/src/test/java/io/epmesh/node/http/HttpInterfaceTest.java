@@ -3,7 +3,6 @@ package io.epmesh.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.mesh.FakeMesh;
@@ -353,9 +352,7 @@ class HttpInterfaceTest {
                         "fix all");
         mesh.ordered = CompletableFuture.completedFuture(CutResult.refused("relay: off"));
         assertError(post("fix", "{\"all\":true}"), 409, "relay: off");
-        mesh.ordered =
-                CompletableFuture.completedFuture(
-                        new CutResult(new WriteOutcome.Unknown("slow disk"), List.of()));
+        mesh.ordered = CompletableFuture.completedFuture(CutResult.unknown("slow disk"));
         assertError(
                 post("fix", "{\"all\":true}"),
                 504,

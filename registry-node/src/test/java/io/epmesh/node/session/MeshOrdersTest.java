@@ -2,7 +2,6 @@ package io.epmesh.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.naming.Samples;
 import java.util.Collections;
@@ -43,9 +42,7 @@ class MeshOrdersTest extends SessionFixture {
         mesh.ordered = CompletableFuture.completedFuture(CutResult.refused("no"));
         send(2, new Request.Fix(Optional.empty()));
         assertFailure(read(), 2, ErrorCode.REFUSED, "no");
-        mesh.ordered =
-                CompletableFuture.completedFuture(
-                        new CutResult(new WriteOutcome.Unknown("slow"), List.of()));
+        mesh.ordered = CompletableFuture.completedFuture(CutResult.unknown("slow"));
         send(3, new Request.Fix(Optional.empty()));
         assertFailure(read(), 3, ErrorCode.OUTCOME_UNKNOWN, "slow");
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class HostNamesTest {
+class DuplicateHostNamesTest {
     private final Diagnoses findings = new Diagnoses();
 
     @Test
