@@ -67,6 +67,14 @@ public interface Network extends AutoCloseable {
         /// @param peer never this peer
         void asked(PeerId peer);
 
+        /// A message to a peer waits for a connection, so its silence means nothing yet. Reported
+        /// for each such message.
+        void connecting(PeerId peer);
+
+        /// A message does not reach a peer's host: that acknowledges nothing, or cannot be dialled.
+        /// Reported for each such message. Without a report, a silent peer counts as merely slow.
+        void unreachable(PeerId peer);
+
         /// A connection to or from a peer has ended, or could not be opened. This happens with
         /// living peers too.
         ///

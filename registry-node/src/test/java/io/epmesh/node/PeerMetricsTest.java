@@ -3,6 +3,7 @@ package io.epmesh.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.EpmdStatistics;
+import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.runtime.GossipStatistics;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.dns.DnsStatistics;
@@ -58,6 +59,7 @@ class PeerMetricsTest {
                 0,
                 0,
                 0,
+                new MembershipStatistics(1, 0, 0),
                 new GossipStatistics.Timings(Duration.ZERO, List.of()));
     }
 }

@@ -5,14 +5,12 @@ import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.entries.Publication;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /// Notes which running peers another one has taken for gone.
 final class Alarms {
     private final Predicate<PeerId> isRunning;
-    private final Set<PeerId> accused = new HashSet<>();
+    private int count;
 
     Alarms(Predicate<PeerId> isRunning) {
         this.isRunning = isRunning;
@@ -24,7 +22,7 @@ final class Alarms {
             if (isLiving(before, id)
                     && !isLiving(publication.snapshot(), id)
                     && isRunning.test(id)) {
-                accused.add(id);
+                count++;
             }
         }
     }
@@ -35,6 +33,6 @@ final class Alarms {
     }
 
     int count() {
-        return accused.size();
+        return count;
     }
 }

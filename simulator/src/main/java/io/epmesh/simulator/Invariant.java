@@ -36,6 +36,8 @@ enum Invariant {
     CUTS_END,
     /// Peers that have converged no longer send each other state.
     QUIET,
+    /// Once all answers are prompt again, no peer keeps stretched timeouts.
+    HEALTHY,
     /// The core throws no exception, and runs of one seed are equal.
     NO_BUG
 }

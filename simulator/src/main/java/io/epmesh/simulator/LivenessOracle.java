@@ -29,8 +29,17 @@ final class LivenessOracle {
     /// within three periods, and the sweep of those behind it starts in the fourth.
     private static final long PROBED_WITHIN = 4 * PERIOD;
 
-    /// A probe takes four timeouts, its broadcast one, and the suspicion three.
-    private static final long DETECTION = 8 * TIMEOUT;
+    /// A probe takes four timeouts and one more if it must dial. Its broadcast takes one.
+    private static final long PROBE = 6 * TIMEOUT;
+
+    /// In a mesh of up to ten. It grows with the logarithm of the size.
+    private static final long SUSPICION = 4 * TIMEOUT;
+
+    /// A frozen peer gets this much longer, since its kernel acknowledges.
+    private static final long SLOW_PROBE = 16 * TIMEOUT;
+
+    /// A handshake with a frozen peer may take this long before a probe's clock starts.
+    private static final long HANDSHAKE = 30 * SECOND;
 
     /// Up to this size all peers are neighbours.
     private static final int SMALL_MESH = 12;
@@ -53,8 +62,12 @@ final class LivenessOracle {
     /// Since when an owner with a working link has been hidden.
     private final Map<Pair, Long> away = new HashMap<>();
 
-    /// The highest multiplier of the hearing peers, at each check.
-    private final NavigableMap<Long, Double> multipliers = new TreeMap<>();
+    /// The highest multiplier that a hearing peer reports, at each check. [Settlement] checks that
+    /// it is not high without a reason.
+    private final NavigableMap<Long, Integer> multipliers = new TreeMap<>();
+
+    /// When a peer was last seen frozen on a host that runs.
+    private long frozenAt = Long.MIN_VALUE;
 
     private record Pair(SimulatedPeer observer, SimulatedPeer owner) {}
 
@@ -76,7 +89,11 @@ final class LivenessOracle {
             }
         }
         for (SimulatedPeer peer : hearing.keySet()) {
-            multipliers.merge(mesh.now(), peer.roundTrips.multiplier(), Math::max);
+            int multiplier = peer.awake().orElseThrow().membershipStatistics().healthMultiplier();
+            multipliers.merge(mesh.now(), multiplier, Math::max);
+        }
+        if (mesh.peers.stream().anyMatch(peer -> peer.isFrozen() && !peer.isUnplugged)) {
+            frozenAt = mesh.now();
         }
         for (SimulatedPeer observer : mesh.peers) {
             checkHidden(observer);
@@ -108,11 +125,22 @@ final class LivenessOracle {
         }
     }
 
-    /// Any peer may be the prober, so the highest multiplier since `start` counts.
+    /// Any peer may be the prober, so the highest multiplier since `start` counts. Above 1, that
+    /// peer may probe only one member in each period.
     private long hiddenWithin(long start) {
-        double multiplier = Collections.max(multipliers.tailMap(start).values());
-        long timeouts = DETECTION + Math.max(0, mesh.peers.size() - SMALL_MESH) * PER_FURTHER_HOST;
-        return PROBED_WITHIN + (long) (timeouts * multiplier) + 3 * mesh.network.worstDelay();
+        int hosts = mesh.peers.size();
+        int multiplier = Collections.max(multipliers.tailMap(start).values());
+        boolean hasFrozen = frozenAt >= start;
+        long timeouts =
+                PROBE
+                        + (long) (SUSPICION * Math.max(1, Math.log10(hosts)))
+                        + Math.max(0, hosts - SMALL_MESH) * PER_FURTHER_HOST
+                        + (hasFrozen ? SLOW_PROBE : 0);
+        return PROBED_WITHIN
+                + (multiplier > 1 ? hosts * PERIOD : 0)
+                + (hasFrozen ? HANDSHAKE : 0)
+                + timeouts * multiplier
+                + 3 * mesh.network.worstDelay();
     }
 
     private void checkShown(Pair pair) {

@@ -224,7 +224,6 @@ final class Nemesis {
         return () -> {
             for (SimulatedPeer peer : mesh.peers) {
                 peer.skipped += TimeUnit.HOURS.toNanos(25);
-                peer.roundTrips.stoodStill();
             }
             heal.run();
         };

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 
 /// Runs one seed: carries out its schedule on a mesh while all oracles check it.
 final class SeedRun {
-    /// A silent owner is orphaned after 4 s; some rounds of summaries follow.
+    /// A silent owner is orphaned after 5 s; some rounds of summaries follow.
     private static final long CONVERGED_WITHIN = 20 * SECOND;
 
     /// In a star most summaries go to peers that cannot be reached.
@@ -27,8 +27,8 @@ final class SeedRun {
     enum Mode {
         /// All faults end, and every invariant must hold.
         SAFETY,
-        /// Faults end only within a connected part, which must converge. All other peers are frozen
-        /// or down.
+        /// Faults end only within a connected part, which must converge. All other peers are
+        /// unplugged or down.
         LIVENESS
     }
 
@@ -41,8 +41,9 @@ final class SeedRun {
             if (peers > 0) {
                 return peers;
             }
-            // Some meshes are too large for all peers to be neighbours.
-            return seed % 16 == 0 ? 16 : 5 + new Streams(seed).of("peers").nextInt(4);
+            // One mesh in three is too large for all peers to be neighbours.
+            int drawn = new Streams(seed).of("peers").nextInt(4);
+            return seed % 3 == 0 ? 14 + 2 * drawn : 5 + drawn;
         }
 
         Schedule schedule() {
@@ -129,6 +130,10 @@ final class SeedRun {
         settlement.checkQuiet();
         settlement.checkCutsEnded();
         settlement.checkDisks();
+        settlement.checkHealthy();
+        // Under faults the bounds of the LivenessOracle are wide. Here they are at their tightest.
+        up.get(random.nextInt(up.size())).unplug();
+        mesh.run(CONVERGED_WITHIN);
         return settled;
     }
 
@@ -143,9 +148,10 @@ final class SeedRun {
         }
         for (SimulatedPeer peer : rest) {
             if (peer.isRunning() && core.stream().noneMatch(one -> one.id().equals(peer.id()))) {
-                mesh.freeze(peer);
+                peer.unplug();
+                mesh.connectionsEnd();
             } else {
-                // Otherwise it comes back if it was about to take a new id, and a frozen clone
+                // Otherwise it comes back if it was about to take a new id, and an unplugged clone
                 // takes half of the messages to its twin.
                 peer.end();
             }

@@ -155,6 +155,18 @@ final class Settlement {
         }
     }
 
+    /// Checks that all timeouts are at their shortest. Call it after [#checkQuiet], which takes
+    /// long enough for that.
+    void checkHealthy() {
+        for (SimulatedPeer peer : peers) {
+            int multiplier = peer.awake().orElseThrow().membershipStatistics().healthMultiplier();
+            if (multiplier > 1) {
+                throw new Violation(
+                        Invariant.HEALTHY, "%s still has a multiplier of %d", peer, multiplier);
+            }
+        }
+    }
+
     /// Checks that nothing is left to repair: peers send only beats, probes and summaries.
     void checkQuiet() {
         mesh.run(UNDER_WAY);

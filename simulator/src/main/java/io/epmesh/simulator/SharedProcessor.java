@@ -1,42 +1,111 @@
 package io.epmesh.simulator;
 
-import java.util.Arrays;
+import static io.epmesh.simulator.VirtualTime.MILLI;
 
-/// The cores of one machine on which all peers run, as in a laboratory or on a busy host. Each
-/// message costs time, and what finds no free core waits for one.
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Queue;
+
+/// The cores of one machine on which all peers run, as in a laboratory or on a busy host. Threads
+/// take turns, as under a fair scheduler. So a peer that has little to do stays prompt, and does
+/// not notice by its own timers how late the others are.
 final class SharedProcessor {
-    private final VirtualTime time;
+    private static final long TIME_SLICE = 3 * MILLI;
 
-    /// When each core has done what waits for it.
-    private final long[] freeAt;
+    /// What a peer spends time on. The costs are roughly those of a virtual machine that has just
+    /// started, and still loads and interprets its code.
+    enum Work {
+        START(700 * MILLI, Lane.GOSSIP),
+        TICK(MILLI / 10, Lane.GOSSIP),
+        FIRST_MESSAGE(150 * MILLI, Lane.GOSSIP),
+        MESSAGE(MILLI, Lane.GOSSIP),
+        FIRST_HANDSHAKE(200 * MILLI, Lane.TLS),
+        HANDSHAKE(15 * MILLI, Lane.TLS);
 
-    /// What it costs to send or receive one message.
-    private long messageNanos;
+        private final long nanos;
+        private final Lane lane;
 
-    SharedProcessor(VirtualTime time, int cores, long messageNanos) {
-        this.time = time;
-        this.freeAt = new long[cores];
-        this.messageNanos = messageNanos;
-    }
-
-    /// Other programs take a share of all cores, or none any longer.
-    void cost(long messageNanos) {
-        this.messageNanos = messageNanos;
-    }
-
-    /// Runs `work` as soon as a core is free, which then takes as long as `messages` cost.
-    void run(int messages, Runnable work) {
-        int next = 0;
-        for (int core = 1; core < freeAt.length; core++) {
-            next = freeAt[core] < freeAt[next] ? core : next;
+        Work(long nanos, Lane lane) {
+            this.nanos = nanos;
+            this.lane = lane;
         }
-        long at = Math.max(time.now(), freeAt[next]);
-        freeAt[next] = at + messages * messageNanos;
-        time.after(freeAt[next] - time.now(), work);
     }
 
-    /// How long a task waits for a core now.
-    long waitNanos() {
-        return Math.max(0, Arrays.stream(freeAt).min().orElseThrow() - time.now());
+    private enum Lane {
+        GOSSIP,
+        TLS
+    }
+
+    private record ThreadId(SimulatedPeer peer, Lane lane) {}
+
+    private static final class Task {
+        final Runnable done;
+        long remaining;
+
+        Task(long nanos, Runnable done) {
+            this.remaining = nanos;
+            this.done = done;
+        }
+    }
+
+    private final VirtualTime time;
+    private final Map<ThreadId, Queue<Task>> threads = new HashMap<>();
+
+    /// Threads that have a task and wait for a core.
+    private final Queue<Queue<Task>> runnable = new ArrayDeque<>();
+
+    private int idleCores;
+    private int slowdown = 1;
+
+    SharedProcessor(VirtualTime time, int cores) {
+        this.time = time;
+        this.idleCores = cores;
+    }
+
+    /// Makes all new work cost so many times as much, as if other programs ran too.
+    void slowDown(int factor) {
+        slowdown = factor;
+    }
+
+    /// Calls `done` when a thread of the peer has done this work, after its earlier work.
+    void run(SimulatedPeer peer, Work work, Runnable done) {
+        Queue<Task> thread =
+                threads.computeIfAbsent(new ThreadId(peer, work.lane), _ -> new ArrayDeque<>());
+        thread.add(new Task(work.nanos * slowdown, done));
+        if (thread.size() == 1) {
+            runnable.add(thread);
+            dispatch();
+        }
+    }
+
+    /// How many threads wait for a core.
+    int waiting() {
+        return runnable.size();
+    }
+
+    private void dispatch() {
+        while (idleCores > 0 && !runnable.isEmpty()) {
+            idleCores--;
+            Queue<Task> thread = runnable.remove();
+            Task task = thread.element();
+            long slice = Math.min(task.remaining, TIME_SLICE);
+            task.remaining -= slice;
+            time.after(slice, () -> endSlice(thread, task));
+        }
+    }
+
+    private void endSlice(Queue<Task> thread, Task task) {
+        idleCores++;
+        if (task.remaining == 0) {
+            thread.remove();
+        }
+        if (!thread.isEmpty()) {
+            runnable.add(thread);
+        }
+        if (task.remaining == 0) {
+            task.done.run();
+        }
+        dispatch();
     }
 }

@@ -18,6 +18,7 @@ import io.epmesh.gossip.replica.Ready;
 import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.wire.Packet;
 import io.epmesh.node.cuts.KnownCuts;
+import io.epmesh.simulator.SharedProcessor.Work;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +51,7 @@ final class SimulatedMesh {
     final CutOracle cuts = new CutOracle();
 
     final SimulatedTransport transport;
+    final SimulatedConnections connections;
     final Alarms alarms;
 
     /// What all peers share; without one, work takes no time.
@@ -60,24 +62,25 @@ final class SimulatedMesh {
     private final SplittableRandom hints;
 
     /// Whether the oracles check what happens.
-    final boolean isWatched;
+    private final boolean isWatched;
 
     private long tickets;
 
     /// Starts all peers.
     SimulatedMesh(long seed, int count) {
-        this(seed, count, true);
+        this(seed, count, true, true);
         peers.forEach(this::start);
     }
 
-    private SimulatedMesh(long seed, int count, boolean isWatched) {
+    private SimulatedMesh(long seed, int count, boolean isWatched, boolean hasBooks) {
         this.isWatched = isWatched;
         Streams streams = new Streams(seed);
         network = new SimulatedNetwork(time, streams.of("network"));
         cores = streams.of("cores");
         disks = streams.of("disks");
         hints = streams.of("hints");
-        transport = new SimulatedTransport(this, streams.of("transport"));
+        transport = new SimulatedTransport(this, streams.of("transport"), hasBooks);
+        connections = new SimulatedConnections(this, streams.of("connections"));
         alarms = new Alarms(transport::isRunning);
         SplittableRandom clocks = streams.of("clocks");
         for (int i = 1; i <= count; i++) {
@@ -85,9 +88,14 @@ final class SimulatedMesh {
         }
     }
 
+    /// A mesh without oracles whose peers have not started yet.
+    static SimulatedMesh stopped(long seed, int count) {
+        return new SimulatedMesh(seed, count, false, true);
+    }
+
     /// A mesh at rest for measurements, without oracles.
     static SimulatedMesh toMeasure(long seed, int count) {
-        SimulatedMesh mesh = new SimulatedMesh(seed, count, false);
+        SimulatedMesh mesh = new SimulatedMesh(seed, count, false, false);
         Map<SimulatedPeer, Identity> identities = new LinkedHashMap<>();
         mesh.peers.forEach(peer -> identities.put(peer, mesh.nextRun(peer)));
         MeshAtRest rest = new MeshAtRest(identities.values(), mesh.now());
@@ -211,7 +219,7 @@ final class SimulatedMesh {
             peer.timerAt = at;
             time.after(
                     Math.max(0, at - now()),
-                    () -> work(0, () -> peer.whenAwake(() -> tick(peer, run, at))));
+                    () -> work(peer, Work.TICK, () -> tick(peer, run, at)));
         }
     }
 
@@ -227,8 +235,10 @@ final class SimulatedMesh {
         }
     }
 
-    private void work(int messages, Runnable work) {
-        processor.ifPresentOrElse(shared -> shared.run(messages, work), work);
+    /// Calls `done` when the peer has had the processor time for some work, and is not frozen.
+    void work(SimulatedPeer peer, Work work, Runnable done) {
+        Runnable whenAwake = () -> peer.whenAwake(done);
+        processor.ifPresentOrElse(shared -> shared.run(peer, work, whenAwake), whenAwake);
     }
 
     void own(SimulatedPeer peer, PMap<Key, Bytes> entries) {
@@ -340,7 +350,7 @@ final class SimulatedMesh {
                     });
         }
         ready.batch().ifPresent(batch -> persist(peer, batch));
-        ready.packets().forEach(packet -> work(1, () -> send(peer, packet)));
+        ready.packets().forEach(packet -> send(peer, packet));
         for (Writes.Answer answer : ready.answers()) {
             switch (answer.outcome()) {
                 case WriteOutcome.Done _ -> writes.acknowledged(answer.ticket(), peer.disk);
@@ -406,39 +416,35 @@ final class SimulatedMesh {
     }
 
     private void send(SimulatedPeer from, Packet packet) {
-        List<SimulatedPeer> receivers = transport.receivers(from, packet);
-        for (byte[] bytes : from.dialect.speak(packet.bytes().toArray())) {
-            if (isWatched) {
-                owners.sent(WireHeader.of(bytes));
-                from.roundTrips.sent(bytes, now());
-            }
-            for (SimulatedPeer to : receivers) {
-                transport.connect(from, to).ifPresent(nanos -> deliver(from, to, bytes, nanos));
-            }
+        List<byte[]> messages = from.dialect.speak(packet.bytes().toArray());
+        if (isWatched) {
+            messages.forEach(bytes -> owners.sent(WireHeader.of(bytes)));
         }
+        transport.send(from, packet, to -> messages.forEach(bytes -> deliver(from, to, bytes)));
     }
 
-    /// @param nanos in addition to the network's own delay
-    private void deliver(SimulatedPeer from, SimulatedPeer to, byte[] bytes, long nanos) {
+    private void deliver(SimulatedPeer from, SimulatedPeer to, byte[] bytes) {
         network.carry(
                 from.number,
                 to.number,
                 bytes,
-                nanos,
+                Math.max(from.distance, to.distance),
                 () -> {
                     if (to.isRunning()) {
                         network.traffic.arrived(now(), from.number, to.number, bytes);
-                        work(1, () -> to.whenAwake(() -> receive(to, bytes)));
+                        Work work = to.hasReceived ? Work.MESSAGE : Work.FIRST_MESSAGE;
+                        to.hasReceived = true;
+                        work(to, work, () -> receive(from, to, bytes));
                     }
                 });
     }
 
-    private void receive(SimulatedPeer to, byte[] bytes) {
+    private void receive(SimulatedPeer from, SimulatedPeer to, byte[] bytes) {
         if (isWatched) {
             owners.heard(WireHeader.of(bytes), now());
-            transport.received(to, WireHeader.of(bytes));
-            to.roundTrips.received(bytes, now());
         }
+        transport.received(to, bytes);
+        connections.received(to, from);
         step(to, replica -> replica.received(bytes, to.gossipClock(now())));
     }
 

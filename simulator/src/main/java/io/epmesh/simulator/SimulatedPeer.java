@@ -39,8 +39,11 @@ final class SimulatedPeer {
     /// The time that a message to or from this host is under way.
     long distance;
 
-    /// Of this run.
-    RoundTrips roundTrips = new RoundTrips();
+    /// Whether the host is off the network, so that its kernel acknowledges nothing.
+    boolean isUnplugged;
+
+    /// Whether this run has read a message, and so has loaded the code for it.
+    boolean hasReceived;
 
     /// Whether the host accepts no connections, as behind a NAT.
     boolean onlyDials;
@@ -151,7 +154,8 @@ final class SimulatedPeer {
         replica = core;
         observer = watching;
         own = entries;
-        roundTrips = new RoundTrips();
+        isUnplugged = false;
+        hasReceived = false;
         timerAt = Long.MAX_VALUE;
         frozen = false;
         run++;
@@ -168,10 +172,16 @@ final class SimulatedPeer {
         frozen = true;
     }
 
+    /// Stops the process and takes its host off the network, until [#thaw].
+    void unplug() {
+        frozen = true;
+        isUnplugged = true;
+    }
+
     /// Returns the actions that have waited.
     List<Runnable> thaw() {
         frozen = false;
-        roundTrips.stoodStill();
+        isUnplugged = false;
         List<Runnable> waiting = List.copyOf(inbox);
         inbox.clear();
         return waiting;

@@ -1,6 +1,5 @@
 package io.epmesh.simulator;
 
-import static io.epmesh.simulator.VirtualTime.SECOND;
 import static java.util.Objects.requireNonNull;
 
 import io.epmesh.gossip.PeerId;
@@ -8,6 +7,7 @@ import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.entries.Publication;
+import io.epmesh.gossip.transport.Destination;
 import io.epmesh.gossip.wire.Packet;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,25 +15,23 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Decides which host gets a packet. Each peer has the production [AddressBook]. A connection costs
-/// two round trips, serves both ways, and ends when it is idle or a peer restarts.
+/// Decides which host gets a packet. Each peer has the production [AddressBook].
 ///
-/// A mesh to measure has no address books, whose memory would grow with the square of its size.
-/// There a peer knows every address, and looks for strangers at random.
+/// A mesh that starts at rest has no address books, whose memory would grow with the square of its
+/// size. There a peer knows every address, and looks for strangers at random.
 final class SimulatedTransport {
-    private static final long IDLE = 30 * SECOND;
-
     private final SimulatedMesh mesh;
     private final SplittableRandom random;
     private final Map<SimulatedPeer, AddressBook> books = new HashMap<>();
     private final Map<Run, SimulatedPeer> hosts = new HashMap<>();
     private final Map<PeerId, SimulatedPeer> newest = new HashMap<>();
-    private final Map<Set<Run>, Connection> connections = new HashMap<>();
+    private final boolean hasBooks;
 
     /// The hosts in every peer's `join`.
     private List<SimulatedPeer> seeds;
@@ -44,9 +42,8 @@ final class SimulatedTransport {
         }
     }
 
-    private record Connection(long openAt, long usedAt) {}
-
-    SimulatedTransport(SimulatedMesh mesh, SplittableRandom random) {
+    SimulatedTransport(SimulatedMesh mesh, SplittableRandom random, boolean hasBooks) {
+        this.hasBooks = hasBooks;
         this.mesh = mesh;
         this.random = random;
         this.seeds = mesh.peers;
@@ -64,7 +61,7 @@ final class SimulatedTransport {
     void started(SimulatedPeer peer) {
         hosts.put(Run.of(peer), peer);
         newest.put(peer.id(), peer);
-        if (mesh.isWatched) {
+        if (hasBooks) {
             AddressBook book =
                     new AddressBook(peer.id(), () -> peer.gossipClock(mesh.now()), random.split());
             book.listens(address(peer));
@@ -100,34 +97,55 @@ final class SimulatedTransport {
         peer.disk.met = book.met();
     }
 
-    void received(SimulatedPeer peer, WireHeader header) {
-        learn(
-                requireNonNull(books.get(peer)),
-                new Run(header.sender(), header.beat().incarnation()));
+    void received(SimulatedPeer peer, byte[] message) {
+        AddressBook book = books.get(peer);
+        if (book != null) {
+            WireHeader header = WireHeader.of(message);
+            learn(book, new Run(header.sender(), header.beat().incarnation()));
+        }
     }
 
     private void learn(AddressBook book, Run run) {
         book.learn(run.peer(), run.incarnation(), address(requireNonNull(hosts.get(run))));
     }
 
-    List<SimulatedPeer> receivers(SimulatedPeer from, Packet packet) {
+    /// Calls `transmit` for each host that the packet goes to, once it is connected.
+    void send(SimulatedPeer from, Packet packet, Consumer<SimulatedPeer> transmit) {
         AddressBook book = books.get(from);
-        Stream<SimulatedPeer> receivers =
-                switch (packet) {
-                    case Packet.ToRun to ->
-                            Stream.ofNullable(book)
-                                    .flatMap(it -> it.find(to.peer(), to.incarnation()).stream())
-                                    .map(it -> host(it.listens()));
-                    case Packet.To to ->
-                            book == null
-                                    ? Stream.ofNullable(newest.get(to.peer()))
-                                    : book.find(to.peer()).map(it -> host(it.listens())).stream();
-                    case Packet.ToStranger _ ->
-                            book == null
-                                    ? anyStranger(from)
-                                    : book.strangers().stream().map(this::host);
-                };
-        return receivers.filter(to -> to != from && to.isRunning()).toList();
+        switch (packet) {
+            case Packet.ToRun to -> {
+                Optional<Destination> run =
+                        Optional.ofNullable(book)
+                                .flatMap(it -> it.find(to.peer(), to.incarnation()));
+                send(from, to.peer(), run.map(it -> host(it.listens())), transmit);
+            }
+            case Packet.To to -> {
+                Optional<SimulatedPeer> host =
+                        book == null
+                                ? Optional.ofNullable(newest.get(to.peer()))
+                                : book.find(to.peer()).map(it -> host(it.listens()));
+                send(from, to.peer(), host, transmit);
+            }
+            case Packet.ToStranger _ ->
+                    (book == null ? anyStranger(from) : book.strangers().stream().map(this::host))
+                            .filter(to -> to != from)
+                            .forEach(to ->
+                                    mesh.connections.explore(from, to, () -> transmit.accept(to)));
+        }
+    }
+
+    private void send(
+            SimulatedPeer from,
+            PeerId id,
+            Optional<SimulatedPeer> host,
+            Consumer<SimulatedPeer> transmit) {
+        host.ifPresent(to -> {
+            if (to == from) {
+                from.running().ifPresent(core -> core.unreachable(id)); // an earlier id of its own
+            } else {
+                mesh.connections.send(from, to, id, () -> transmit.accept(to));
+            }
+        });
     }
 
     private Stream<SimulatedPeer> anyStranger(SimulatedPeer from) {
@@ -136,28 +154,10 @@ final class SimulatedTransport {
         return known != null && known.phase() == Phase.LIVING ? Stream.empty() : Stream.of(host);
     }
 
-    /// How long a message takes because of distance and handshakes; empty without a connection.
-    OptionalLong connect(SimulatedPeer from, SimulatedPeer to) {
-        if (!mesh.isWatched) {
-            return OptionalLong.of(0);
-        }
-        long now = mesh.now();
-        long oneWay = Math.max(from.distance, to.distance);
-        Set<Run> ends = Set.copyOf(List.of(Run.of(from), Run.of(to)));
-        Connection last = connections.get(ends);
-        boolean isOpen = last != null && now - last.usedAt() < IDLE;
-        if (!isOpen && to.onlyDials) {
-            return OptionalLong.empty();
-        }
-        long openAt = last != null && isOpen ? last.openAt() : now + 4 * oneWay;
-        connections.put(ends, new Connection(openAt, now));
-        return OptionalLong.of(Math.max(0, openAt - now) + oneWay);
-    }
-
     /// Puts a host behind a NAT, which ends its connections.
     void hide(SimulatedPeer host) {
         host.onlyDials = true;
-        connections.keySet().removeIf(ends -> ends.contains(Run.of(host)));
+        mesh.connections.closeAll(host);
     }
 
     /// The port stands for the host.

@@ -39,7 +39,7 @@ import org.pcollections.HashTreePMap;
 /// own P NAME VALUE            an entry of P's own
 /// cut P, block FROM TO, heal  both ways from all others; one way; all well again
 /// kill P, start P, freeze P, thaw P, leave P, forget P WHOM, skew P TIME
-/// vanish P                    falls silent, and no connection ends
+/// vanish P                    its host is unplugged, and no connection ends
 /// judge P WHOM                P finds all entries of WHOM gone
 /// expect P mapping KEY VALUE|none
 /// expect P owner WHOM living|orphaned|left
@@ -117,7 +117,7 @@ final class Scenario {
             case "kill" -> each(words.get(1), mesh::crash);
             case "start" -> each(words.get(1), mesh::start);
             case "freeze" -> each(words.get(1), mesh::freeze);
-            case "vanish" -> each(words.get(1), SimulatedPeer::freeze);
+            case "vanish" -> each(words.get(1), SimulatedPeer::unplug);
             case "thaw" -> each(words.get(1), mesh::thaw);
             case "leave" -> each(words.get(1), mesh::leave);
             case "forget" -> mesh.forget(peer(words.get(1)), peer(words.get(2)).id());

@@ -17,6 +17,7 @@ import io.epmesh.gossip.transport.GossipPort;
 import io.epmesh.gossip.transport.Hello;
 import io.epmesh.gossip.transport.KeyFile;
 import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.gossip.transport.PortCounters;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
@@ -64,6 +65,7 @@ public final class JGroupsNetwork implements Network {
     private final JoinProblems problems = new JoinProblems();
     private final Seeds seeds;
     private final FirstSearch search;
+    private final PortCounters counters = new PortCounters();
     private final LongAdder dropped = new LongAdder();
     private final LongAdder failedJoins = new LongAdder();
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -119,6 +121,10 @@ public final class JGroupsNetwork implements Network {
     /// @return a count that only rises
     public long dropped() {
         return dropped.sum();
+    }
+
+    public PortCounters counters() {
+        return counters;
     }
 
     /// Failed attempts to join since the start.
@@ -284,7 +290,12 @@ public final class JGroupsNetwork implements Network {
         Hello hello =
                 new Hello(Hello.mesh(settings.meshName()), settings.self(), settings.incarnation());
         return new NettyTransport(
-                hello, place, Optional.ofNullable(keyFile).map(KeyFile::key), listener, problems);
+                hello,
+                place,
+                Optional.ofNullable(keyFile).map(KeyFile::key),
+                counters,
+                listener,
+                problems);
     }
 
     /// Without multicast, only the seeds are left.

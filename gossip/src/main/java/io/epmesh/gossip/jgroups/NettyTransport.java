@@ -9,6 +9,7 @@ import io.epmesh.gossip.transport.DialFailure;
 import io.epmesh.gossip.transport.GossipPort;
 import io.epmesh.gossip.transport.Hello;
 import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.gossip.transport.PortCounters;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
@@ -53,6 +54,7 @@ final class NettyTransport extends TP implements AutoCloseable {
             Hello hello,
             NetworkSettings.Place place,
             Optional<MeshKey> key,
+            PortCounters counters,
             Network.Listener listener,
             JoinProblems problems)
             throws IOException {
@@ -61,6 +63,7 @@ final class NettyTransport extends TP implements AutoCloseable {
                         hello,
                         new InetSocketAddress(place.address(), place.port()),
                         key,
+                        counters,
                         new Incoming(hello.peer(), listener, problems));
         listens = place.listens(port.address());
         setBindAddress(port.address().getAddress());
@@ -216,6 +219,16 @@ final class NettyTransport extends TP implements AutoCloseable {
             } else {
                 refused.increment();
             }
+        }
+
+        @Override
+        public void connecting(PeerId peer) {
+            listener.connecting(peer);
+        }
+
+        @Override
+        public void unreachable(PeerId peer) {
+            listener.unreachable(peer);
         }
 
         @Override

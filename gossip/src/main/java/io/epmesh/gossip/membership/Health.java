@@ -1,16 +1,16 @@
 package io.epmesh.gossip.membership;
 
-/// How far this peer can trust its own timers, after Lifeguard (Dadgar, Phillips, Currey; 2017).
-/// Slow links and a busy host raise one multiplier that stretches every timeout. Time in which this
-/// peer did not run counts for no timer. Owned by the gossip thread.
+/// Local health, after Lifeguard (Dadgar, Phillips, Currey; 2017): one multiplier that stretches
+/// every timeout while this peer or its neighbours are slow. Time in which this peer did not run
+/// counts for no timer. Owned by the gossip thread.
 final class Health {
-    /// Round trips up to this leave the multiplier at 1. A shorter hold-up is ignored.
-    private static final long PROMPT_NANOS = 200_000_000L;
+    /// The round trip that each step of the multiplier allows for. A shorter pause is ignored.
+    private static final long STEP_NANOS = 200_000_000L;
 
-    private static final int MAX_MULTIPLIER = 4;
+    private static final int MAX_MULTIPLIER = 8;
 
-    /// Smoothed with a gain of 1/8, as in TCP, so that one late answer changes little.
-    private long roundTrip;
+    /// A peer that starts has measured nothing, and many hosts may be starting with it.
+    private int multiplier = MAX_MULTIPLIER / 2;
 
     private long origin;
     private long resumedAt;
@@ -20,13 +20,17 @@ final class Health {
         this.resumedAt = now;
     }
 
-    /// How long this peer has been running, without its hold-ups. All timers use this clock.
+    int multiplier() {
+        return multiplier;
+    }
+
+    /// How long this peer has been running, without its pauses. All timers use this clock.
     long clock(long now) {
         return now - origin;
     }
 
     long scale(long nanos) {
-        return (long) (nanos * Math.max(1, (double) roundTrip / PROMPT_NANOS));
+        return nanos * multiplier;
     }
 
     /// The time on the [#clock] at which a timeout ends that starts now.
@@ -34,17 +38,30 @@ final class Health {
         return clock(now) + scale(timeout);
     }
 
-    void measured(long nanos) {
-        roundTrip += (Math.clamp(nanos, 0, MAX_MULTIPLIER * PROMPT_NANOS) - roundTrip) / 8;
+    /// Moves the multiplier one step towards what a round trip needs, so one outlier changes
+    /// little.
+    void measured(long roundTrip) {
+        long needed = Math.clamp(Math.ceilDiv(roundTrip, STEP_NANOS), 1, MAX_MULTIPLIER);
+        multiplier += Long.signum(needed - multiplier);
     }
 
-    /// This peer should have run at `due`. A hold-up counts once, however often it is noticed.
-    void heldUp(long due, long now) {
-        long nanos = Math.min(now - due, now - resumedAt);
-        if (nanos > PROMPT_NANOS) {
-            origin += nanos;
+    /// A probe has timed out although the network reported no failure.
+    void timedOut() {
+        multiplier = Math.min(multiplier + 1, MAX_MULTIPLIER);
+    }
+
+    /// A probe has failed because of the network, which is no sign of load.
+    void relax() {
+        multiplier = Math.max(multiplier - 1, 1);
+    }
+
+    /// This peer should have run at `due`. A pause counts once, however often it is noticed.
+    void resumed(long due, long now) {
+        long pause = Math.min(now - due, now - resumedAt);
+        if (pause > STEP_NANOS) {
+            origin += pause;
             resumedAt = now;
-            measured(nanos);
+            timedOut();
         }
     }
 }

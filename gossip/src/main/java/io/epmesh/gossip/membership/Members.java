@@ -115,7 +115,9 @@ public final class Members {
         if (state(id).isUp() != before.isUp()) {
             rings = before.isUp() ? rings.minus(Set.of(id)) : rings.plus(id);
         }
-        LOG.log(Level.TRACE, "member {0}: {1} -> {2}", id, before, state(id));
+        boolean isNewBeatOnly = before.getClass() == state(id).getClass();
+        Level level = isNewBeatOnly ? Level.TRACE : Level.DEBUG;
+        LOG.log(level, "member {0}: {1} -> {2}", id, before, state(id));
         listeners.forEach(listener -> listener.changed(id, before, now));
     }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.membership.MemberState.Alive;
 import io.epmesh.gossip.membership.MemberState.Dead;
@@ -31,9 +32,9 @@ public final class Membership {
     /// The pause between two probes at rest, and so the longest between two ticks.
     public static final long PERIOD_NANOS = Rota.PERIOD_NANOS;
 
-    /// The time from a probe until its silent member is dead, on a healthy peer.
+    /// The least time from a probe until its unreachable member is dead.
     public static final long DETECTION_NANOS =
-            (Probes.ROUNDS + Suspicions.ROUNDS) * Probes.TIMEOUT_NANOS;
+            (1 + Probes.UNREACHABLE_TIMEOUTS + Suspicions.ROUNDS) * Probes.TIMEOUT_NANOS;
 
     /// The time in which a peer probes all its neighbours on the rings.
     private static final long TURN_NANOS = 2 * Rings.COUNT * PERIOD_NANOS;
@@ -61,6 +62,8 @@ public final class Membership {
     private long enteredAt;
     private long turnedAt;
     private long tickedAt;
+    private long suspicionCount;
+    private long refutationCount;
 
     /// What the replica adds to the messages of membership, which does not read it.
     public interface Payload {
@@ -108,6 +111,10 @@ public final class Membership {
         return broadcast;
     }
 
+    public MembershipStatistics statistics() {
+        return new MembershipStatistics(health.multiplier(), suspicionCount, refutationCount);
+    }
+
     /// Makes this peer's beat later than `known`. Returns whether it had to rise.
     public boolean outbid(Beat known) {
         if (beat.isAfter(known)) {
@@ -141,7 +148,7 @@ public final class Membership {
         if (!known.merge(report).equals(known)) {
             members.heard(id, line.heardAt(now));
             members.merge(id, report, now);
-            if (report instanceof Alive && probes.witnessed(id, line.heardAt(now))) {
+            if (report instanceof Alive && probes.heardIndirectly(id, line.heardAt(now))) {
                 greet(teller, now); // anti-entropy would otherwise lose this period
             }
         }
@@ -185,6 +192,7 @@ public final class Membership {
 
     private void refute(PeerId teller, Beat suspected) {
         if (outbid(suspected)) {
+            refutationCount++;
             broadcast.report(members.self());
         }
         broadcast.report(members.self(), teller);
@@ -216,7 +224,7 @@ public final class Membership {
             var echo = probe.map(it -> new Probe(it.number(), rota.enlist(sender), it.seeks()));
             outbox.send(sender, new Summary(false, payload.digest(), echo));
         } else if (probe.isPresent()) {
-            probes.answered(sender, health.clock(now) - probe.get().number());
+            health.measured(health.clock(now) - probe.get().number());
             if (probe.get().seeks()) {
                 neighbours.enteredThrough(sender);
                 enteredAt = now;
@@ -263,6 +271,16 @@ public final class Membership {
         return new Summary(true, payload.digest(), Optional.of(probe));
     }
 
+    /// A message to a member waits for a connection.
+    public void connecting(PeerId id) {
+        probes.report(id, Probes.Link.CONNECTING);
+    }
+
+    /// Messages to a member do not reach its host.
+    public void unreachable(PeerId id) {
+        probes.report(id, Probes.Link.UNREACHABLE);
+    }
+
     /// A connection has ended. Only neighbours act on that, or each witness would start a probe.
     public void missed(PeerId id, long now) {
         wake(now);
@@ -287,7 +305,7 @@ public final class Membership {
     /// set before the stall is noticed would be late by its whole length.
     public void wake(long now) {
         if (now - awakeAt > PERIOD_NANOS + 2 * Probes.TIMEOUT_NANOS) {
-            health.heldUp(awakeAt, now);
+            health.resumed(awakeAt, now);
             stalledAt = now;
         }
         awakeAt = now;
@@ -297,7 +315,7 @@ public final class Membership {
     public void tick(long due, long now) {
         wake(now);
         tickedAt = now;
-        health.heldUp(due, now);
+        health.resumed(due, now);
         rota.next(health.clock(now)).ifPresent(id -> probe(id, now));
         probes.tick(now);
         repeat(suspicions.tick(now));
@@ -347,6 +365,7 @@ public final class Membership {
             reset(id, before, now);
         }
         if (state instanceof Suspect suspect) {
+            suspicionCount += before instanceof Suspect ? 0 : 1;
             suspicions.start(id, suspect, now);
             broadcast.report(id);
         } else if (state instanceof Alive) {

@@ -4,28 +4,32 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.membership.MemberState.Suspect;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Outbox;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/// The probes that wait for a sign of life. Owned by the gossip thread.
+/// The probes that wait for an answer. Owned by the gossip thread.
+///
+/// The member is pinged after each timeout. What the timeout means depends on what the network has
+/// reported about the last message:
 ///
 /// ```
-/// timeouts   0   the member is asked
-///            1   it is pinged, now and after each further timeout
-///            2   it counts as unreachable, and three neighbours ping it too
-///            4   it is suspected
+/// report        the member is   consequence                       suspect after
+/// connecting    not asked yet   none
+/// nothing       slow            none                              20 timeouts
+/// unreachable   unreachable     indirect probes, other neighbours  3 timeouts
+/// refused       probably dead   indirect probes                    1 short timeout
 /// ```
 ///
-/// The neighbours come late because each may need a new connection, which costs more than all
-/// messages. A refused connection skips to the last round, and shortens it.
+/// A slow member causes no dial, because handshakes would make all answers later still.
 final class Probes {
     static final long TIMEOUT_NANOS = 500_000_000L;
     static final long REFUSED_NANOS = 300_000_000L;
-    static final int ROUNDS = 4;
-    private static final int DIRECT_ROUNDS = 2;
-    private static final int WITNESSES = 3;
+    static final int UNREACHABLE_TIMEOUTS = 3;
+    private static final int SLOW_TIMEOUTS = 20;
+    private static final int INDIRECT_PROBES = 3;
 
     private final Members members;
     private final Neighbours neighbours;
@@ -33,16 +37,39 @@ final class Probes {
     private final Outbox outbox;
 
     /// Invariant: all of these members are up.
-    private final Map<PeerId, Pending> pending = new LinkedHashMap<>();
+    private final Map<PeerId, Probe> pending = new LinkedHashMap<>();
 
-    /// The members whose current run this peer has heard itself, each with its last round trip or
-    /// 0. The first timeout of its probe is that much longer.
-    private final Map<PeerId, Long> roundTrips = new HashMap<>();
+    /// The members whose current run has sent this peer a message.
+    private final Set<PeerId> contacts = new HashSet<>();
 
-    /// @param wasReachable whether an answer was to be expected
-    /// @param round how many timeouts have passed
-    private record Pending(
-            long since, boolean wasReachable, boolean refused, int round, long due) {}
+    /// What the network has reported about a member's connection, from best to worst.
+    enum Link {
+        OPEN,
+        CONNECTING,
+        UNREACHABLE
+    }
+
+    private static final class Probe {
+        final long startedAt;
+
+        /// Whether an answer was to be expected.
+        final boolean wasReachable;
+
+        boolean isRefused;
+        long dueAt;
+        int timeouts;
+        int slowTimeouts;
+        int unreachableTimeouts;
+
+        /// The worst report since the last timeout.
+        Link link = Link.OPEN;
+
+        Probe(long startedAt, boolean wasReachable, long dueAt) {
+            this.startedAt = startedAt;
+            this.wasReachable = wasReachable;
+            this.dueAt = dueAt;
+        }
+    }
 
     Probes(Members members, Neighbours neighbours, Health health, Outbox outbox) {
         this.members = members;
@@ -51,54 +78,56 @@ final class Probes {
         this.outbox = outbox;
     }
 
-    /// Starts to wait for a member that has just been asked.
+    /// Starts to wait for a member that has just been sent a message.
     void start(PeerId id, long now) {
-        long clock = health.clock(now);
         boolean isReachable = !neighbours.unreachable().contains(id);
-        long far = TIMEOUT_NANOS + roundTrips.getOrDefault(id, 0L);
-        long timeout = Math.max(health.scale(TIMEOUT_NANOS), far);
-        pending.putIfAbsent(id, new Pending(clock, isReachable, false, 0, clock + timeout));
-    }
-
-    void answered(PeerId id, long roundTrip) {
-        health.measured(roundTrip);
-        roundTrips.replace(id, Math.clamp(roundTrip, 0, 2 * TIMEOUT_NANOS));
+        pending.put(
+                id, new Probe(health.clock(now), isReachable, health.deadline(TIMEOUT_NANOS, now)));
     }
 
     void reset(PeerId id) {
         pending.remove(id);
-        roundTrips.remove(id);
+        contacts.remove(id);
+    }
+
+    void report(PeerId id, Link link) {
+        Probe probe = pending.get(id);
+        if (probe != null && link.compareTo(probe.link) > 0) {
+            probe.link = link;
+        }
     }
 
     void refused(PeerId id, long now) {
-        Pending before = pending.get(id);
-        if (before == null || !before.refused()) {
-            long due = health.deadline(REFUSED_NANOS, now);
-            pending.put(id, new Pending(health.clock(now), false, true, ROUNDS - 1, due));
+        Probe before = pending.get(id);
+        if (before == null || !before.isRefused) {
+            Probe probe = new Probe(health.clock(now), false, health.deadline(REFUSED_NANOS, now));
+            probe.isRefused = true;
+            probe.timeouts = 1;
+            pending.put(id, probe);
             ping(id, id);
-            askWitnesses(id);
+            probeIndirectly(id);
         }
     }
 
     /// Any message of a member ends its probe.
     void heard(PeerId id) {
         pending.remove(id);
-        roundTrips.putIfAbsent(id, 0L);
+        contacts.add(id);
         neighbours.setUnreachable(id, false);
     }
 
     boolean isContact(PeerId id) {
-        return roundTrips.containsKey(id);
+        return contacts.contains(id);
     }
 
     /// Another peer heard the member at `at`. Returns whether that answers a probe.
-    boolean witnessed(PeerId id, long at) {
-        Pending probe = pending.get(id);
-        if (probe == null || health.clock(at) < probe.since()) {
+    boolean heardIndirectly(PeerId id, long at) {
+        Probe probe = pending.get(id);
+        if (probe == null || health.clock(at) < probe.startedAt) {
             return false;
         }
-        if (probe.refused()) {
-            neighbours.setUnreachable(id, true); // a packet filter refuses
+        if (probe.isRefused) {
+            neighbours.setUnreachable(id, true); // it runs, so a packet filter has refused
         }
         pending.remove(id);
         return true;
@@ -109,46 +138,64 @@ final class Probes {
     }
 
     boolean isOverdue(PeerId id) {
-        Pending probe = pending.get(id);
-        return probe != null && probe.round() > 0;
+        Probe probe = pending.get(id);
+        return probe != null && probe.timeouts > 0;
     }
 
-    /// When the last probe started that has failed unexpectedly; `Long.MIN_VALUE` without one.
+    /// The start of the last probe that found a neighbour unreachable; `Long.MIN_VALUE` if none
+    /// did.
     long failingSince() {
         return pending.values().stream()
-                .filter(probe -> probe.wasReachable() && probe.round() >= DIRECT_ROUNDS)
-                .mapToLong(Pending::since)
+                .filter(probe -> probe.wasReachable && probe.unreachableTimeouts > 0)
+                .mapToLong(probe -> probe.startedAt)
                 .reduce(Long.MIN_VALUE, Math::max);
     }
 
-    /// Whether a member seems lost: its witnesses do not hear it either. Those of an unreachable
-    /// member may be behind the same firewall, so it must also have failed to refute a suspicion.
-    boolean isAnyLost() {
+    /// Whether the indirect probes of a member fail too. Those of a member that was unreachable
+    /// before may end at the same firewall, so it must also have failed to refute a suspicion.
+    boolean isAnyFailingIndirectly() {
         return pending.values().stream()
-                .anyMatch(it -> it.round() > (it.wasReachable() ? DIRECT_ROUNDS : ROUNDS));
+                .anyMatch(it ->
+                        it.unreachableTimeouts > (it.wasReachable ? 1 : UNREACHABLE_TIMEOUTS));
     }
 
     void tick(long now) {
-        pending.replaceAll((id, it) -> it.due() > health.clock(now) ? it : timeOut(id, it, now));
+        pending.forEach((id, probe) -> {
+            if (probe.dueAt <= health.clock(now)) {
+                timeOut(id, probe, now);
+            }
+        });
     }
 
     /// A probe outlasts its suspicion, which a beat from before the probe may refute.
-    private Pending timeOut(PeerId id, Pending probe, long now) {
-        int round = probe.round() + 1;
-        ping(id, id);
-        if (round >= ROUNDS) {
-            members.merge(id, new Suspect(members.state(id).beat(), probe.refused()), now);
-        } else if (round >= DIRECT_ROUNDS) {
-            neighbours.setUnreachable(id, true);
-            askWitnesses(id);
+    private void timeOut(PeerId id, Probe probe, long now) {
+        probe.timeouts++;
+        switch (probe.link) {
+            case OPEN -> probe.slowTimeouts++;
+            case CONNECTING -> {}
+            case UNREACHABLE -> probe.unreachableTimeouts++;
         }
-        long due = health.deadline(TIMEOUT_NANOS, now);
-        return new Pending(probe.since(), probe.wasReachable(), probe.refused(), round, due);
+        ping(id, id);
+        if (probe.isRefused
+                || probe.unreachableTimeouts >= UNREACHABLE_TIMEOUTS
+                || probe.slowTimeouts >= SLOW_TIMEOUTS) {
+            members.merge(id, new Suspect(members.state(id).beat(), probe.isRefused), now);
+        } else if (probe.link == Link.UNREACHABLE) {
+            neighbours.setUnreachable(id, true);
+            probeIndirectly(id);
+            if (probe.unreachableTimeouts == 1) {
+                health.relax(); // a peer that is cut off gets no answers that would do this
+            }
+        } else if (probe.timeouts == 2) { // the network has had one timeout to report a failure
+            health.timedOut();
+        }
+        probe.link = Link.OPEN;
+        probe.dueAt = health.deadline(TIMEOUT_NANOS, now);
     }
 
-    private void askWitnesses(PeerId target) {
+    private void probeIndirectly(PeerId target) {
         List<PeerId> prompt = neighbours.all().stream().filter(id -> !isOverdue(id)).toList();
-        neighbours.sample(WITNESSES, prompt).forEach(witness -> ping(target, witness));
+        neighbours.sample(INDIRECT_PROBES, prompt).forEach(helper -> ping(target, helper));
     }
 
     /// Asks `to` for a later beat of `target` than this peer knows.
@@ -157,6 +204,6 @@ final class Probes {
     }
 
     long dueAt() {
-        return pending.values().stream().mapToLong(Pending::due).min().orElse(Long.MAX_VALUE);
+        return pending.values().stream().mapToLong(it -> it.dueAt).min().orElse(Long.MAX_VALUE);
     }
 }

@@ -80,17 +80,17 @@ final class Rota {
         return due.stream().filter(not(probes::isPending)).min(comparingLong(this::exchangedAt));
     }
 
-    /// A busy peer hardly hurries, because further probes would make more answers late.
+    /// A peer whose answers are late keeps its period: further probes would make them later still.
     long dueAt() {
-        long pause = urgent().isEmpty() ? PERIOD_NANOS : health.scale(health.scale(URGENT_NANOS));
-        return probedAt + Math.min(pause, PERIOD_NANOS);
+        boolean hurries = health.multiplier() == 1 && !urgent().isEmpty();
+        return probedAt + (hurries ? URGENT_NANOS : PERIOD_NANOS);
     }
 
     private List<PeerId> urgent() {
         List<PeerId> urgent = new ArrayList<>();
         List.of(enlisted, neighbours.all(), neighbours.unreachable()).forEach(urgent::addAll);
         long failingSince = probes.failingSince();
-        boolean isAnyLost = probes.isAnyLost();
+        boolean isAnyLost = probes.isAnyFailingIndirectly();
         urgent.removeIf(id -> probes.isPending(id) || !isUrgent(id, failingSince, isAnyLost));
         return urgent;
     }

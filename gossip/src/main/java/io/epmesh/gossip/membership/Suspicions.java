@@ -12,8 +12,8 @@ import java.util.Queue;
 /// The timers that turn suspects into dead members. Each peer runs its own, so a death needs no
 /// message. Owned by the gossip thread.
 final class Suspicions {
-    /// Timeouts for a suspicion to reach its member, and for the refutation to come back.
-    static final int ROUNDS = 3;
+    /// Rounds for a suspicion to reach its member, and for the refutation to come back.
+    static final int ROUNDS = 4;
 
     private final Members members;
     private final Health health;
@@ -33,8 +33,13 @@ final class Suspicions {
     }
 
     private void schedule(PeerId id, Suspect state, int round, long now) {
-        long timeout = state.refused() ? Probes.REFUSED_NANOS : Probes.TIMEOUT_NANOS;
+        long timeout = state.refused() ? Probes.REFUSED_NANOS : roundNanos();
         timers.add(new Timer(id, state, round, health.deadline(timeout, now)));
+    }
+
+    /// A round grows with the logarithm of the mesh's size, as the hops of a broadcast do.
+    private long roundNanos() {
+        return (long) (Probes.TIMEOUT_NANOS * Math.max(1, Math.log10(members.rings().size())));
     }
 
     /// Returns the suspects that begin another round. Their refutation may have been lost.

@@ -5,6 +5,7 @@ import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
+import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.entries.OwnEntries;
@@ -223,9 +224,23 @@ public final class Replica {
         membership.missed(peer, now);
     }
 
+    /// A message to a peer waits for a connection.
+    public void connecting(PeerId peer) {
+        membership.connecting(peer);
+    }
+
+    /// Messages to a peer do not reach its host.
+    public void unreachable(PeerId peer) {
+        membership.unreachable(peer);
+    }
+
     /// The network has evidence that the process of a peer has ended.
     public void suspected(PeerId peer, long incarnation, long now) {
         membership.refused(peer, incarnation, now);
+    }
+
+    public MembershipStatistics membershipStatistics() {
+        return membership.statistics();
     }
 
     /// {@return the survey of other peers}

@@ -6,6 +6,7 @@ import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
@@ -91,6 +92,7 @@ public final class Gossip implements AutoCloseable {
     /// Replaced by the gossip thread after each step.
     private volatile Function<PeerId, Optional<Long>> heardAt = _ -> Optional.empty();
 
+    private volatile MembershipStatistics membership;
     private volatile Snapshot snapshot;
     private volatile boolean hasCaughtUp;
     private volatile boolean stopped;
@@ -157,6 +159,7 @@ public final class Gossip implements AutoCloseable {
         this.thread = new Thread(this::run, "gossip");
         watchdog.watch(thread, pulse);
         this.journal.ifPresent(disk -> watchdog.watch(disk.thread(), disk.pulse()));
+        this.membership = replica.membershipStatistics();
         this.snapshot = begin();
     }
 
@@ -175,7 +178,7 @@ public final class Gossip implements AutoCloseable {
         thread.start();
         journal.ifPresent(JournalWriter::start);
         watchdog.start();
-        network.start(new Wire());
+        network.start(new NetworkEvents(inbox, received));
     }
 
     /// {@return the newest state; it has only this peer until others are met}
@@ -355,6 +358,7 @@ public final class Gossip implements AutoCloseable {
                 }
                 tickAt = replica.nextTick(now);
                 heardAt = replica.heardAt();
+                membership = replica.membershipStatistics();
                 carryOut(replica.ready(), now);
                 hasCaughtUp = replica.hasCaughtUp(); // only now is that state published
             }
@@ -421,35 +425,6 @@ public final class Gossip implements AutoCloseable {
         }
     }
 
-    /// Messages and hints are lost if there are too many. Anti-entropy repairs that.
-    private final class Wire implements Network.Listener {
-        @Override
-        public void listens() {
-            inbox.tell((core, _) -> core.listens());
-        }
-
-        @Override
-        public void received(byte[] message) {
-            Gossip.this.received.count(message);
-            inbox.arrived(message);
-        }
-
-        @Override
-        public void asked(PeerId peer) {
-            inbox.tell((core, now) -> core.asked(peer, now));
-        }
-
-        @Override
-        public void missed(PeerId peer) {
-            inbox.tell((core, now) -> core.missed(peer, now));
-        }
-
-        @Override
-        public void suspected(PeerId peer, long incarnation) {
-            inbox.tell((core, now) -> core.suspected(peer, incarnation, now));
-        }
-    }
-
     /// The journal's thread waits until its reports are queued. The gossip thread never waits.
     private final class Disk implements JournalWriter.Listener {
         @Override
@@ -482,6 +457,7 @@ public final class Gossip implements AutoCloseable {
                 inbox.size(),
                 inbox.droppedCount(),
                 watchdog.stallCount(),
+                membership,
                 journal.map(JournalWriter::syncs).orElseGet(Stopwatch::new).timings());
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.gossip.runtime;
 
+import io.epmesh.gossip.MembershipStatistics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ public record GossipStatistics(
         int queued,
         long dropped,
         long stalls,
+        MembershipStatistics membership,
         Timings syncs) {
     /// Copies the lists.
     public GossipStatistics {

@@ -2,7 +2,6 @@ package io.epmesh.gossip.transport;
 
 import io.epmesh.gossip.Limits;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 
 /// Limits the bytes that wait to be sent, for all connections together. Thread-safe.
 final class Backlog {
@@ -13,7 +12,11 @@ final class Backlog {
     private static final long RESERVED_BYTES = 4 << 20;
 
     private final AtomicLong bytes = new AtomicLong();
-    private final LongAdder dropped = new LongAdder();
+    private final PortCounters counters;
+
+    Backlog(PortCounters counters) {
+        this.counters = counters;
+    }
 
     /// Takes room for a frame, until [#sent] or [#drop]. Otherwise counts it as dropped.
     boolean admit(byte[] frame) {
@@ -31,10 +34,6 @@ final class Backlog {
 
     void drop(byte[] frame) {
         sent(frame);
-        dropped.increment();
-    }
-
-    long dropped() {
-        return dropped.sum();
+        counters.droppedFrames.increment();
     }
 }

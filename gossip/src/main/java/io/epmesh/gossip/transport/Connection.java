@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
@@ -22,6 +23,8 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /// Unsent bytes that the kernel keeps for a connection: a probe waits behind all of them.
     private static final long UNSENT_BYTES = 128 << 10;
+
+    /// Without the kernel's figures, this long without a reply counts as unacknowledged. It is less
+    /// than a probe's timeout, so the probe's first ping finds it out.
+    private static final long REPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private static final int MAX_UNFLUSHED = 256;
 
@@ -90,6 +97,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private @Nullable MeshKey shown;
     private @Nullable Hello other;
     private boolean carried;
+    private boolean received;
+
+    /// Since when this peer has been waiting for the other host: from the dial, or from the first
+    /// frame that it sent after the last one that arrived.
+    private OptionalLong waitingSince = OptionalLong.of(System.nanoTime());
+
     private int goodbyes;
 
     Connection(Hello own, @Nullable InetSocketAddress dialled, Backlog backlog, Owner owner) {
@@ -168,7 +181,29 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return carried;
     }
 
+    boolean hasReceived() {
+        return received;
+    }
+
+    /// Whether the other host's kernel seems not to get what this peer sends. A peer that is merely
+    /// busy or frozen still has its packets acknowledged.
+    boolean isUnacknowledged() {
+        if (waitingSince.isEmpty() || System.nanoTime() - waitingSince.getAsLong() < REPLY_NANOS) {
+            return false;
+        }
+        if (channel instanceof EpollSocketChannel socket && socket.isActive()) {
+            EpollTcpInfo tcp = socket.tcpInfo();
+            // The kernel counts probes instead of retransmissions if a packet cannot leave the
+            // host.
+            return tcp.retransmits() > 0 || tcp.probes() > 0;
+        }
+        return state != State.SECURING;
+    }
+
     void send(byte[] frame) {
+        if (waitingSince.isEmpty()) {
+            waitingSince = OptionalLong.of(System.nanoTime());
+        }
         carried = true;
         queue.add(frame);
     }
@@ -235,6 +270,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             if (state == State.CLOSED) {
                 return;
             }
+            waitingSince = OptionalLong.empty();
             if (message instanceof Hello hello) {
                 other = hello;
                 if (dialled == null && isTwoWay()) {
@@ -242,6 +278,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 }
                 owner.greeted(this);
             } else if (message instanceof ByteBuf frame && frame.isReadable()) {
+                received = true;
                 owner.received(this, ByteBufUtil.getBytes(frame));
             } else {
                 retire();

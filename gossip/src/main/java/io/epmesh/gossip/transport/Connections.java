@@ -16,8 +16,12 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +39,15 @@ final class Connections implements Connection.Owner {
     private final Hello hello;
     private final Bootstrap connector;
     private final Backlog backlog;
+    private final PortCounters counters;
     private final GossipPort.Listener listener;
     private final PendingHellos pendingHellos = new PendingHellos(System::nanoTime);
     private final PeerWarnings warnings = new PeerWarnings();
     private final Routes routes = new Routes();
     private final DialTimeouts timeouts = new DialTimeouts();
+    private final RandomGenerator random = new SplittableRandom();
+    private final DialBudget budget = new DialBudget(random, System.nanoTime());
+    private final Set<Connection> dialling = new HashSet<>();
     private final ChannelGroup channels;
 
     /// A connection whose link is evicted idles out.
@@ -53,8 +61,10 @@ final class Connections implements Connection.Owner {
             Hello hello,
             Optional<Tls> tls,
             Bootstrap connector,
+            PortCounters counters,
             Backlog backlog,
             GossipPort.Listener listener) {
+        this.counters = counters;
         this.hello = hello;
         this.tls = tls;
         this.connector = connector;
@@ -68,18 +78,42 @@ final class Connections implements Connection.Owner {
         Optional<Connection> route = routes.to(to);
         if (route.isEmpty() || isOutdated(route.get())) {
             Link link = link(to.listens());
-            if (link.mayDial() && (link.open == null || isOutdated(link.open))) {
+            if (link.open == null || isOutdated(link.open)) {
                 dial(to.listens(), to);
             }
             route = route.or(link::connection);
         }
+        reportObstacle(to, route);
         route.ifPresent(it -> it.addressee = to);
         route.ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
     }
 
+    /// Reports why a frame will not arrive now. Once a handshake has timed out, the next one is no
+    /// excuse: a frozen peer would otherwise count as connecting forever.
+    private void reportObstacle(Destination to, Optional<Connection> route) {
+        boolean leadsToAnother =
+                route.flatMap(Connection::other)
+                        .filter(it -> !it.peer().equals(to.peer()))
+                        .isPresent();
+        if (leadsToAnother || route.filter(Connection::isUnacknowledged).isPresent()) {
+            listener.unreachable(to.peer());
+        } else if (route.filter(Connection::isOpen).isEmpty()) {
+            Link.Failure failure = link(to.listens()).failure;
+            if (route.isEmpty() && failure == Link.Failure.UNREACHABLE) {
+                listener.unreachable(to.peer());
+            } else if (failure != Link.Failure.SLOW) {
+                listener.connecting(to.peer());
+            }
+        }
+    }
+
     /// Sends to a peer without dialling.
     void sendIfConnected(Destination to, byte[] frame) {
-        routes.to(to).ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
+        Optional<Connection> route = routes.to(to);
+        if (route.isEmpty() || route.get().isUnacknowledged()) {
+            listener.unreachable(to.peer());
+        }
+        route.ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
     }
 
     /// Sends to any peer at an address. A load balancer may lead each connection to another peer,
@@ -87,22 +121,41 @@ final class Connections implements Connection.Owner {
     void explore(InetSocketAddress address, byte[] frame) {
         Link link = link(address);
         Connection before = link.open;
-        if (before != null && before.hasBeenOpenFor(timeouts.answerNanos())) {
+        if (before != null && isWorthRedialling(link, before)) {
             link.remove(before);
             if (!before.isTwoWay()) {
                 listener.failed(address, DialFailure.SILENCE);
                 before.retire();
             }
         }
-        if (link.open == null && link.mayDial()) {
+        if (link.open == null) {
             dial(address, null);
         }
         link.connection().ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
     }
 
-    /// The peer at an address has sent something.
+    /// A seed that is slow to answer would only get slower by more handshakes.
+    private boolean isWorthRedialling(Link link, Connection open) {
+        if (!open.hasBeenOpenFor(timeouts.answerNanos())) {
+            return false;
+        }
+        if (!open.isTwoWay() || open.isUnacknowledged()) {
+            return true;
+        }
+        boolean leadsHere = open.other().orElseThrow().peer().equals(hello.peer());
+        return !link.hasOwner
+                && (leadsHere
+                        || open.hasReceived()
+                        || open.hasBeenOpenFor(DialTimeouts.LONGEST_NANOS));
+    }
+
+    /// The peer that listens at an address has sent something.
     void lives(InetSocketAddress address) {
-        Optional.ofNullable(links.getIfPresent(address)).ifPresent(Link::lives);
+        Link link = links.getIfPresent(address);
+        if (link != null) {
+            link.backoff.shorten();
+            link.hasOwner = true;
+        }
     }
 
     /// Takes a connection that another host opened. A silent one never costs a handshake's state.
@@ -149,13 +202,24 @@ final class Connections implements Connection.Owner {
         return tls.isPresent() && !connection.shows(tls.get().key());
     }
 
+    /// Dials, unless a dial is under way, the address is backing off, or the budget is spent.
     private void dial(InetSocketAddress address, @Nullable Destination addressee) {
-        if (closed) {
+        Link link = link(address);
+        long now = System.nanoTime();
+        if (closed || link.opening != null || !link.backoff.isOver(now)) {
             return;
         }
+        long handshakes = dialling.stream().filter(it -> it.step() == DialFailure.Step.TLS).count();
+        if (!budget.tryAcquire((int) handshakes, now)) {
+            counters.deferredDials.increment();
+            return;
+        }
+        counters.dials.increment();
         Connection connection = new Connection(hello, address, backlog, this);
         connection.addressee = addressee;
-        link(address).opening = connection;
+        link.opening = connection;
+        link.hasOwner = false;
+        dialling.add(connection);
         ChannelFuture attempt =
                 connector.clone().handler(new ChannelInboundHandlerAdapter()).connect(address);
         if (attempt.cause() != null) { // no socket, and so no event loop to call a listener
@@ -185,6 +249,8 @@ final class Connections implements Connection.Owner {
             }
             link.remove(connection);
             link.open = connection;
+            link.failure = Link.Failure.NONE;
+            dialling.remove(connection);
         }
         return true;
     }
@@ -223,6 +289,7 @@ final class Connections implements Connection.Owner {
         routes.remove(connection);
         if (connection.dialled != null) {
             link(connection.dialled).remove(connection);
+            dialling.remove(connection);
         }
     }
 
@@ -232,21 +299,27 @@ final class Connections implements Connection.Owner {
         if (closed) {
             return;
         }
-        boolean worked = connection.hasBeenOpenFor(Link.RETRY_NANOS);
+        boolean worked = connection.hasBeenOpenFor(Backoff.FIRST_NANOS);
+        boolean isSlow = cause instanceof SslHandshakeTimeoutException;
         if (connection.dialled != null) {
-            link(connection.dialled).failed();
+            Link link = link(connection.dialled);
+            link.backoff.failed(random, System.nanoTime());
             if (connection.other().isEmpty()) {
+                link.failure = isSlow ? Link.Failure.SLOW : Link.Failure.UNREACHABLE;
                 listener.failed(connection.dialled, DialFailure.of(connection.step(), cause));
             }
+        }
+        Destination peer = connection.addressee;
+        if (peer != null && !isSlow && routes.to(peer).isEmpty()) {
+            listener.unreachable(peer.peer());
         }
         if (connection.step() != DialFailure.Step.CONNECT && refuse(connection, cause)) {
             return;
         }
-        Destination peer = connection.addressee;
         if (peer == null) {
             connection.other().ifPresent(other -> listener.missed(other.peer()));
         } else if (routes.to(peer).isPresent()) {
-            routes.to(peer).get().addressee = peer; // its end will tell
+            routes.to(peer).get().addressee = peer; // report only if this one closes too
         } else if (cause instanceof ConnectException
                 && !(cause instanceof ConnectTimeoutException)) {
             listener.gone(peer);
@@ -283,7 +356,7 @@ final class Connections implements Connection.Owner {
         Runnable attempt =
                 () -> {
                     if (link(peer.listens()).connection().isEmpty() && routes.to(peer).isEmpty()) {
-                        link(peer.listens()).lives();
+                        link(peer.listens()).backoff.reset();
                         dial(peer.listens(), peer);
                     }
                 };

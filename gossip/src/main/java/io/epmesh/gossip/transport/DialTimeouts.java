@@ -13,8 +13,7 @@ final class DialTimeouts {
     private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /// The called peer waits no longer.
-    private static final long LONGEST_NANOS =
-            TimeUnit.MILLISECONDS.toNanos(PendingHellos.DEADLINE_MILLIS);
+    static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(PendingHellos.DEADLINE_MILLIS);
 
     private static final int MARGIN = 4;
 

@@ -45,6 +45,12 @@ public final class GossipPort implements AutoCloseable {
         /// @param frame its payload
         void received(byte[] frame);
 
+        /// A frame waits for a connection, or was dropped because no dial is allowed yet.
+        void connecting(PeerId peer);
+
+        /// A frame does not reach a peer's host: that acknowledges nothing, or cannot be dialled.
+        void unreachable(PeerId peer);
+
         /// A connection with a peer ended without a goodbye, or could not be opened.
         ///
         /// @param peer may be gone, or the network may be broken
@@ -86,7 +92,7 @@ public final class GossipPort implements AutoCloseable {
                     new LinkedBlockingQueue<>(),
                     new DefaultThreadFactory("gossip-tls", true));
 
-    private final Backlog backlog = new Backlog();
+    private final Backlog backlog;
     private final Connections connections;
     private final Channel server;
 
@@ -98,13 +104,24 @@ public final class GossipPort implements AutoCloseable {
     /// @param listener receives all frames and events
     /// @throws IOException if binding failed
     public GossipPort(
-            Hello hello, InetSocketAddress address, Optional<MeshKey> key, Listener listener)
+            Hello hello,
+            InetSocketAddress address,
+            Optional<MeshKey> key,
+            PortCounters counters,
+            Listener listener)
             throws IOException {
+        backlog = new Backlog(counters);
         try {
             Optional<Tls> tls =
                     key.isPresent() ? Optional.of(Tls.of(key.get(), computing)) : Optional.empty();
             connections =
-                    new Connections(hello, tls, connector(address.getAddress()), backlog, listener);
+                    new Connections(
+                            hello,
+                            tls,
+                            connector(address.getAddress()),
+                            counters,
+                            backlog,
+                            listener);
             server = acceptor().bind(address).syncUninterruptibly().channel();
         } catch (IOException | RuntimeException e) {
             stopThreads();
@@ -143,11 +160,6 @@ public final class GossipPort implements AutoCloseable {
     /// {@return the address that it listens on}
     public InetSocketAddress address() {
         return (InetSocketAddress) server.localAddress();
-    }
-
-    /// Frames dropped since the start.
-    long dropped() {
-        return backlog.dropped();
     }
 
     /// Starts to accept connections.

@@ -10,20 +10,20 @@ import java.util.List;
 
 /// A port of this host that neither accepts nor refuses connections, like a host that is gone. Its
 /// queue is full, and the kernel drops whatever comes after that.
-final class BlackHole implements AutoCloseable {
+public final class BlackHole implements AutoCloseable {
     private static final int QUEUE = 1;
 
     private final ServerSocket server =
             new ServerSocket(0, QUEUE, InetAddress.getLoopbackAddress());
     private final List<SocketChannel> queued = new ArrayList<>();
 
-    BlackHole() throws IOException {
+    public BlackHole() throws IOException {
         for (int i = 0; i <= QUEUE; i++) {
             queued.add(SocketChannel.open(address()));
         }
     }
 
-    InetSocketAddress address() {
+    public InetSocketAddress address() {
         return (InetSocketAddress) server.getLocalSocketAddress();
     }
 

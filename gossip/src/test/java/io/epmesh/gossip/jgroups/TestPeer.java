@@ -213,6 +213,12 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     public void asked(PeerId peer) {}
 
     @Override
+    public void connecting(PeerId peer) {}
+
+    @Override
+    public void unreachable(PeerId peer) {}
+
+    @Override
     public synchronized void missed(PeerId peer) {
         missed.add(peer);
         notifyAll();

@@ -1,5 +1,7 @@
 package io.epmesh.gossip.membership;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
@@ -26,7 +28,8 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 
-/// One peer with three members, which answer its probes unless they are `silent`.
+/// One peer with three members, which answer its probes unless they are `silent`, so that the
+/// network reports them unreachable, or `slow`. Prompt answers have lowered its multiplier to 1.
 abstract class MembershipScene {
     static final long MILLI = 1_000_000L;
     static final PeerId SELF = new PeerId(0, 1);
@@ -37,6 +40,8 @@ abstract class MembershipScene {
 
     long now = -1_000_000 * MILLI;
     final Set<PeerId> silent = new HashSet<>();
+    final Set<PeerId> slow = new HashSet<>();
+    final Set<PeerId> connecting = new HashSet<>();
     final Set<PeerId> relying = new HashSet<>();
     final List<Letter> sent = new ArrayList<>();
     final Members members = new Members(SELF);
@@ -50,6 +55,8 @@ abstract class MembershipScene {
     @BeforeEach
     void meetThree() {
         List.of(A, B, C).forEach(this::meet);
+        assertThat(membership.statistics().healthMultiplier()).isEqualTo(4);
+        List.of(A, B, C).forEach(id -> answer(id, new Probe(0, false, false)));
     }
 
     void meet(PeerId id) {
@@ -106,14 +113,25 @@ abstract class MembershipScene {
                                 ((Packet.To) packet).peer(),
                                 MessageCodec.decode(packet.bytes().toArray()).message());
                 sent.add(letter);
-                if (letter.message() instanceof Summary summary
+                if (silent.contains(letter.to())) {
+                    reportUnreachable(letter);
+                } else if (connecting.contains(letter.to())) {
+                    membership.connecting(letter.to());
+                } else if (letter.message() instanceof Summary summary
                         && summary.answerWanted()
-                        && !silent.contains(letter.to())) {
+                        && !slow.contains(letter.to())) {
                     answer(letter.to(), summary.probe().orElseThrow());
                 }
             } catch (MalformedMessageException e) {
                 throw new AssertionError(e);
             }
+        }
+    }
+
+    /// The network cannot know it yet when a probe's first message is sent.
+    private void reportUnreachable(Letter letter) {
+        if (letter.message() instanceof Message.Ping) {
+            membership.unreachable(letter.to());
         }
     }
 

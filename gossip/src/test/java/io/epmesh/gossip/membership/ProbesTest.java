@@ -14,6 +14,7 @@ import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Witness;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,10 +79,64 @@ class ProbesTest extends MembershipScene {
         run(100);
         assertThat(members.state(A)).isInstanceOf(Suspect.class);
         assertThat(receivers(Witness.class)).contains(B, C);
-        run(1_400);
+        run(1_900);
         assertThat(members.state(A)).isInstanceOf(Suspect.class);
         run(1);
         assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
+    void slowMember_causesNoIndirectProbeAndNoHurry_andIsSuspectedLate() {
+        slow.add(A);
+        membership.probe(A, now);
+
+        run(10_000);
+        assertThat(receivers(Ping.class)).containsOnly(A);
+        assertThat(receivers(Summary.class)).hasSizeLessThan(9);
+        assertThat(membership.neighbours().all()).contains(A);
+        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        run(4_000);
+        assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
+    void probe_whileItsConnectionOpens_doesNotRunOut() {
+        connecting.add(A);
+        membership.probe(A, now);
+
+        run(30_000);
+
+        assertThat(members.state(A)).isInstanceOf(Alive.class);
+        assertThat(receivers(Ping.class)).containsOnly(A);
+    }
+
+    @Test
+    void multiplier_risesWithEachSlowMember_andFallsWithPromptAnswers() {
+        slow.addAll(List.of(A, B, C));
+        run(7_000);
+        assertThat(membership.statistics().healthMultiplier()).isEqualTo(4);
+
+        slow.clear();
+        List.of(A, B, C).forEach(this::meet);
+        run(4_500);
+        assertThat(membership.statistics().healthMultiplier()).isOne();
+    }
+
+    @Test
+    void busyPeer_whoseProbeFails_keepsItsPeriod() {
+        grow();
+        now += 2_000 * MILLI;
+        for (int i = 0; i < 8; i++) {
+            answer(B, new Probe(0, false, false));
+        }
+        List<PeerId> neighbours = List.copyOf(membership.neighbours().all());
+        slow.addAll(members.table().keySet());
+        probeInVain(neighbours.getFirst());
+
+        run(15_000);
+
+        assertThat(membership.neighbours().unreachable()).contains(neighbours.getFirst());
+        assertThat(Set.copyOf(receivers(Summary.class))).hasSizeLessThan(12);
     }
 
     @Test
@@ -100,7 +155,7 @@ class ProbesTest extends MembershipScene {
     @Test
     void missed_againAndAgain_doesNotDelayTheDeath() {
         silent.add(A);
-        for (int i = 0; i < 35; i++) {
+        for (int i = 0; i < 40; i++) {
             membership.missed(A, now);
             run(100);
         }
@@ -129,7 +184,7 @@ class ProbesTest extends MembershipScene {
         tell(B, A, 2, 0);
 
         members.merge(B, new Dead(beat(1)), now);
-        run(3_800);
+        run(4_300);
         assertThat(members.state(A)).isInstanceOf(Dead.class);
     }
 
@@ -140,7 +195,7 @@ class ProbesTest extends MembershipScene {
         tell(B, A, 2, 0);
 
         probeInVain(B);
-        run(5_200);
+        run(5_700);
 
         assertThat(members.state(A)).isInstanceOf(Dead.class);
     }
@@ -150,7 +205,7 @@ class ProbesTest extends MembershipScene {
         probeInVain(A);
         run(2_100);
         tell(B, A, 4, 9_000);
-        run(2_000);
+        run(2_500);
 
         assertThat(members.state(A)).isEqualTo(new Dead(beat(4)));
     }
@@ -222,9 +277,9 @@ class ProbesTest extends MembershipScene {
         membership.wake(now);
         membership.tick(due, now);
 
-        run(2_400);
+        run(2_900);
         assertThat(members.state(A)).isInstanceOf(Suspect.class);
-        run(200);
+        run(1_100); // the stall has also doubled some timeouts
         assertThat(members.state(A)).isInstanceOf(Dead.class);
     }
 
@@ -240,7 +295,7 @@ class ProbesTest extends MembershipScene {
             membership.missed(A, now);
         }
 
-        run(3_600);
+        run(6_100); // the stall has doubled the first timeouts
 
         assertThat(members.state(A)).isInstanceOf(Dead.class);
     }
@@ -282,7 +337,7 @@ class ProbesTest extends MembershipScene {
     @Test
     void pinged_forAnotherThatAnswersLongAfterTheProbe_reportsNothing() {
         membership.pinged(A, new Ping(B, beat(1)), now);
-        run(4_000);
+        run(4_100);
 
         membership.heard(B, beat(2), now);
         run(50);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.membership.MemberState.Alive;
 import io.epmesh.gossip.membership.MemberState.Dead;
+import io.epmesh.gossip.membership.MemberState.Suspect;
 import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Witness;
@@ -21,8 +22,20 @@ class SuspicionsTest extends MembershipScene {
         membership.heard(A, beat(1), now);
         run(100);
         assertThat(receivers(Witness.class)).isEmpty();
-        run(1_300);
+        run(1_800);
         assertThat(members.state(A)).isInstanceOf(Dead.class);
+    }
+
+    @Test
+    void suspicion_inALargerMesh_lastsLonger() {
+        PeerId far = grow();
+        tell(B, far, 1, 0, Mark.GONE);
+
+        run(3_400);
+        assertThat(members.state(far)).isInstanceOf(Suspect.class);
+        run(100);
+        assertThat(members.state(far)).isInstanceOf(Dead.class);
+        assertThat(membership.statistics().suspicions()).isOne();
     }
 
     @Test
@@ -55,7 +68,7 @@ class SuspicionsTest extends MembershipScene {
         membership.wake(now);
 
         tell(B, far, 8, 9_000, Mark.GONE);
-        run(3_600);
+        run(7_000);
         assertThat(members.state(far)).isInstanceOf(Dead.class);
     }
 
@@ -68,6 +81,7 @@ class SuspicionsTest extends MembershipScene {
         run(50);
         assertThat(receivers(Witness.class)).containsExactly(C);
         assertThat(membership.beat()).isEqualTo(beat(2));
+        assertThat(membership.statistics().refutations()).isOne();
     }
 
     @Test
@@ -119,7 +133,7 @@ class SuspicionsTest extends MembershipScene {
         }
         run(100);
 
-        run(500);
+        run(900);
 
         assertThat(receivers(Witness.class))
                 .hasSizeBetween(1, 2 * membership.neighbours().all().size());

@@ -137,9 +137,9 @@ class SurveyTest {
         }
         assertThat(a.digest()).isEqualTo(b.digest());
         b.suspected(c, 1, now);
-        now += 400 * MILLI; // b no longer reaches it, a does
+        now += 1_200 * MILLI; // b no longer reaches it, a does
         b.tick(now, now);
-        now += 400 * MILLI;
+        now += 1_200 * MILLI;
         b.tick(now, now);
         b.ready();
         start(a, Reach.MESH);

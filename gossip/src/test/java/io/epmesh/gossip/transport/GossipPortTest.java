@@ -21,9 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -39,12 +36,12 @@ class GossipPortTest {
 
     private static final int PATIENCE_MILLIS = 60_000;
 
-    private final Told told = new Told();
+    private final PortEvents events = new PortEvents();
     private GossipPort port;
 
     @BeforeEach
     void bind() throws Exception {
-        port = open(new Hello(MESH, new PeerId(1, 1), 1), Optional.empty(), told);
+        port = open(new Hello(MESH, new PeerId(1, 1), 1), Optional.empty(), events);
     }
 
     @AfterEach
@@ -57,9 +54,9 @@ class GossipPortTest {
         try (GossipPort other = open(CALLER)) {
             byte[] data = "hello".getBytes(StandardCharsets.UTF_8);
             other.send(at(port.address()), data);
-            assertThat(told.next()).isEqualTo("received hello");
+            assertThat(events.next()).isEqualTo("received hello");
         }
-        assertThat(port.dropped()).isZero();
+        assertThat(events.counters.droppedFrames()).isZero();
     }
 
     /// A state of 16 MiB never arrived: parts beyond what the kernel takes at once were dropped.
@@ -89,7 +86,7 @@ class GossipPortTest {
                 assertThat(before).as("parts in front of a beat").isLessThan(parts / 2);
             }
         }
-        assertThat(port.dropped()).isZero();
+        assertThat(events.counters.droppedFrames()).isZero();
     }
 
     @Test
@@ -106,12 +103,12 @@ class GossipPortTest {
     /// Version 1 closes a connection on which anything comes back.
     @Test
     void caller_ofVersionOne_getsNothingAndIsDialled() throws Exception {
-        Told heard = new Told();
+        PortEvents heard = new PortEvents();
         try (GossipPort its = open(CALLER, Optional.empty(), heard);
                 Socket socket = connect()) {
             socket.getOutputStream().write(hello(OLDER));
             socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'q'});
-            assertThat(told.next()).isEqualTo("received q");
+            assertThat(events.next()).isEqualTo("received q");
             port.send(new Destination(CALLER.peer(), 7, its.address()), new byte[] {'r'});
             assertThat(heard.next()).isEqualTo("received r");
             socket.getOutputStream().write(new byte[4]);
@@ -124,7 +121,7 @@ class GossipPortTest {
     void bulk_forManySlowReaders_hasOneLimit_andLetsProbesPass() throws Exception {
         byte[] part = new byte[Connection.MAX_FRAME_BYTES];
         int each = Limits.MESSAGE_BYTES / part.length;
-        Told heard = new Told();
+        PortEvents heard = new PortEvents();
         try (ServerSocket one = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 ServerSocket two = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 GossipPort quick = open(CALLER, Optional.empty(), heard)) {
@@ -132,7 +129,7 @@ class GossipPortTest {
                 port.send(at((InetSocketAddress) one.getLocalSocketAddress()), part);
                 port.send(at((InetSocketAddress) two.getLocalSocketAddress()), part);
             }
-            assertThat(port.dropped()).isBetween(each / 2L, (long) each);
+            assertThat(events.counters.droppedFrames()).isBetween(each / 2L, (long) each);
             port.send(at(quick.address()), new byte[] {'p'});
             assertThat(heard.next()).isEqualTo("received p");
         }
@@ -150,14 +147,14 @@ class GossipPortTest {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(hello(next));
         }
-        assertThat(told.next()).isEqualTo("missed " + next.peer()); // and nothing about the first
+        assertThat(events.next()).isEqualTo("missed " + next.peer()); // and nothing about the first
     }
 
     /// Many times: a loop that is shut down at the wrong moment leaves its channels open.
     @Test
     void close_endsWhatOthersHaveOpened() throws Exception {
         for (int i = 0; i < 300; i++) {
-            Told heard = new Told();
+            PortEvents heard = new PortEvents();
             GossipPort other = open(new Hello(MESH, new PeerId(4, 4), 1), Optional.empty(), heard);
             try (Socket socket =
                     new Socket(other.address().getAddress(), other.address().getPort())) {
@@ -172,22 +169,22 @@ class GossipPortTest {
     }
 
     @Test
-    void end_withoutGoodbye_isToldAtOnce() throws Exception {
+    void end_withoutGoodbye_isPortEventsAtOnce() throws Exception {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(hello(OLDER));
             socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'b'});
-            assertThat(told.next()).isEqualTo("received b");
+            assertThat(events.next()).isEqualTo("received b");
         }
-        assertThat(told.next()).isEqualTo("missed " + CALLER.peer());
+        assertThat(events.next()).isEqualTo("missed " + CALLER.peer());
     }
 
     @Test
-    void connect_refused_isToldAndDropped() throws Exception {
+    void connect_refused_isPortEventsAndDropped() throws Exception {
         GossipPort gone = open(CALLER);
         InetSocketAddress address = gone.address();
         gone.close();
         port.send(at(address), new byte[] {'c'});
-        assertThat(told.next()).isEqualTo("gone " + CALLED);
+        assertThat(events.next()).isEqualTo("gone " + CALLED);
     }
 
     /// Peers that drop each other close their connections and live on.
@@ -197,26 +194,26 @@ class GossipPortTest {
             InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
             port.send(at(address), new byte[] {'c'});
             closeOnceOld(other.accept());
-            assertThat(told.next()).isEqualTo("missed " + CALLED);
+            assertThat(events.next()).isEqualTo("missed " + CALLED);
             other.accept().close(); // reopened without a frame to send
-            assertThat(told.next()).isEqualTo("missed " + CALLED);
+            assertThat(events.next()).isEqualTo("missed " + CALLED);
         }
     }
 
     @Test
-    void connection_closedByOneThatEnds_isToldToBeGoneAtOnce() throws Exception {
+    void connection_closedByOneThatEnds_isPortEventsToBeGoneAtOnce() throws Exception {
         ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
         port.send(at(address), new byte[] {'c'});
         Socket accepted = other.accept();
         other.close();
         closeOnceOld(accepted);
-        assertThat(told.next()).isEqualTo("missed " + CALLED);
-        assertThat(told.next()).isEqualTo("gone " + CALLED);
+        assertThat(events.next()).isEqualTo("missed " + CALLED);
+        assertThat(events.next()).isEqualTo("gone " + CALLED);
     }
 
     @Test
-    void connection_closedJustBeforeThePort_isToldToBeGone() throws Exception {
+    void connection_closedJustBeforeThePort_isPortEventsToBeGone() throws Exception {
         ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
         port.send(at(address), new byte[] {'c'});
@@ -224,9 +221,9 @@ class GossipPortTest {
         Socket reopened = other.accept();
         other.close();
         reopened.close();
-        assertThat(told.next()).isEqualTo("missed " + CALLED);
-        assertThat(told.next()).isEqualTo("missed " + CALLED);
-        assertThat(told.next()).isEqualTo("gone " + CALLED);
+        assertThat(events.next()).isEqualTo("missed " + CALLED);
+        assertThat(events.next()).isEqualTo("missed " + CALLED);
+        assertThat(events.next()).isEqualTo("gone " + CALLED);
     }
 
     /// On a busy host handshakes take too long. To begin another one at once makes it busier.
@@ -236,12 +233,12 @@ class GossipPortTest {
             throws Exception {
         Path key = directory.resolve("mesh.key");
         MeshKey.create(key);
-        try (GossipPort keyed = open(CALLER, Optional.of(MeshKey.read(key)), told);
+        try (GossipPort keyed = open(CALLER, Optional.of(MeshKey.read(key)), events);
                 ServerSocket busy = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             InetSocketAddress address = (InetSocketAddress) busy.getLocalSocketAddress();
             keyed.send(at(address), new byte[] {'c'});
             closeOnceOld(busy.accept());
-            assertThat(told.next()).isEqualTo("missed " + CALLED);
+            assertThat(events.next()).isEqualTo("missed " + CALLED);
             busy.setSoTimeout(200);
             assertThatThrownBy(busy::accept).isInstanceOf(SocketTimeoutException.class);
         }
@@ -253,11 +250,11 @@ class GossipPortTest {
     void handshake_afterOneTimedOut_getsMoreTime(@TempDir Path directory) throws Exception {
         Path key = directory.resolve("mesh.key");
         MeshKey.create(key);
-        try (GossipPort keyed = open(CALLER, Optional.of(MeshKey.read(key)), told);
+        try (GossipPort keyed = open(CALLER, Optional.of(MeshKey.read(key)), events);
                 ServerSocket first = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 ServerSocket second = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             keyed.send(at((InetSocketAddress) first.getLocalSocketAddress()), new byte[] {'c'});
-            assertThat(told.next()).isEqualTo("missed " + CALLED);
+            assertThat(events.next()).isEqualTo("missed " + CALLED);
 
             keyed.send(at((InetSocketAddress) second.getLocalSocketAddress()), new byte[] {'c'});
 
@@ -289,7 +286,7 @@ class GossipPortTest {
                     .write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
             assertEnds(socket);
         }
-        assertThat(told.next()).isEqualTo("refused");
+        assertThat(events.next()).isEqualTo("refused");
     }
 
     @Test
@@ -298,7 +295,7 @@ class GossipPortTest {
             socket.getOutputStream().write(hello(new Hello(Hello.mesh("other"), CALLER.peer(), 1)));
             assertEnds(socket);
         }
-        assertThat(told.next()).isEqualTo("refused");
+        assertThat(events.next()).isEqualTo("refused");
     }
 
     @Test
@@ -307,15 +304,15 @@ class GossipPortTest {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(hello(later));
             socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'v'});
-            assertThat(told.next()).isEqualTo("received v");
+            assertThat(events.next()).isEqualTo("received v");
         }
-        assertThat(told.next()).isEqualTo("missed " + CALLER.peer());
+        assertThat(events.next()).isEqualTo("missed " + CALLER.peer());
         Hello tooLate = new Hello(new Hello.Versions(3, 7), MESH, CALLER.peer(), 1);
         try (Warnings warnings = Warnings.of(PeerWarnings.class);
                 Socket socket = connect()) {
             socket.getOutputStream().write(hello(tooLate));
             assertEnds(socket);
-            assertThat(told.next()).isEqualTo("refused");
+            assertThat(events.next()).isEqualTo("refused");
             assertThat(warnings.lines())
                     .containsExactly(
                             "gossip: 127.0.0.1 speaks versions 3..7 (expected: one of 1..2)");
@@ -330,7 +327,7 @@ class GossipPortTest {
             socket.getOutputStream().write(ByteBufUtil.getBytes(length));
             assertEnds(socket);
         }
-        assertThat(told.next()).isEqualTo("refused");
+        assertThat(events.next()).isEqualTo("refused");
     }
 
     @Tag("integration")
@@ -350,7 +347,7 @@ class GossipPortTest {
             }
             long before = System.nanoTime();
             other.send(at(port.address()), new byte[] {'d'});
-            while (!told.next().equals("received d")) { // the end of an earlier round
+            while (!events.next().equals("received d")) { // the end of an earlier round
                 assertThat(Moment.since(before).toMillis()).isLessThan(PATIENCE_MILLIS);
             }
             Duration took = Moment.since(before);
@@ -367,17 +364,17 @@ class GossipPortTest {
     void send_tooLong_isDroppedAndCounted() {
         byte[] data = new byte[Connection.MAX_FRAME_BYTES + 1];
         port.send(at(port.address()), data);
-        assertThat(port.dropped()).isEqualTo(1);
+        assertThat(events.counters.droppedFrames()).isEqualTo(1);
     }
 
     private static GossipPort open(Hello hello) throws Exception {
-        return open(hello, Optional.empty(), new Told());
+        return open(hello, Optional.empty(), new PortEvents());
     }
 
-    private static GossipPort open(Hello hello, Optional<MeshKey> key, Told listener)
+    private static GossipPort open(Hello hello, Optional<MeshKey> key, PortEvents listener)
             throws Exception {
         var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        GossipPort opened = new GossipPort(hello, any, key, listener);
+        GossipPort opened = new GossipPort(hello, any, key, listener.counters, listener);
         opened.accept();
         return opened;
     }
@@ -403,42 +400,6 @@ class GossipPortTest {
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         } catch (IOException e) {
             assertThat(e).hasMessageContaining("reset");
-        }
-    }
-
-    /// What the port reported, in order.
-    private static final class Told implements GossipPort.Listener {
-        private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
-
-        String next() throws InterruptedException {
-            String event = events.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-            return event == null ? "nothing" : event;
-        }
-
-        @Override
-        public void received(byte[] frame) {
-            events.add("received " + new String(frame, StandardCharsets.UTF_8));
-        }
-
-        @Override
-        public void missed(PeerId peer) {
-            events.add("missed " + peer);
-        }
-
-        @Override
-        public void gone(Destination peer) {
-            events.add("gone " + peer.peer());
-        }
-
-        @Override
-        public void answered(InetSocketAddress address) {}
-
-        @Override
-        public void failed(InetSocketAddress address, DialFailure failure) {}
-
-        @Override
-        public void refused() {
-            events.add("refused");
         }
     }
 }

@@ -1,0 +1,67 @@
+package io.epmesh.gossip.transport;
+
+import io.epmesh.gossip.PeerId;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/// What a port has reported, in order.
+final class PortEvents implements GossipPort.Listener {
+    final PortCounters counters = new PortCounters();
+
+    /// The reports about single frames, which most tests ignore.
+    final BlockingQueue<String> obstacles = new LinkedBlockingQueue<>();
+
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+    String next() throws InterruptedException {
+        return next(events);
+    }
+
+    String nextObstacle() throws InterruptedException {
+        return next(obstacles);
+    }
+
+    private static String next(BlockingQueue<String> queue) throws InterruptedException {
+        String event = queue.poll(1, TimeUnit.MINUTES);
+        return event == null ? "nothing" : event;
+    }
+
+    @Override
+    public void received(byte[] frame) {
+        events.add("received " + new String(frame, StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void connecting(PeerId peer) {
+        obstacles.add("connecting");
+    }
+
+    @Override
+    public void unreachable(PeerId peer) {
+        obstacles.add("unreachable");
+    }
+
+    @Override
+    public void missed(PeerId peer) {
+        events.add("missed " + peer);
+    }
+
+    @Override
+    public void gone(Destination peer) {
+        events.add("gone " + peer.peer());
+    }
+
+    @Override
+    public void answered(InetSocketAddress address) {}
+
+    @Override
+    public void failed(InetSocketAddress address, DialFailure failure) {}
+
+    @Override
+    public void refused() {
+        events.add("refused");
+    }
+}

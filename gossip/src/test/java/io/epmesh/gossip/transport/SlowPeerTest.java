@@ -1,0 +1,169 @@
+package io.epmesh.gossip.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.jgroups.BlackHole;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.epoll.Epoll;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A port tells a slow peer from an unreachable one, and does not dial a slow one again.
+class SlowPeerTest {
+    private static final long MESH = Hello.mesh("test");
+    private static final PeerId OTHER = new PeerId(2, 2);
+    private static final byte[] FRAME = {'p'};
+
+    private final PortEvents events = new PortEvents();
+    private final List<AutoCloseable> opened = new ArrayList<>();
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+    }
+
+    @Test
+    void peer_whoseKernelAcknowledges_isNotUnreachable() throws Exception {
+        assumeTrue(Epoll.isAvailable(), "needs the TCP figures of Linux");
+        GossipPort port = port(Optional.empty());
+        ServerSocket frozen = server();
+        port.send(at(frozen), FRAME);
+        Socket socket = accept(frozen, OTHER);
+        assertNoDial(frozen, 600);
+
+        port.send(at(frozen), FRAME);
+
+        socket.getInputStream().skipNBytes(Hello.LENGTH + 2 * (Integer.BYTES + FRAME.length));
+        assertThat(events.obstacles).containsExactly("connecting");
+    }
+
+    @Test
+    void peer_inASlowHandshake_isStillConnecting(@TempDir Path directory) throws Exception {
+        MeshKey.create(directory.resolve("key"));
+        GossipPort port = port(Optional.of(MeshKey.read(directory.resolve("key"))));
+        ServerSocket busy = server();
+        port.send(at(busy), FRAME);
+        opened.add(busy.accept());
+        assertNoDial(busy, 600);
+
+        port.send(at(busy), FRAME);
+
+        assertThat(List.of(events.nextObstacle(), events.nextObstacle()))
+                .containsOnly("connecting");
+    }
+
+    @Test
+    void host_thatDoesNotAnswerTheDial_isUnreachableBeforeThatTimesOut() throws Exception {
+        GossipPort port = port(Optional.empty());
+        try (BlackHole hole = new BlackHole()) {
+            Destination to = new Destination(OTHER, 1, hole.address());
+            port.send(to, FRAME);
+            assertThat(events.nextObstacle()).isEqualTo("connecting");
+            assertNoDial(server(), 500);
+
+            port.send(to, FRAME);
+
+            assertThat(events.nextObstacle()).isEqualTo("unreachable");
+            assertThat(events.counters.droppedFrames()).isZero();
+        }
+    }
+
+    @Test
+    void peer_whoseAddressAnotherHasTaken_isUnreachable() throws Exception {
+        GossipPort port = port(Optional.empty());
+        ServerSocket successor = server();
+        port.send(at(successor), FRAME);
+        accept(successor, new PeerId(3, 3)).getOutputStream().write(new byte[] {0, 0, 0, 1, 'a'});
+        assertThat(events.next()).isEqualTo("received a");
+        assertThat(events.nextObstacle()).isEqualTo("connecting");
+
+        port.send(at(successor), FRAME);
+
+        assertThat(events.nextObstacle()).isEqualTo("unreachable");
+    }
+
+    /// Peers that started together used to dial their busy seeds again every two seconds.
+    @Test
+    void seed_thatHasNotAnsweredYet_isNotDialledAgain() throws Exception {
+        assumeTrue(Epoll.isAvailable(), "needs the TCP figures of Linux");
+        GossipPort port = port(Optional.empty());
+        ServerSocket seed = server();
+        port.explore(at(seed).listens(), FRAME);
+        Socket socket = accept(seed, OTHER);
+        assertNoDial(seed, 2_200);
+
+        port.explore(at(seed).listens(), FRAME);
+
+        socket.getInputStream().skipNBytes(Hello.LENGTH + 2 * (Integer.BYTES + FRAME.length));
+        assertThat(events.counters.dials()).isOne();
+    }
+
+    @Test
+    void dials_ofManyAddressesAtOnce_shareOneBudget() throws Exception {
+        GossipPort port = port(Optional.empty());
+        List<ServerSocket> servers = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            servers.add(server());
+        }
+
+        servers.forEach(server -> port.send(at(server), FRAME));
+
+        for (int i = 0; i < servers.size(); i++) {
+            assertThat(events.nextObstacle()).isEqualTo("connecting");
+        }
+        assertThat(events.counters.deferredDials()).isPositive();
+        assertThat(events.counters.dials()).isEqualTo(200 - events.counters.deferredDials());
+    }
+
+    private GossipPort port(Optional<MeshKey> key) throws IOException {
+        var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        Hello hello = new Hello(MESH, new PeerId(1, 1), 1);
+        GossipPort port = new GossipPort(hello, any, key, events.counters, events);
+        opened.add(port);
+        return port;
+    }
+
+    private ServerSocket server() throws IOException {
+        ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        opened.add(server);
+        return server;
+    }
+
+    /// Takes the next connection, and sends the hello of a peer.
+    private Socket accept(ServerSocket server, PeerId peer) throws IOException {
+        Socket socket = server.accept();
+        opened.add(socket);
+        socket.setSoTimeout(60_000);
+        ByteBuf hello = Unpooled.buffer();
+        new Hello(MESH, peer, 1).encode(hello);
+        socket.getOutputStream().write(ByteBufUtil.getBytes(hello));
+        return socket;
+    }
+
+    private static void assertNoDial(ServerSocket server, int millis) throws IOException {
+        server.setSoTimeout(millis);
+        assertThatThrownBy(server::accept).isInstanceOf(SocketTimeoutException.class);
+    }
+
+    private static Destination at(ServerSocket server) {
+        return new Destination(OTHER, 1, (InetSocketAddress) server.getLocalSocketAddress());
+    }
+}

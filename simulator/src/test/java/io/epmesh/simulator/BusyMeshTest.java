@@ -1,0 +1,139 @@
+package io.epmesh.simulator;
+
+import static io.epmesh.simulator.VirtualTime.MILLI;
+import static io.epmesh.simulator.VirtualTime.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.simulator.SharedProcessor.Work;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Peers that are short of processor time, while the network works. The tests count only what an
+/// operator would see: running peers that were declared dead, and dials.
+@Tag("integration")
+class BusyMeshTest {
+    private static final int PEERS = 100;
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void mesh_thatStartsAllAtOnce_declaresNobodyDeadAndDialsLittle(long seed) {
+        SimulatedMesh mesh = stopped(seed, PEERS);
+        share(mesh);
+
+        for (SimulatedPeer peer : mesh.peers) {
+            boot(mesh, peer);
+            mesh.run(300 * MILLI);
+        }
+        mesh.run(90 * SECOND);
+
+        assertThat(mesh.alarms.count()).isZero();
+        assertThat(mesh.connections.dials()).isLessThan(20L * PEERS);
+        assertAllKnowAll(mesh);
+    }
+
+    /// Serf's agents dial ten times a minute in this scene.
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void mesh_withPeersThatAreHeldUp_declaresNobodyDeadAndDialsLittle(long seed) {
+        SimulatedMesh mesh = running(seed, 40);
+        List<SimulatedPeer> heldUp = mesh.peers.subList(24, 40);
+        long before = mesh.connections.dials();
+
+        for (int i = 0; i < heldUp.size(); i++) {
+            SimulatedPeer peer = heldUp.get(i);
+            for (int round = 0; round < 8; round++) {
+                long at = round * 15 * SECOND + i * 900 * MILLI;
+                mesh.time.after(at, peer::freeze);
+                mesh.time.after(at + 12 * SECOND, () -> peer.thaw().forEach(Runnable::run));
+            }
+        }
+        mesh.run(150 * SECOND);
+
+        assertThat(mesh.alarms.count()).isZero();
+        assertThat(mesh.connections.dials() - before).isLessThan(2 * 10L * mesh.peers.size());
+        assertAllKnowAll(mesh);
+    }
+
+    /// At rest each peer gets two messages every 1.5 s. If peers that answer late were probed more
+    /// often, the probes would take all the time of the machine forever.
+    @Test
+    void mesh_thatWasShortOfProcessorTime_calmsDown() {
+        SimulatedMesh mesh = running(1, PEERS);
+        SharedProcessor processor = share(mesh);
+        processor.slowDown(40);
+        mesh.run(20 * SECOND);
+        assertThat(processor.waiting()).isGreaterThan(PEERS / 2);
+
+        processor.slowDown(4);
+        mesh.run(30 * SECOND);
+        long before = mesh.network.traffic.messages();
+        mesh.run(10 * SECOND);
+
+        assertThat(mesh.network.traffic.messages() - before).isLessThan(3 * 10 * PEERS);
+        assertThat(mesh.alarms.count()).isZero();
+        assertAllKnowAll(mesh);
+    }
+
+    /// A new peer learns of the others from one that may doubt some of them, since all answers are
+    /// late. If it reported that, they would suspect each other for as long as peers join.
+    @Test
+    void mesh_thatGrowsOnABusyMachine_accusesNobody() {
+        SimulatedMesh mesh = stopped(1, PEERS);
+        startCalmly(mesh, mesh.peers.subList(0, PEERS - 10));
+        share(mesh).slowDown(3);
+
+        for (SimulatedPeer peer : mesh.peers.subList(PEERS - 10, PEERS)) {
+            boot(mesh, peer);
+            mesh.run(4 * SECOND);
+        }
+        mesh.run(30 * SECOND);
+
+        assertThat(mesh.alarms.count()).isZero();
+        assertThat(mesh.peers.stream().flatMap(peer -> peer.running().stream()))
+                .allMatch(core -> core.membershipStatistics().suspicions() == 0);
+        assertAllKnowAll(mesh);
+    }
+
+    private static SimulatedMesh stopped(long seed, int peers) {
+        SimulatedMesh mesh = SimulatedMesh.stopped(seed, peers);
+        mesh.transport.join(mesh.peers.subList(0, 3));
+        return mesh;
+    }
+
+    private static SimulatedMesh running(long seed, int peers) {
+        SimulatedMesh mesh = stopped(seed, peers);
+        startCalmly(mesh, mesh.peers);
+        return mesh;
+    }
+
+    private static void startCalmly(SimulatedMesh mesh, List<SimulatedPeer> peers) {
+        for (SimulatedPeer peer : peers) {
+            mesh.start(peer);
+            mesh.run(100 * MILLI);
+        }
+        mesh.run(40 * SECOND);
+    }
+
+    private static SharedProcessor share(SimulatedMesh mesh) {
+        SharedProcessor processor = new SharedProcessor(mesh.time, 2);
+        mesh.processor = Optional.of(processor);
+        return processor;
+    }
+
+    private static void boot(SimulatedMesh mesh, SimulatedPeer peer) {
+        mesh.work(peer, Work.START, () -> mesh.start(peer));
+    }
+
+    private static void assertAllKnowAll(SimulatedMesh mesh) {
+        assertThat(mesh.peers)
+                .allSatisfy(peer ->
+                        assertThat(peer.shown().owners().values())
+                                .hasSameSizeAs(mesh.peers)
+                                .allMatch(owner -> owner.phase() == Phase.LIVING));
+    }
+}
