@@ -1,6 +1,7 @@
 package io.epmesh.node;
 
 import io.epmesh.epmd.EpmdStatistics;
+import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.gossip.runtime.GossipStatistics;
 import io.epmesh.node.cables.MeshCuts;
@@ -214,6 +215,25 @@ final class PeerMetrics {
                         "How often gossip or the journal spent more than 5 s on one task.")
                 .sample(gossip.stalls());
         syncs(out, gossip.syncs());
+        membership(out, gossip.membership());
+    }
+
+    private static void membership(Exposition out, MembershipStatistics membership) {
+        out.metric(
+                        "epmesh_health_multiplier",
+                        MetricType.GAUGE,
+                        "Factor on this peer's timeouts: 1 if all answers are prompt, 8 at most.")
+                .sample(membership.healthMultiplier());
+        out.metric(
+                        "epmesh_suspicions_total",
+                        MetricType.COUNTER,
+                        "How often another peer became suspect here.")
+                .sample(membership.suspicions());
+        out.metric(
+                        "epmesh_refutations_total",
+                        MetricType.COUNTER,
+                        "How often this peer has refuted a suspicion of itself.")
+                .sample(membership.refutations());
     }
 
     private static void traffic(
@@ -251,6 +271,21 @@ final class PeerMetrics {
                         MetricType.COUNTER,
                         "Gossip messages that could not be handed to the network.")
                 .sample(network.dropped());
+        out.metric(
+                        "epmesh_gossip_frames_dropped_total",
+                        MetricType.COUNTER,
+                        "Gossip frames that found no connection, or no room in its queue.")
+                .sample(network.counters().droppedFrames());
+        out.metric(
+                        "epmesh_gossip_dials_total",
+                        MetricType.COUNTER,
+                        "Connections to other peers that this peer has tried to open.")
+                .sample(network.counters().dials());
+        out.metric(
+                        "epmesh_gossip_dials_deferred_total",
+                        MetricType.COUNTER,
+                        "Dials that were put off because this peer had dialled too often.")
+                .sample(network.counters().deferredDials());
         out.metric(
                         "epmesh_failed_joins_total",
                         MetricType.COUNTER,
