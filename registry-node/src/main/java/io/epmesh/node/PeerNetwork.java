@@ -110,10 +110,10 @@ final class PeerNetwork {
             LOG.log(
                     Level.INFO,
                     "other hosts reach this one at {0}, not at {1}",
-                    AddressText.brief(address.getHostAddress()),
-                    AddressText.brief(present.gossip().address().getHostAddress()));
+                    AddressText.compress(address.getHostAddress()),
+                    AddressText.compress(present.gossip().address().getHostAddress()));
         }
-        present = present.movedTo(address, OwnAddresses.beyondThisHost());
+        present = present.movedTo(address, OwnAddresses.nonLoopback());
         nodes.describe(it ->
                 it.withGossipAddress(AddressText.text(listens))
                         .withHost(present.host().names(), advertised(present)));

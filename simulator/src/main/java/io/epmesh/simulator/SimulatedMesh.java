@@ -337,7 +337,7 @@ final class SimulatedMesh {
         peer.tickAt = now() + (replica.nextTick(clock) - clock);
         setTimer(peer);
         Ready ready = replica.ready();
-        for (Bytes record : ready.taken()) {
+        for (Bytes record : ready.remoteRecords()) {
             SimulatedDisk disk = peer.disk;
             int length = disk.append(record);
             long run = peer.run();
@@ -363,7 +363,7 @@ final class SimulatedMesh {
         if (isWatched) {
             peer.observer().checkMappings(replica.mappings());
         }
-        if (ready.foreignSelf()) {
+        if (ready.identityTaken()) {
             renew(peer);
         }
     }

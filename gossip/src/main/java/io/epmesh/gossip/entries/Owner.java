@@ -96,12 +96,12 @@ public final class Owner {
     }
 
     /// This owner's part of [Owners#fingerprint].
-    public long print() {
+    public long fingerprint() {
         int flags = (living || stamp.isLeft() ? CURRENT : 0) | (quarantined ? QUARANTINED : 0);
-        return isKnown() ? print(id, stamp, flags, verdict) : 0;
+        return isKnown() ? fingerprint(id, stamp, flags, verdict) : 0;
     }
 
-    static long print(PeerId id, Stamp stamp, int flags, Verdict verdict) {
+    static long fingerprint(PeerId id, Stamp stamp, int flags, Verdict verdict) {
         return Fingerprint.of(
                 new WireWriter()
                         .peer(id)

@@ -10,6 +10,7 @@ import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.membership.MemberState.Left;
 import io.epmesh.gossip.membership.Members;
+import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
@@ -108,7 +109,8 @@ public final class Owners {
 
     /// Covers everything that affects lookups; equal on peers that give the same answers.
     public long fingerprint() {
-        return othersFingerprint + Owner.print(self(), own.stamp(), Owner.CURRENT, Verdict.NONE);
+        return othersFingerprint
+                + Owner.fingerprint(self(), own.stamp(), Owner.CURRENT, Verdict.NONE);
     }
 
     /// Applies another peer's state of an owner, if it is newer.
@@ -129,14 +131,6 @@ public final class Owners {
         return isNewer;
     }
 
-    /// The result of applying a delta.
-    public enum Arrival {
-        APPLIED,
-        KNOWN,
-        /// The delta's base is missing, so the caller must pull.
-        GAP
-    }
-
     /// Applies an owner's delta.
     public Arrival take(Owner owner, OwnerDelta delta) {
         announce(owner.id(), delta.stamp());
@@ -152,10 +146,10 @@ public final class Owners {
 
     /// Applies a verdict. Returns whether it was newer than the current one.
     public boolean judge(Owner owner, Verdict verdict) {
-        long before = owner.print();
+        long before = owner.fingerprint();
         boolean applied = owner.judge(verdict);
         if (applied) {
-            othersFingerprint += owner.print() - before;
+            othersFingerprint += owner.fingerprint() - before;
             publisher.ownerChanged(owner.view());
         }
         return applied;
@@ -170,10 +164,10 @@ public final class Owners {
     /// Runs `change`, which returns the changed keys, and updates the fingerprint and the snapshot.
     private void update(Owner owner, Supplier<Set<Key>> change) {
         OwnerView before = owner.view();
-        othersFingerprint -= owner.print();
+        othersFingerprint -= owner.fingerprint();
         Set<Key> keys = change.get();
         owner.follow(members.state(owner.id()));
-        othersFingerprint += owner.print();
+        othersFingerprint += owner.fingerprint();
         OwnerView after = owner.view();
         if (!after.stamp().equals(before.stamp())) {
             publisher.entriesChanged(after, keys);
@@ -204,7 +198,7 @@ public final class Owners {
         } else {
             Owner reaped = requireNonNull(others.remove(id));
             behind.remove(reaped);
-            othersFingerprint -= reaped.print();
+            othersFingerprint -= reaped.fingerprint();
             publisher.ownerDropped(id);
         }
     }

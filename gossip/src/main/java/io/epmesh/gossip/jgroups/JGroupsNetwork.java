@@ -5,7 +5,7 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.discovery.Beacon;
 import io.epmesh.gossip.discovery.Beacons;
-import io.epmesh.gossip.discovery.FirstSearch;
+import io.epmesh.gossip.discovery.InitialDiscovery;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.JoinProblems;
 import io.epmesh.gossip.discovery.JoinTarget;
@@ -64,7 +64,7 @@ public final class JGroupsNetwork implements Network {
     private final AddressBook book;
     private final JoinProblems problems = new JoinProblems();
     private final Seeds seeds;
-    private final FirstSearch search;
+    private final InitialDiscovery search;
     private final PortCounters counters = new PortCounters();
     private final LongAdder dropped = new LongAdder();
     private final LongAdder failedJoins = new LongAdder();
@@ -96,7 +96,8 @@ public final class JGroupsNetwork implements Network {
         this.keyed = keyed;
         this.book = new AddressBook(settings.self(), System::nanoTime, new SplittableRandom());
         this.seeds = new Seeds(settings.join().targets(), book, problems);
-        this.search = new FirstSearch(settings.join().targets(), seeds::answers, System::nanoTime);
+        this.search =
+                new InitialDiscovery(settings.join().targets(), seeds::answers, System::nanoTime);
     }
 
     @Override

@@ -64,20 +64,20 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
     /// of [#load].
     public static Identity renew(Path directory, RandomGenerator random, long micros)
             throws IOException {
-        Identity fresh = new Identity(transientOne(random, micros).peer(), micros, true);
+        Identity fresh = new Identity(ephemeral(random, micros).peer(), micros, true);
         fresh.store(directory.resolve(FILE));
         return fresh;
     }
 
     /// An identity for a run without a data directory.
-    public static Identity transientOne(RandomGenerator random, long micros) {
+    public static Identity ephemeral(RandomGenerator random, long micros) {
         return new Identity(new PeerId(random.nextLong(), random.nextLong()), micros, false);
     }
 
     /// Reads the peer id in a directory, which may be in use. Empty if there is none.
     ///
     /// @throws IOException if the file cannot be read, or is not an identity
-    public static Optional<PeerId> kept(Path directory) throws IOException {
+    public static Optional<PeerId> storedPeer(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         return Files.exists(file) ? Optional.of(parse(file).peer()) : Optional.empty();
     }

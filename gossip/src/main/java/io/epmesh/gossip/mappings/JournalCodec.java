@@ -1,5 +1,6 @@
 package io.epmesh.gossip.mappings;
 
+import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.MappingCodec;
 import io.epmesh.gossip.wire.MappingWrite;
@@ -48,7 +49,7 @@ public final class JournalCodec {
         switch (type) {
             case WRITES -> {
                 for (MappingWrite write : MappingCodec.writes(in)) {
-                    if (after.arrival(write) == Mappings.Arrival.APPLIED) {
+                    if (after.arrival(write) == Arrival.APPLIED) {
                         after = after.apply(write, new HashSet<>());
                     }
                 }

@@ -65,7 +65,7 @@ public final class MappingReplica {
 
     /// Records for the journal, in the order of their arrival: a write may depend on a state before
     /// it.
-    public List<Bytes> drainTaken() {
+    public List<Bytes> drainRemoteRecords() {
         List<Bytes> drained = List.copyOf(unjournaled);
         unjournaled.clear();
         return drained;

@@ -7,6 +7,7 @@ import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.Mapping.Candidate;
 import io.epmesh.gossip.WriterId;
 import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.Fingerprint;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message.LiveWrite;
@@ -120,14 +121,6 @@ public final class Mappings {
         private long fingerprint(long dot) {
             return Fingerprint.of(new WireWriter().writer(id).i64(dot).u8(2));
         }
-    }
-
-    /// How another peer's write relates to the writes that are known here.
-    enum Arrival {
-        APPLIED,
-        KNOWN,
-        /// Earlier writes of the same writer are missing, so the caller must pull.
-        GAP
     }
 
     int size() {

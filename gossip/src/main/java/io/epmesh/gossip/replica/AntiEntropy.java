@@ -223,7 +223,7 @@ final class AntiEntropy {
     }
 
     /// Schedules a comparison with neighbours, which may lack updates that no broadcast carries.
-    void stir() {
+    void scheduleSync() {
         syncScheduled = true;
     }
 
@@ -288,7 +288,7 @@ final class AntiEntropy {
                     .forEach(batch ->
                             outbox.send(sender.sender(), new MappingsState(incarnation, batch)));
         }
-        if (pull.mayAskBack() && mappings.now().mayLearnFrom(pull.lines())) {
+        if (pull.mayPullBack() && mappings.now().mayLearnFrom(pull.lines())) {
             outbox.send(sender.sender(), new MappingsPull(false, mappings.now().lines()));
         }
     }
@@ -313,7 +313,7 @@ final class AntiEntropy {
                 } else if (isFresher(ours, theirs)) {
                     fresher.add(ours);
                 }
-                if (isNewer(theirs, ours) && pull.mayAskBack() && owner.mayPull(now)) {
+                if (isNewer(theirs, ours) && pull.mayPullBack() && owner.mayPull(now)) {
                     older.add(ours);
                 }
             }

@@ -33,7 +33,7 @@ final class Lines {
     private final Membership membership;
     private final VersionOne versionOne;
     private final Outbox outbox;
-    private boolean foreignSelf;
+    private boolean identityTaken;
 
     Lines(Owners owners, Membership membership, VersionOne versionOne, Outbox outbox) {
         this.owners = owners;
@@ -44,8 +44,8 @@ final class Lines {
     }
 
     /// Whether this peer was forgotten, or another peer uses its id.
-    boolean foreignSelf() {
-        return foreignSelf;
+    boolean identityTaken() {
+        return identityTaken;
     }
 
     /// Applies a header. Returns whether to read the rest of its message.
@@ -104,7 +104,7 @@ final class Lines {
 
     /// A state under this peer's id that it did not write means that another peer uses the id.
     private void checkSelf(Stamp seen, Beat beat) {
-        foreignSelf |= seen.isAfter(owners.own().stamp()) || beat.isAfter(membership.beat());
+        identityTaken |= seen.isAfter(owners.own().stamp()) || beat.isAfter(membership.beat());
     }
 
     Header header() {

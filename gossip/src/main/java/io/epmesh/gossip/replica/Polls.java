@@ -2,6 +2,7 @@ package io.epmesh.gossip.replica;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.membership.Broadcast;
+import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Outbox;

@@ -12,13 +12,13 @@ import java.util.Optional;
 ///
 /// @param batch local writes, to be made durable and reported by [Replica#durable],
 ///   [Replica#refused] or [Replica#failed]
-/// @param taken journal records of other peers' changes; need no sync
+/// @param remoteRecords journal records of other peers' changes; need no sync
 /// @param publication empty if nothing has changed
-/// @param foreignSelf another peer uses this peer's id, so this peer must take a new one
+/// @param identityTaken another peer uses this peer's id, so this peer must take a new one
 public record Ready(
         Optional<Writes.Batch> batch,
-        List<Bytes> taken,
+        List<Bytes> remoteRecords,
         List<Packet> packets,
         List<Writes.Answer> answers,
         Optional<Publication> publication,
-        boolean foreignSelf) {}
+        boolean identityTaken) {}

@@ -19,6 +19,7 @@ import io.epmesh.gossip.membership.Broadcast;
 import io.epmesh.gossip.membership.Member;
 import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message;
@@ -102,7 +103,7 @@ public final class Replica {
         this.own = owners.own();
         this.publisher = owners.publisher();
         this.owners = owners;
-        this.outbox = new Outbox(parts, this::header, this::takesBundles);
+        this.outbox = new Outbox(parts, this::header, this::acceptsBundles);
         this.membership =
                 new Membership(
                         owners.members(),
@@ -133,11 +134,11 @@ public final class Replica {
         Optional<Writes.Batch> batch = writes.stage(mappings.now());
         return new Ready(
                 batch,
-                mappings.drainTaken(),
+                mappings.drainRemoteRecords(),
                 outbox.drain(),
                 writes.drainAnswers(),
                 publisher.publish(mappings.now().byKey()),
-                lines.foreignSelf());
+                lines.identityTaken());
     }
 
     /// Replaces this peer's own entries.
@@ -216,7 +217,7 @@ public final class Replica {
     /// The network listens, for the first time or at a new address. What this peer sent just before
     /// is lost.
     public void listens() {
-        antiEntropy.stir();
+        antiEntropy.scheduleSync();
     }
 
     /// A connection to or from a peer has ended, or could not be opened.
@@ -369,7 +370,7 @@ public final class Replica {
             }
             case MappingsState state -> {
                 if (state.asker() == own.stamp().incarnation() && mappings.merge(state.writers())) {
-                    antiEntropy.stir();
+                    antiEntropy.scheduleSync();
                 }
             }
             case Poll poll -> survey.heard(sender, poll, now);
@@ -432,11 +433,11 @@ public final class Replica {
             return false;
         }
         Owner owner = known.get();
-        Owners.Arrival arrival = owners.take(owner, delta);
-        if (arrival == Owners.Arrival.GAP) {
+        Arrival arrival = owners.take(owner, delta);
+        if (arrival == Arrival.GAP) {
             antiEntropy.pull(owner, teller, now);
         }
-        return arrival == Owners.Arrival.APPLIED;
+        return arrival == Arrival.APPLIED;
     }
 
     /// Applies the answer to a pull. If the owner itself sent it, other peers may not know it yet.
@@ -448,7 +449,7 @@ public final class Replica {
                     if (owner.id().equals(teller.sender())) {
                         broadcast.spread(new News(owner.id(), state), owner.id());
                     } else {
-                        antiEntropy.stir();
+                        antiEntropy.scheduleSync();
                     }
                 });
     }
@@ -464,8 +465,8 @@ public final class Replica {
         return lines.header();
     }
 
-    private boolean takesBundles(PeerId peer) {
-        return versionOne.takesBundles(peer);
+    private boolean acceptsBundles(PeerId peer) {
+        return versionOne.acceptsBundles(peer);
     }
 
     /// Sends this peer's news to all others.

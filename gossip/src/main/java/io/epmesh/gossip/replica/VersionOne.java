@@ -61,7 +61,7 @@ final class VersionOne {
         return neighbours.passive().contains(line.owner()) ? line.with(Mark.OLD) : line;
     }
 
-    boolean takesBundles(PeerId peer) {
+    boolean acceptsBundles(PeerId peer) {
         return !neighbours.passive().contains(peer) && members.find(peer).isPresent();
     }
 

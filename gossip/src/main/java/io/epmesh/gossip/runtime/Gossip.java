@@ -82,7 +82,7 @@ public final class Gossip implements AutoCloseable {
     private final Inbox inbox = new Inbox();
     private final Traffic sent = new Traffic();
     private final Traffic received = new Traffic();
-    private final Pulse pulse = new Pulse();
+    private final Progress progress = new Progress();
     private final Watchdog watchdog = new Watchdog();
     private final Map<Long, CompletableFuture<WriteOutcome>> writes = new HashMap<>();
     private final AtomicBoolean ownDirty = new AtomicBoolean();
@@ -157,8 +157,8 @@ public final class Gossip implements AutoCloseable {
         this.listener = listener;
         this.journal = journal.map(open -> new JournalWriter(open, System::nanoTime, new Disk()));
         this.thread = new Thread(this::run, "gossip");
-        watchdog.watch(thread, pulse);
-        this.journal.ifPresent(disk -> watchdog.watch(disk.thread(), disk.pulse()));
+        watchdog.watch(thread, progress);
+        this.journal.ifPresent(disk -> watchdog.watch(disk.thread(), disk.progress()));
         this.membership = replica.membershipStatistics();
         this.snapshot = begin();
     }
@@ -292,7 +292,7 @@ public final class Gossip implements AutoCloseable {
     /// @param seen its last beat in the snapshot that was used
     /// @param findings for each entry that was checked
     public void judge(PeerId owner, Beat seen, PMap<Key, Finding> findings) {
-        inbox.tell((core, _) -> core.judge(owner, seen, findings)); // if lost, it is checked again
+        inbox.offer((core, _) -> core.judge(owner, seen, findings)); // if lost, it is checked again
     }
 
     /// Asks other living peers for their state. Each call sends messages, so limit their rate.
@@ -302,7 +302,7 @@ public final class Gossip implements AutoCloseable {
     ///   1.5 s; fails with [UnavailableException] if this peer cannot ask
     public CompletionStage<Map<PeerId, Optional<Standing>>> standings(Reach reach) {
         CompletableFuture<Map<PeerId, Optional<Standing>>> answer = new CompletableFuture<>();
-        inbox.ask(
+        inbox.request(
                 (core, now) -> core.survey().start(reach, answer, now),
                 reason -> answer.completeExceptionally(new UnavailableException(reason)));
         return answer;
@@ -339,7 +339,7 @@ public final class Gossip implements AutoCloseable {
         if (stopped) {
             answer.complete(new WriteOutcome.Refused(Inbox.STOPPED));
         } else {
-            inbox.ask(event, reason -> answer.complete(new WriteOutcome.Refused(reason)));
+            inbox.request(event, reason -> answer.complete(new WriteOutcome.Refused(reason)));
         }
     }
 
@@ -348,7 +348,7 @@ public final class Gossip implements AutoCloseable {
             long tickAt = System.nanoTime();
 
             while (!stopped) {
-                inbox.take(replica, tickAt - System.nanoTime(), pulse);
+                inbox.take(replica, tickAt - System.nanoTime(), progress);
                 long now = System.nanoTime();
                 if (ownDirty.getAndSet(false)) {
                     replica.own(own.entries());
@@ -373,15 +373,15 @@ public final class Gossip implements AutoCloseable {
         writes.values()
                 .forEach(waiting -> waiting.complete(new WriteOutcome.Unknown(Inbox.STOPPED)));
         replica.survey().abandon(Inbox.STOPPED);
-        pulse.waiting();
+        progress.waiting();
     }
 
     private void carryOut(Ready ready, long now) {
         journal.ifPresent(disk -> {
-            ready.taken().forEach(record -> disk.remote(record.unsafeArray()));
+            ready.remoteRecords().forEach(record -> disk.remote(record.unsafeArray()));
             // Before the batch, since batches may follow each other without a pause.
-            if (disk.wantsWhole() && (ready.batch().isPresent() || replica.isSettled())) {
-                disk.whole(replica.mappings());
+            if (disk.needsRewrite() && (ready.batch().isPresent() || replica.isSettled())) {
+                disk.queueRewrite(replica.mappings());
             }
             ready.batch().ifPresent(batch -> toDisk(disk, batch));
         });
@@ -405,7 +405,7 @@ public final class Gossip implements AutoCloseable {
                 });
         ready.answers().forEach(this::answer);
         replica.survey().completeFinished(now);
-        if (ready.foreignSelf()) {
+        if (ready.identityTaken()) {
             listener.identityTaken();
             stopped = true;
         }
@@ -429,17 +429,17 @@ public final class Gossip implements AutoCloseable {
     private final class Disk implements JournalWriter.Listener {
         @Override
         public void durable(long batch) {
-            inbox.report((core, _) -> core.durable(batch));
+            inbox.put((core, _) -> core.durable(batch));
         }
 
         @Override
         public void refused(long batch, String reason) {
-            inbox.report((core, _) -> core.refused(batch, reason));
+            inbox.put((core, _) -> core.refused(batch, reason));
         }
 
         @Override
         public void failed(long batch, String reason) {
-            inbox.report((core, _) -> core.failed(batch, reason));
+            inbox.put((core, _) -> core.failed(batch, reason));
         }
 
         @Override
@@ -458,6 +458,6 @@ public final class Gossip implements AutoCloseable {
                 inbox.droppedCount(),
                 watchdog.stallCount(),
                 membership,
-                journal.map(JournalWriter::syncs).orElseGet(Stopwatch::new).timings());
+                journal.map(JournalWriter::syncs).orElseGet(Histogram::new).timings());
     }
 }

@@ -78,7 +78,7 @@ final class Inbox {
     }
 
     /// Adds an event that may be dropped, because its source repeats it.
-    void tell(Event event) {
+    void offer(Event event) {
         if (!queue.offer(event)) {
             drop();
         }
@@ -92,7 +92,7 @@ final class Inbox {
     }
 
     /// Adds an event whose caller waits: it is either run or refused with a reason.
-    void ask(Event event, Consumer<String> refuse) {
+    void request(Event event, Consumer<String> refuse) {
         if (closed) {
             refuse.accept(STOPPED);
         } else if (!queue.offer(new Request(event, refuse))) {
@@ -103,7 +103,7 @@ final class Inbox {
     }
 
     /// Adds an event that must not be lost: waits for room, unless the queue is closed.
-    void report(Event event) {
+    void put(Event event) {
         try {
             while (!closed && !queue.offer(event, 100, TimeUnit.MILLISECONDS)) {
                 Thread.onSpinWait();
@@ -124,14 +124,14 @@ final class Inbox {
     /// Runs the events that are queued. Waits up to `nanos` for the first one. Those that arrive
     /// meanwhile are left for the next call, or a steady stream would hold back all answers.
     ///
-    /// @param pulse notified of each event, and while this waits
-    void take(Replica replica, long nanos, Pulse pulse) throws InterruptedException {
-        pulse.waiting();
+    /// @param progress notified of each event, and while this waits
+    void take(Replica replica, long nanos, Progress progress) throws InterruptedException {
+        progress.waiting();
         Event event = queue.poll(nanos, TimeUnit.NANOSECONDS);
-        pulse.working();
+        progress.working();
         for (int more = Math.min(queue.size(), MAX_EVENTS_PER_STEP - 1); event != null; more--) {
             event.happen(replica, System.nanoTime());
-            pulse.working();
+            progress.working();
             event = more > 0 ? queue.poll() : null;
         }
     }

@@ -66,11 +66,11 @@ final class JournalWriter {
     private final Listener listener;
     private final BlockingQueue<Task> queue = new ArrayBlockingQueue<>(QUEUE);
     private final Thread thread;
-    private final Pulse pulse = new Pulse();
-    private final Stopwatch syncs = new Stopwatch();
+    private final Progress progress = new Progress();
+    private final Histogram syncs = new Histogram();
 
     /// Whether a rewrite is needed. Set by either thread, cleared by the gossip thread.
-    private volatile boolean wantsWhole;
+    private volatile boolean needsRewrite;
 
     /// Set by the journal's thread after a failure, to pause before the next attempt.
     private volatile long rewriteNotBefore;
@@ -109,12 +109,12 @@ final class JournalWriter {
         return thread;
     }
 
-    Stopwatch syncs() {
+    Histogram syncs() {
         return syncs;
     }
 
-    Pulse pulse() {
-        return pulse;
+    Progress progress() {
+        return progress;
     }
 
     /// Never blocks. Returns false if the queue is full; the batch is not written then.
@@ -128,23 +128,23 @@ final class JournalWriter {
     void remote(byte[] record) {
         if (dropping || !queue.offer(new Task.Remote(Bytes.wrap(record)))) {
             dropping = true;
-            wantsWhole = true;
+            needsRewrite = true;
         }
     }
 
     /// Whether to queue a rewrite now. After a failure, this is false for [#RETRY_NANOS].
-    boolean wantsWhole() {
-        return wantsWhole && nanoTime.getAsLong() - rewriteNotBefore >= 0;
+    boolean needsRewrite() {
+        return needsRewrite && nanoTime.getAsLong() - rewriteNotBefore >= 0;
     }
 
     /// Replaces all records with the state, which must include every batch that was queued before.
     /// Never blocks.
-    void whole(Mappings mappings) {
-        wantsWhole = false; // first: the write may fail and request it again at once
+    void queueRewrite(Mappings mappings) {
+        needsRewrite = false; // first: the write may fail and request it again at once
         if (queue.offer(new Task.Rewrite(mappings))) {
             dropping = false;
         } else {
-            wantsWhole = true;
+            needsRewrite = true;
         }
     }
 
@@ -167,9 +167,9 @@ final class JournalWriter {
             List<Task> tasks = new ArrayList<>();
             boolean stopped = false;
             while (!stopped) {
-                pulse.waiting();
+                progress.waiting();
                 Task first = dirty ? queue.poll(SYNC_NANOS, TimeUnit.NANOSECONDS) : queue.take();
-                pulse.working();
+                progress.working();
                 if (first != null) {
                     tasks.add(first);
                     queue.drainTo(tasks);
@@ -186,7 +186,7 @@ final class JournalWriter {
         } catch (RuntimeException | Error bug) {
             listener.broken(bug);
         }
-        pulse.waiting();
+        progress.waiting();
     }
 
     private void write(List<Task> tasks, boolean last) {
@@ -224,17 +224,17 @@ final class JournalWriter {
                 journal.force();
                 syncFailed = false;
                 syncedAt = System.nanoTime();
-                syncs.took(syncedAt - began);
+                syncs.record(syncedAt - began);
             }
             batches.forEach(listener::durable);
             if (journal.size() - rewrittenSize > Math.max(GROWTH_BYTES, rewrittenSize)) {
-                wantsWhole = true;
+                needsRewrite = true;
             }
         } catch (IOException e) {
             LOG.log(Level.ERROR, "journal: write failed: {0}", e.toString());
             rewriteNotBefore = nanoTime.getAsLong() + RETRY_NANOS;
             recordMissing = true;
-            wantsWhole = true;
+            needsRewrite = true;
             for (long batch : batches) {
                 String reason = "cannot write the journal: " + e;
                 if (appended.contains(batch)) {

@@ -16,7 +16,7 @@ final class NetworkEvents implements Network.Listener {
 
     @Override
     public void listens() {
-        inbox.tell((core, _) -> core.listens());
+        inbox.offer((core, _) -> core.listens());
     }
 
     @Override
@@ -27,26 +27,26 @@ final class NetworkEvents implements Network.Listener {
 
     @Override
     public void asked(PeerId peer) {
-        inbox.tell((core, now) -> core.asked(peer, now));
+        inbox.offer((core, now) -> core.asked(peer, now));
     }
 
     @Override
     public void connecting(PeerId peer) {
-        inbox.tell((core, _) -> core.connecting(peer));
+        inbox.offer((core, _) -> core.connecting(peer));
     }
 
     @Override
     public void unreachable(PeerId peer) {
-        inbox.tell((core, _) -> core.unreachable(peer));
+        inbox.offer((core, _) -> core.unreachable(peer));
     }
 
     @Override
     public void missed(PeerId peer) {
-        inbox.tell((core, now) -> core.missed(peer, now));
+        inbox.offer((core, now) -> core.missed(peer, now));
     }
 
     @Override
     public void suspected(PeerId peer, long incarnation) {
-        inbox.tell((core, now) -> core.suspected(peer, incarnation, now));
+        inbox.offer((core, now) -> core.suspected(peer, incarnation, now));
     }
 }

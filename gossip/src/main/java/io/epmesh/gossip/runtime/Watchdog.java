@@ -27,19 +27,19 @@ final class Watchdog {
 
     private static final class Watched {
         final Thread thread;
-        final Pulse pulse;
+        final Progress progress;
         long currentTask;
         int checks;
 
-        Watched(Thread thread, Pulse pulse) {
+        Watched(Thread thread, Progress progress) {
             this.thread = thread;
-            this.pulse = pulse;
+            this.progress = progress;
         }
     }
 
     /// Must be called before [#start].
-    void watch(Thread thread, Pulse pulse) {
-        watched.add(new Watched(thread, pulse));
+    void watch(Thread thread, Progress progress) {
+        watched.add(new Watched(thread, progress));
     }
 
     void start() {
@@ -70,7 +70,7 @@ final class Watchdog {
     }
 
     private void check(Watched it) {
-        long currentTask = it.pulse.currentTask();
+        long currentTask = it.progress.currentTask();
         if (currentTask != 0 && currentTask == it.currentTask) {
             it.checks++;
             if (it.checks == STALL_SECONDS) {

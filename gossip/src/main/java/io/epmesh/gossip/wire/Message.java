@@ -94,8 +94,8 @@ public sealed interface Message {
     ///
     /// @param all `lines` lists every owner that the sender knows, so unlisted owners are requested
     ///   too
-    /// @param mayAskBack the receiver may in turn pull what is newer in `lines`
-    record OwnersPull(boolean all, boolean mayAskBack, List<OwnerLine> lines) implements Message {}
+    /// @param mayPullBack the receiver may in turn pull what is newer in `lines`
+    record OwnersPull(boolean all, boolean mayPullBack, List<OwnerLine> lines) implements Message {}
 
     /// Changes of the sender's own entries, from the version `base` to `version`.
     record OwnerDelta(
@@ -132,8 +132,8 @@ public sealed interface Message {
 
     /// Requests every writer whose state differs at the receiver.
     ///
-    /// @param mayAskBack as in [OwnersPull]
-    record MappingsPull(boolean mayAskBack, List<WriterLine> lines) implements Message {}
+    /// @param mayPullBack as in [OwnersPull]
+    record MappingsPull(boolean mayPullBack, List<WriterLine> lines) implements Message {}
 
     /// The sender's full state of some writers, at one moment.
     ///

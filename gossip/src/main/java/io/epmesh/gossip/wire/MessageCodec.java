@@ -145,7 +145,9 @@ public final class MessageCodec {
                     SummaryCodec.write(
                             out.peer(answer.origin()).peer(answer.member()), answer.summary());
             case OwnersPull pull ->
-                    lines(out.u8((pull.all() ? 1 : 0) | (pull.mayAskBack() ? 2 : 0)), pull.lines());
+                    lines(
+                            out.u8((pull.all() ? 1 : 0) | (pull.mayPullBack() ? 2 : 0)),
+                            pull.lines());
             case OwnerDelta delta -> delta(out, delta);
             case OwnerState state -> ownerState(out, state);
             case Judgement judgement -> judgement(out, judgement);
@@ -426,7 +428,7 @@ public final class MessageCodec {
     }
 
     private static void mappingsPull(WireWriter out, MappingsPull pull) {
-        out.u8(pull.mayAskBack() ? 2 : 0).u32(pull.lines().size());
+        out.u8(pull.mayPullBack() ? 2 : 0).u32(pull.lines().size());
         for (WriterLine line : pull.lines()) {
             out.writer(line.writer()).i64(line.counter()).i64(line.hash());
         }

@@ -19,16 +19,16 @@ import java.util.function.Supplier;
 public final class Outbox {
     private final Parts parts;
     private final Supplier<Header> header;
-    private final Predicate<PeerId> takesBundles;
+    private final Predicate<PeerId> acceptsBundles;
     private final Map<PeerId, List<Message>> pending = new LinkedHashMap<>();
     private final Map<Header, Message> replies = new LinkedHashMap<>();
     private Optional<Message> toStranger = Optional.empty();
 
-    /// @param takesBundles whether a peer is known to speak version 2
-    public Outbox(Parts parts, Supplier<Header> header, Predicate<PeerId> takesBundles) {
+    /// @param acceptsBundles whether a peer is known to speak version 2
+    public Outbox(Parts parts, Supplier<Header> header, Predicate<PeerId> acceptsBundles) {
         this.parts = parts;
         this.header = header;
-        this.takesBundles = takesBundles;
+        this.acceptsBundles = acceptsBundles;
     }
 
     public void send(PeerId to, Message message) {
@@ -51,7 +51,7 @@ public final class Outbox {
         Header from = header.get();
         pending.forEach((to, messages) -> {
             Function<Bytes, Packet> address = bytes -> new Packet.To(to, bytes);
-            if (takesBundles.test(to)) {
+            if (acceptsBundles.test(to)) {
                 bundle(messages, from, address, packets);
             } else {
                 messages.forEach(message -> pack(message, from, address, packets));

@@ -80,11 +80,11 @@ class IdentityTest {
     }
 
     @Test
-    void transientOne_isOfThisRunOnly() {
-        Identity one = Identity.transientOne(random, MICROS);
+    void ephemeral_isOfThisRunOnly() {
+        Identity one = Identity.ephemeral(random, MICROS);
         assertThat(one.persistent()).isFalse();
         assertThat(one.incarnation()).isEqualTo(MICROS);
-        assertThat(Identity.transientOne(random, MICROS).peer()).isNotEqualTo(one.peer());
+        assertThat(Identity.ephemeral(random, MICROS).peer()).isNotEqualTo(one.peer());
     }
 
     @ParameterizedTest

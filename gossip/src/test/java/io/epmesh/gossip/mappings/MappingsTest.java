@@ -8,7 +8,7 @@ import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.WriterId;
-import io.epmesh.gossip.mappings.Mappings.Arrival;
+import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message.LiveWrite;
 import io.epmesh.gossip.wire.Message.WriterState;

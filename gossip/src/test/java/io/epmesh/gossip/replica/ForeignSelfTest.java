@@ -32,44 +32,44 @@ class ForeignSelfTest {
         receive(new Header(SELF, OWN, 1), new Alive());
         told(new Stamp(5, 1), OWN, 1);
         told(new Stamp(4, 900), new Beat(4, 900), 900);
-        assertThat(replica.ready().foreignSelf()).isFalse();
+        assertThat(replica.ready().identityTaken()).isFalse();
     }
 
     @Test
     void message_ofALaterVersion_isAnothers() {
         receive(new Header(SELF, OWN, 2), new Alive());
-        assertThat(replica.ready().foreignSelf()).isTrue();
+        assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     @Test
     void message_ofALaterIncarnation_isAnothers() {
         receive(new Header(SELF, new Beat(6, 1), 1), new Alive());
-        assertThat(replica.ready().foreignSelf()).isTrue();
+        assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     /// Both were started with the same incarnation, and hold the same version of their entries.
     @Test
     void message_ofABeatThatItNeverGave_isAnothers() {
         receive(new Header(SELF, new Beat(5, 2), 1), new Alive());
-        assertThat(replica.ready().foreignSelf()).isTrue();
+        assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     @Test
     void line_ofALaterStamp_isAnothers() {
         told(new Stamp(5, 2), OWN, 1);
-        assertThat(replica.ready().foreignSelf()).isTrue();
+        assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     @Test
     void line_ofALaterAnnouncement_isAnothers() {
         told(new Stamp(5, 1), OWN, 2);
-        assertThat(replica.ready().foreignSelf()).isTrue();
+        assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     @Test
     void line_thatItHasLeft_isAnothers() {
         told(new Stamp(5, Stamp.LEFT), OWN, 1);
-        assertThat(replica.ready().foreignSelf()).isTrue();
+        assertThat(replica.ready().identityTaken()).isTrue();
     }
 
     private void told(Stamp stamp, Beat beat, long version) {

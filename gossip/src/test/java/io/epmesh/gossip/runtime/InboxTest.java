@@ -13,7 +13,7 @@ class InboxTest {
     private static final int FIT = (int) (Inbox.BYTES / MEBIBYTE.length);
 
     private final Inbox inbox = new Inbox();
-    private final Pulse pulse = new Pulse();
+    private final Progress progress = new Progress();
     private final Replica replica =
             new Replica(new PeerId(1, 1), 1, Mappings.EMPTY, new SplittableRandom(1), 0);
 
@@ -29,7 +29,7 @@ class InboxTest {
         assertThat(inbox.droppedCount()).isEqualTo(1);
         assertThat(inbox.size()).isEqualTo(FIT);
 
-        inbox.take(replica, 0, pulse);
+        inbox.take(replica, 0, progress);
         assertThat(inbox.size()).isZero();
         for (int i = 0; i < FIT; i++) {
             inbox.arrived(MEBIBYTE);
@@ -40,10 +40,10 @@ class InboxTest {
     /// Answers leave after a step. A peer that was short of processor time sent none for 15 s.
     @Test
     void events_thatArriveDuringAStep_waitForTheNext() throws InterruptedException {
-        inbox.tell((_, _) -> inbox.wake());
+        inbox.offer((_, _) -> inbox.wake());
         inbox.wake();
 
-        inbox.take(replica, 0, pulse);
+        inbox.take(replica, 0, progress);
 
         assertThat(inbox.size()).isEqualTo(1);
     }
@@ -51,12 +51,12 @@ class InboxTest {
     @Test
     void events_withoutAPause_areNoStall() throws InterruptedException {
         Watchdog watchdog = new Watchdog();
-        watchdog.watch(Thread.currentThread(), pulse);
+        watchdog.watch(Thread.currentThread(), progress);
         for (int i = 0; i < 3 * Watchdog.STALL_SECONDS; i++) {
-            inbox.tell((_, _) -> watchdog.check());
+            inbox.offer((_, _) -> watchdog.check());
         }
 
-        inbox.take(replica, 0, pulse);
+        inbox.take(replica, 0, progress);
 
         assertThat(watchdog.stallCount()).isZero();
     }

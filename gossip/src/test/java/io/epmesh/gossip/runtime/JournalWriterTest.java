@@ -120,7 +120,7 @@ class JournalWriterTest {
         writer.start();
         local(1, "a");
         Mappings all = mappings(put(LOCAL, 1, "a"), put(REMOTE, 1, "b"));
-        writer.whole(all);
+        writer.queueRewrite(all);
         writer.stop(PATIENCE_MILLIS);
         assertThat(replayed()).isEqualTo(all.byKey());
         assertThat(records()).hasSize(1);
@@ -129,7 +129,7 @@ class JournalWriterTest {
     @Test
     void rewrite_emptyState_leavesNoRecord() throws Exception {
         writer.start();
-        writer.whole(Mappings.EMPTY);
+        writer.queueRewrite(Mappings.EMPTY);
         writer.stop(PATIENCE_MILLIS);
         assertThat(records()).isEmpty();
     }
@@ -140,12 +140,12 @@ class JournalWriterTest {
         for (int i = 0; i < 1_024; i++) {
             writer.remote(record);
         }
-        assertThat(writer.wantsWhole()).isFalse();
+        assertThat(writer.needsRewrite()).isFalse();
         writer.remote(record);
-        assertThat(writer.wantsWhole()).isTrue();
+        assertThat(writer.needsRewrite()).isTrue();
         assertThat(local(1, "a")).as("a full queue").isFalse();
-        writer.whole(Mappings.EMPTY);
-        assertThat(writer.wantsWhole()).as("no room for the whole either").isTrue();
+        writer.queueRewrite(Mappings.EMPTY);
+        assertThat(writer.needsRewrite()).as("no room for the whole either").isTrue();
         writer.start();
     }
 
@@ -162,7 +162,7 @@ class JournalWriterTest {
         writer.remote(JournalCodec.writes(List.of(removal)));
         writer.start();
         local(2, "b");
-        for (int i = 0; writer.wantsWhole() && i < 3; i++) {
+        for (int i = 0; writer.needsRewrite() && i < 3; i++) {
             awaitRoom();
             writer.remote(
                     JournalCodec.states(
@@ -181,11 +181,11 @@ class JournalWriterTest {
         writer.start();
         local(1, "a");
         assertThat(report()).isEqualTo("failed 1");
-        assertThat(writer.wantsWhole()).as("at once").isFalse();
+        assertThat(writer.needsRewrite()).as("at once").isFalse();
         clock.addAndGet(JournalWriter.RETRY_NANOS);
-        assertThat(writer.wantsWhole()).as("after a pause").isTrue();
-        writer.whole(mappings(put(REMOTE, 1, "b")));
-        assertThat(writer.wantsWhole()).isFalse();
+        assertThat(writer.needsRewrite()).as("after a pause").isTrue();
+        writer.queueRewrite(mappings(put(REMOTE, 1, "b")));
+        assertThat(writer.needsRewrite()).isFalse();
         local(2, "c");
         assertThat(report()).isEqualTo("durable 2");
         assertThat(replayed()).isEqualTo(mappings(put(REMOTE, 1, "b"), put(LOCAL, 1, "c")).byKey());
@@ -239,7 +239,7 @@ class JournalWriterTest {
                             List.of(new Message.WriterState(id, perWriter, live, List.of())),
                             new HashSet<>());
         }
-        writer.whole(all);
+        writer.queueRewrite(all);
         writer.stop(PATIENCE_MILLIS);
         assertThat(records().size()).isGreaterThan(1);
         assertThat(replayed()).isEqualTo(all.byKey());
@@ -252,7 +252,7 @@ class JournalWriterTest {
         local(BUG, "a");
         assertThat(report()).isEqualTo("broken");
         writer.thread().join(PATIENCE_MILLIS);
-        assertThat(writer.pulse().currentTask()).as("the watchdog has nothing to say").isZero();
+        assertThat(writer.progress().currentTask()).as("the watchdog has nothing to say").isZero();
     }
 
     @Test
@@ -269,7 +269,7 @@ class JournalWriterTest {
         local(1, "a");
         assertThat(report()).isEqualTo("durable 1");
         writer.stop(PATIENCE_MILLIS);
-        assertThat(writer.wantsWhole()).isTrue();
+        assertThat(writer.needsRewrite()).isTrue();
     }
 
     private void awaitRoom() throws InterruptedException {

@@ -42,10 +42,10 @@ class TrafficTest {
 
     @Test
     void times_areCountedInTheLeastBucketThatHoldsThem() {
-        Stopwatch watch = new Stopwatch();
-        watch.took(1_000_000);
-        watch.took(1_000_001);
-        watch.took(Duration.ofMinutes(1).toNanos());
+        Histogram watch = new Histogram();
+        watch.record(1_000_000);
+        watch.record(1_000_001);
+        watch.record(Duration.ofMinutes(1).toNanos());
         GossipStatistics.Timings timings = watch.timings();
         assertThat(timings.sum()).isEqualTo(Duration.ofNanos(60_002_000_001L));
         assertThat(timings.buckets())

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class WatchdogTest {
     private final Watchdog watchdog = new Watchdog();
-    private final Pulse pulse = new Pulse();
+    private final Progress progress = new Progress();
     private final List<LogRecord> logged = new ArrayList<>();
     private final Logger logger = Logger.getLogger(Watchdog.class.getName());
     private final Handler handler =
@@ -34,7 +34,7 @@ class WatchdogTest {
     @BeforeEach
     void listen() {
         logger.addHandler(handler);
-        watchdog.watch(Thread.currentThread(), pulse);
+        watchdog.watch(Thread.currentThread(), progress);
     }
 
     @AfterEach
@@ -44,7 +44,7 @@ class WatchdogTest {
 
     @Test
     void task_thatDoesNotEnd_isLoggedOnceWithItsStack() {
-        pulse.working();
+        progress.working();
         check(Watchdog.STALL_SECONDS);
         assertThat(watchdog.stallCount()).isZero();
         check(1);
@@ -63,13 +63,13 @@ class WatchdogTest {
 
     @Test
     void task_thatEndsLate_isLoggedAndWatchedAgain() {
-        pulse.working();
+        progress.working();
         check(Watchdog.STALL_SECONDS + 3);
-        pulse.waiting();
+        progress.waiting();
         check(1);
         assertThat(logged).hasSize(2);
         assertThat(logged.getLast().getLevel()).isEqualTo(Level.INFO);
-        pulse.working();
+        progress.working();
         check(Watchdog.STALL_SECONDS + 1);
         assertThat(watchdog.stallCount()).isEqualTo(2);
     }
@@ -77,17 +77,17 @@ class WatchdogTest {
     @Test
     void work_afterWork_isNoStall() {
         for (int i = 0; i < 3 * Watchdog.STALL_SECONDS; i++) {
-            pulse.working();
+            progress.working();
             check(1);
-            pulse.waiting();
+            progress.waiting();
         }
         assertThat(watchdog.stallCount()).isZero();
     }
 
     @Test
     void waiting_isNoStall() {
-        pulse.working();
-        pulse.waiting();
+        progress.working();
+        progress.waiting();
         check(60);
         assertThat(watchdog.stallCount()).isZero();
         assertThat(logged).isEmpty();

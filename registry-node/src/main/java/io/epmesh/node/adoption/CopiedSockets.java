@@ -124,6 +124,6 @@ final class CopiedSockets {
     /// registered node has had its answer, and keeps the connection.
     private static boolean isWaiting(TcpInfo client) {
         boolean isAnswered = client.hasSent() && client.received() > LISTING_BYTES;
-        return !isAnswered && client.silence().compareTo(SILENT) < 0;
+        return !isAnswered && client.idleTime().compareTo(SILENT) < 0;
     }
 }

@@ -78,14 +78,14 @@ public final class KeptPort {
 
     private static List<InetAddress> ofOthers(List<Listener> listeners) {
         Set<Long> inodes = listeners.stream().map(Listener::inode).collect(Collectors.toSet());
-        return SocketHolders.isOneOfThem(inodes)
+        return SocketHolders.isHeldByThisProcess(inodes)
                 ? List.of()
                 : listeners.stream().map(Listener::address).toList();
     }
 
     /// For systems that do not list their sockets: tries the addresses of this host.
     private static List<InetAddress> probed(int port) {
-        List<InetAddress> own = new ArrayList<>(OwnAddresses.beyondThisHost());
+        List<InetAddress> own = new ArrayList<>(OwnAddresses.nonLoopback());
         own.add(OwnAddresses.loopback());
         List<InetAddress> open = own.stream().filter(it -> accepts(it, port)).toList();
         return own.size() > 1 && open.equals(own) ? List.of(ANY_V6) : open;
@@ -109,7 +109,7 @@ public final class KeptPort {
         }
         return Optional.of(
                 bound.stream()
-                        .map(it -> AddressText.brief(it.getHostAddress()))
+                        .map(it -> AddressText.compress(it.getHostAddress()))
                         .sorted()
                         .collect(Collectors.joining(",")));
     }

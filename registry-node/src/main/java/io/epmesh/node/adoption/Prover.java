@@ -153,7 +153,7 @@ public final class Prover {
         Set<InetAddress> addresses = new LinkedHashSet<>();
         for (Listener listener : now.get().at(node.info().port())) {
             if (addresses.size() < MOST_ADDRESSES) {
-                addresses.add(listener.dialled());
+                addresses.add(listener.dialAddress());
             }
         }
         return addresses;
@@ -172,7 +172,7 @@ public final class Prover {
                     HandshakeResult.NotAllowed _ ->
                     Proof.SILENT;
             case HandshakeResult.Refused _ -> Proof.NONE;
-            case HandshakeResult.Unasked _ -> Proof.UNASKED;
+            case HandshakeResult.OutOfSockets _ -> Proof.UNASKED;
         };
     }
 }

@@ -222,7 +222,7 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
             for (Registration registration : registered) {
                 RecordedNode node = RecordedNode.of(registration);
                 if (now.isPresent() && isOwn.test(node.source())) {
-                    node = node.listeningOn(now.get().onlyOneAt(node.info().port()));
+                    node = node.listeningOn(now.get().soleInodeAt(node.info().port()));
                 }
                 log.put(node);
                 unsaid.put(node.name(), new Unsaid(registration, node));

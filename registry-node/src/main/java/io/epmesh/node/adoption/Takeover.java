@@ -94,7 +94,7 @@ public final class Takeover {
     ///
     /// @return what is there
     public Found look() {
-        if (SocketHolders.isOneOfThem(listening())) {
+        if (SocketHolders.isHeldByThisProcess(listening())) {
             return new Found.Nothing(); // it was passed to this process to listen on
         }
         return switch (epmd.names()) {
@@ -139,7 +139,7 @@ public final class Takeover {
                             0,
                             since,
                             LOOPBACK,
-                            now.map(known -> known.onlyOneAt(info.port()))
+                            now.map(known -> known.soleInodeAt(info.port()))
                                     .orElse(OptionalLong.empty()),
                             Optional.empty());
             nodes.add(node.socket().isPresent() ? node : asked(node));

@@ -85,7 +85,7 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
                                 node.address().map(OwnAddresses::containsLiteral).orElse(true))
                         .toList();
         Set<Integer> ports =
-                ClientProcess.listensAt(
+                ClientProcess.listeningPorts(
                         client,
                         server,
                         here.stream().map(LocalNode::port).collect(Collectors.toSet()));

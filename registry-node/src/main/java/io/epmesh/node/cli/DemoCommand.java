@@ -24,12 +24,12 @@ final class DemoCommand implements Command {
         try (Demo demo = new Demo(terminal.out(), terminal.environment())) {
             demo.tour();
             if (!once) {
-                demo.stay();
+                demo.keepRunning();
             }
             return ExitCode.OK;
         } catch (DemoException e) {
             terminal.error("the demo failed: " + e.getMessage());
-            e.evidence().lines().forEach(it -> terminal.err().println("  " + Table.printable(it)));
+            e.output().lines().forEach(it -> terminal.err().println("  " + Table.printable(it)));
             return ExitCode.NO;
         }
     }

@@ -29,7 +29,7 @@ final class NodeTable {
     }
 
     static String endpoint(String address, int port) {
-        return (address.indexOf(':') >= 0 ? "[" + AddressText.brief(address) + "]" : address)
+        return (address.indexOf(':') >= 0 ? "[" + AddressText.compress(address) + "]" : address)
                 + ":"
                 + port;
     }

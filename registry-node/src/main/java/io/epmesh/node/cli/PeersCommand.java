@@ -43,7 +43,7 @@ final class PeersCommand implements Command {
                         entry.hosts().isEmpty() ? "?" : entry.hosts().getFirst(),
                         entry.state().name().toLowerCase(Locale.ROOT),
                         entry.advertise().stream()
-                                .map(AddressText::brief)
+                                .map(AddressText::compress)
                                 .collect(Collectors.joining(",")),
                         entry.epmdPort() == 0 ? "" : "" + entry.epmdPort(),
                         entry.gossipAddress(),

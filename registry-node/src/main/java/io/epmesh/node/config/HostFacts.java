@@ -56,7 +56,7 @@ public record HostFacts(
         String host = HostName.read();
         return new HostFacts(
                 names(host, lines(ETC_HOSTS), lines(RESOLV_CONF)),
-                OwnAddresses.beyondThisHost(),
+                OwnAddresses.nonLoopback(),
                 addressesByName(lines(ETC_HOSTS)),
                 stateDir(
                         System.getProperty("user.name", ""),

@@ -4,20 +4,20 @@ package io.epmesh.node.demo;
 public final class DemoException extends Exception {
     private static final long serialVersionUID = 1;
 
-    private final String evidence;
+    private final String output;
 
     DemoException(String message) {
         this(message, "");
     }
 
-    DemoException(String message, String evidence) {
+    DemoException(String message, String output) {
         super(message);
-        this.evidence = evidence;
+        this.output = output;
     }
 
     /// The output of the failed program; may be empty. It is kept here because the log files are
     /// removed when the demo ends.
-    public String evidence() {
-        return evidence;
+    public String output() {
+        return output;
     }
 }

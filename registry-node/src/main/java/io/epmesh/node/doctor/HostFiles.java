@@ -63,7 +63,7 @@ final class HostFiles {
                 "the peer runs without it, so a restart loses names, and mappings are refused:"
                         + " check its log, then make room or chown -R the directory to its user";
         try {
-            Optional<String> kept = Identity.kept(directory).map(Object::toString);
+            Optional<String> kept = Identity.storedPeer(directory).map(Object::toString);
             if (kept.filter(peer::equals).isPresent()) {
                 findings.well("data-dir", "the peer uses " + directory);
             } else if (kept.isEmpty() && isHidden(directory)) {

@@ -323,7 +323,7 @@ final class NodeExamination {
                             "the node there is suspended or overloaded, or another program is using"
                                     + " the port ('ss -ltnp sport = :%d' there)"
                                             .formatted(at.getPort()));
-            case HandshakeResult.Unasked(String reason) ->
+            case HandshakeResult.OutOfSockets(String reason) ->
                     wrong(
                             step,
                             "port %d was not checked: %s".formatted(at.getPort(), reason),

@@ -1,8 +1,8 @@
 package io.epmesh.node.handshake;
 
 import io.epmesh.node.handshake.HandshakeResult.Accepts;
+import io.epmesh.node.handshake.HandshakeResult.OutOfSockets;
 import io.epmesh.node.handshake.HandshakeResult.Refused;
-import io.epmesh.node.handshake.HandshakeResult.Unasked;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
@@ -107,7 +107,7 @@ public final class DistributionHandshake implements AutoCloseable {
     /// Connects and disconnects without sending anything, which a node does not log. Use it after a
     /// result that [HandshakeResult#isLogged]. Threads and exceptions are as for [#ask].
     ///
-    /// @return [Accepts], [Refused] or [Unasked]
+    /// @return [Accepts], [Refused] or [OutOfSockets]
     public CompletionStage<HandshakeResult> reach(InetSocketAddress address) {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
         return connect(
@@ -134,7 +134,7 @@ public final class DistributionHandshake implements AutoCloseable {
         }
         ChannelFuture connecting = bootstrap(handlers).connect(address);
         if (connecting.cause() instanceof ChannelException noSocket) { // no channel was created
-            return CompletableFuture.completedStage(new Unasked(reason(noSocket)));
+            return CompletableFuture.completedStage(new OutOfSockets(reason(noSocket)));
         }
         Channel channel = connecting.channel();
         connecting.addListener(connected -> {

@@ -9,7 +9,7 @@ public sealed interface HandshakeResult {
     default boolean isLogged() {
         return switch (this) {
             case Encrypted _, NotAllowed _ -> true;
-            case Identified _, Accepts _, Refused _, Unasked _ -> false;
+            case Identified _, Accepts _, Refused _, OutOfSockets _ -> false;
         };
     }
 
@@ -45,5 +45,5 @@ public sealed interface HandshakeResult {
     /// No connection was attempted, because this process is out of sockets.
     ///
     /// @param reason the operating system's message
-    record Unasked(String reason) implements HandshakeResult {}
+    record OutOfSockets(String reason) implements HandshakeResult {}
 }

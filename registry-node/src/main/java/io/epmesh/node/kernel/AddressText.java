@@ -7,7 +7,7 @@ public final class AddressText {
     private AddressText() {}
 
     /// Compresses an IPv6 literal as in RFC 5952: `2001:db8::7`. Other text is returned unchanged.
-    public static String brief(String literal) {
+    public static String compress(String literal) {
         if (literal.indexOf(':') < 0 || literal.contains("::")) {
             return literal;
         }
@@ -23,7 +23,7 @@ public final class AddressText {
 
     /// Formats `ADDRESS:PORT`, with an IPv6 address in brackets.
     public static String text(InetSocketAddress address) {
-        String host = brief(address.getAddress().getHostAddress());
+        String host = compress(address.getAddress().getHostAddress());
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 }

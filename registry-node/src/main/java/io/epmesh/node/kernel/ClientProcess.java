@@ -23,7 +23,7 @@ public final class ClientProcess {
     /// @param server the other end
     /// @param ports the candidates
     /// @return empty also if the client is on another host or cannot be identified
-    public static Set<Integer> listensAt(
+    public static Set<Integer> listeningPorts(
             InetSocketAddress client, InetSocketAddress server, Set<Integer> ports) {
         if (!OwnAddresses.contains(client.getAddress())) {
             return Set.of();
@@ -65,7 +65,8 @@ public final class ClientProcess {
             ListeningSockets servers, SocketDiagnostics.Entry client) {
         Set<Integer> ports =
                 servers.ports((port, listener) ->
-                        SocketDiagnostics.listening(new InetSocketAddress(listener.dialled(), port))
+                        SocketDiagnostics.listening(
+                                        new InetSocketAddress(listener.dialAddress(), port))
                                 .filter(client::hasSameCreator)
                                 .isPresent());
         return ports.size() == 1 ? Optional.of(ports) : Optional.empty();

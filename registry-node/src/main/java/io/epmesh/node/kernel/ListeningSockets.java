@@ -43,7 +43,7 @@ public final class ListeningSockets {
         private static final InetAddress LOOPBACK_V6 = InetAddress.ofLiteral("::1");
 
         /// The address at which this host reaches the socket: loopback if it has the wildcard.
-        public InetAddress dialled() {
+        public InetAddress dialAddress() {
             if (!address.isAnyLocalAddress()) {
                 return address;
             }
@@ -123,7 +123,7 @@ public final class ListeningSockets {
 
     /// {@return the inode of the only socket that listens on a port; empty if there are none or
     /// several}
-    public OptionalLong onlyOneAt(int port) {
+    public OptionalLong soleInodeAt(int port) {
         List<Listener> listeners = at(port);
         return listeners.size() == 1
                 ? OptionalLong.of(listeners.getFirst().inode())

@@ -90,7 +90,7 @@ public final class OwnAddresses {
 
     /// This host's addresses without loopback and link-local ones: first that of the default route,
     /// then IPv4 before IPv6, each in the order of the interfaces. At most 64.
-    public static List<InetAddress> beyondThisHost() {
+    public static List<InetAddress> nonLoopback() {
         List<InetAddress> addresses = new ArrayList<>();
         sourceTo(DEFAULT_ROUTE_TARGET)
                 .filter(a -> !a.isLoopbackAddress())

@@ -42,7 +42,7 @@ public final class ReachableAddress {
 
         @Override
         public List<InetAddress> own() {
-            return OwnAddresses.beyondThisHost();
+            return OwnAddresses.nonLoopback();
         }
     }
 

@@ -43,7 +43,7 @@ public final class SocketHolders {
     }
 
     /// Whether this process holds one of the sockets, such as one passed to it.
-    public static boolean isOneOfThem(Set<Long> inodes) {
+    public static boolean isHeldByThisProcess(Set<Long> inodes) {
         return !held(PROCESSES.resolve("self"), inodes, ALL).isEmpty();
     }
 

@@ -14,9 +14,9 @@ import java.util.Optional;
 
 /// Linux's counters for one TCP connection (`struct tcp_info`, since Linux 4.6).
 ///
-/// @param silence the time since data last arrived, or since the connection was opened
+/// @param idleTime the time since data last arrived, or since the connection was opened
 /// @param received bytes, whether they were read or not; a FIN counts as one
-public record TcpInfo(Duration silence, long received, boolean hasSent) {
+public record TcpInfo(Duration idleTime, long received, boolean hasSent) {
     private static final int IPPROTO_TCP = 6;
     private static final int TCP_INFO = 11;
     private static final int TCP_LISTEN = 10;

@@ -106,7 +106,7 @@ public record DataDirectory(
 
     private static DataDirectory none(Optional<FileChannel> lock) {
         return new DataDirectory(
-                Identity.transientOne(new SecureRandom(), micros()), Optional.empty(), lock);
+                Identity.ephemeral(new SecureRandom(), micros()), Optional.empty(), lock);
     }
 
     /// Takes a new identity, because another peer uses this one.

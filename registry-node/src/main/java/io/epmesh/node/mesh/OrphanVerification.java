@@ -237,7 +237,7 @@ public final class OrphanVerification {
                     Optional.of(Probe.ACCEPTS);
             case HandshakeResult.Refused refused ->
                     Optional.of(refused.isPortClosed() ? Probe.REFUSED : Probe.UNREACHABLE);
-            case HandshakeResult.Unasked _ -> Optional.empty();
+            case HandshakeResult.OutOfSockets _ -> Optional.empty();
         };
     }
 }

@@ -58,7 +58,7 @@ class AdoptedNodesTest {
                 .listeningOn(
                         ListeningSockets.read(Set.of(node.port()))
                                 .orElseThrow()
-                                .onlyOneAt(node.port()));
+                                .soleInodeAt(node.port()));
     }
 
     private static Holder contest(AdoptedNodes adopted, int port) throws Exception {

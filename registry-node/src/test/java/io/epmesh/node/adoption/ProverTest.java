@@ -43,7 +43,7 @@ class ProverTest {
     }
 
     private static OptionalLong socket(int port) {
-        return ListeningSockets.read(Set.of(port)).orElseThrow().onlyOneAt(port);
+        return ListeningSockets.read(Set.of(port)).orElseThrow().soleInodeAt(port);
     }
 
     @Test

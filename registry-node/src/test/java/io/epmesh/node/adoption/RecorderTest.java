@@ -85,7 +85,7 @@ class RecorderTest {
     }
 
     private static OptionalLong socket(ListeningNode node) {
-        return ListeningSockets.read(Set.of(node.port())).orElseThrow().onlyOneAt(node.port());
+        return ListeningSockets.read(Set.of(node.port())).orElseThrow().soleInodeAt(node.port());
     }
 
     @Test

@@ -7,8 +7,8 @@ import io.epmesh.node.handshake.HandshakeResult.Accepts;
 import io.epmesh.node.handshake.HandshakeResult.Encrypted;
 import io.epmesh.node.handshake.HandshakeResult.Identified;
 import io.epmesh.node.handshake.HandshakeResult.NotAllowed;
+import io.epmesh.node.handshake.HandshakeResult.OutOfSockets;
 import io.epmesh.node.handshake.HandshakeResult.Refused;
-import io.epmesh.node.handshake.HandshakeResult.Unasked;
 import io.netty.channel.ChannelException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -66,7 +66,7 @@ final class DistributionHandshakeTest {
                                     "Failed to open a socket.",
                                     new SocketException("Too many open files"));
                         })) {
-            HandshakeResult none = new Unasked("Too many open files");
+            HandshakeResult none = new OutOfSockets("Too many open files");
             assertThat(poor.ask(address, 6).toCompletableFuture().get(60, TimeUnit.SECONDS))
                     .isEqualTo(none);
             assertThat(poor.reach(address).toCompletableFuture().get(60, TimeUnit.SECONDS))

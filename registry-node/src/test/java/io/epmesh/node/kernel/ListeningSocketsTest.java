@@ -59,10 +59,10 @@ class ListeningSocketsTest {
                 .containsExactly(
                         new Listener(InetAddress.ofLiteral("127.0.0.1"), 501),
                         new Listener(InetAddress.ofLiteral("::1"), 504));
-        assertThat(sockets.onlyOneAt(0x1111)).isEmpty();
+        assertThat(sockets.soleInodeAt(0x1111)).isEmpty();
         assertThat(sockets.at(0x1112))
                 .containsExactly(new Listener(InetAddress.ofLiteral("10.0.0.2"), 502));
-        assertThat(sockets.onlyOneAt(0x1112)).hasValue(502);
+        assertThat(sockets.soleInodeAt(0x1112)).hasValue(502);
         assertThat(sockets.at(0x1113)).isEmpty();
         assertThat(sockets.holds(0x1111, 504)).isTrue();
         assertThat(sockets.holds(0x1112, 504)).isFalse();

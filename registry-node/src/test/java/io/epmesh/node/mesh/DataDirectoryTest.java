@@ -93,15 +93,15 @@ class DataDirectoryTest {
     @Test
     void open_forAnotherMesh_setsTheDataAsideUntilTheHostReturns() throws Exception {
         assertThat(append("staging", 1)).isEmpty();
-        PeerId staging = Identity.kept(temp).orElseThrow();
+        PeerId staging = Identity.storedPeer(temp).orElseThrow();
         Path peers = Files.writeString(temp.resolve("peers"), "192.0.2.1:4370");
 
         assertThat(append("production", 2)).isEmpty();
-        assertThat(Identity.kept(temp)).get().isNotEqualTo(staging);
+        assertThat(Identity.storedPeer(temp)).get().isNotEqualTo(staging);
         assertThat(peers).doesNotExist();
 
         assertThat(append("staging", 3)).containsExactly(1);
-        assertThat(Identity.kept(temp)).hasValue(staging);
+        assertThat(Identity.storedPeer(temp)).hasValue(staging);
         assertThat(append("production", 4)).containsExactly(2);
     }
 

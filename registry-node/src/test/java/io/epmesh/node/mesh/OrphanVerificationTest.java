@@ -12,8 +12,8 @@ import io.epmesh.node.handshake.HandshakeResult.Accepts;
 import io.epmesh.node.handshake.HandshakeResult.Encrypted;
 import io.epmesh.node.handshake.HandshakeResult.Identified;
 import io.epmesh.node.handshake.HandshakeResult.NotAllowed;
+import io.epmesh.node.handshake.HandshakeResult.OutOfSockets;
 import io.epmesh.node.handshake.HandshakeResult.Refused;
-import io.epmesh.node.handshake.HandshakeResult.Unasked;
 import io.epmesh.node.local.Nodes;
 import io.epmesh.node.mesh.OrphanFindings.Probe;
 import io.epmesh.node.naming.MeshState;
@@ -72,7 +72,7 @@ class OrphanVerificationTest {
 
     @Test
     void probe_nobodyWasAsked_isNone() {
-        assertThat(OrphanVerification.probe(VERIFIED, new Unasked("no socket"))).isEmpty();
+        assertThat(OrphanVerification.probe(VERIFIED, new OutOfSockets("no socket"))).isEmpty();
     }
 
     /// An address that did not resolve once stopped the round, and with it the verdict on all nodes

@@ -100,7 +100,7 @@ class ReplicationTest {
         Files.delete(directory);
 
         Await.until("writes", () -> write(replication) instanceof WriteOutcome.Done);
-        assertThat(Identity.kept(directory)).hasValue(replication.identity().peer());
+        assertThat(Identity.storedPeer(directory)).hasValue(replication.identity().peer());
         assertThat(known).containsOnly(true);
     }
 

@@ -56,7 +56,7 @@ public final class MeshAtRest {
         this.members = all.members().table();
         this.views =
                 all.publisher().publish(Mappings.EMPTY.byKey()).orElseThrow().snapshot().owners();
-        this.sum = sorted.values().stream().mapToLong(Owner::print).sum();
+        this.sum = sorted.values().stream().mapToLong(Owner::fingerprint).sum();
     }
 
     private Owner meet(Identity peer) {
@@ -85,7 +85,7 @@ public final class MeshAtRest {
                         new OwnEntries(identity.incarnation()),
                         new Publisher(self, views),
                         new Others(owners.minus(self)),
-                        sum - requireNonNull(owners.get(self)).print()),
+                        sum - requireNonNull(owners.get(self)).fingerprint()),
                 Mappings.EMPTY,
                 random,
                 now + delay,

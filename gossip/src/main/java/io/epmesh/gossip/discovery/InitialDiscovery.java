@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides when a peer that has met nobody since its start stops waiting for others. A new peer
 /// whose `join` names another host never does: it cannot distinguish an empty mesh from a broken
 /// network. The thread `gossip-join` writes the fields; any thread may read them.
-public final class FirstSearch {
+public final class InitialDiscovery {
     /// How long a peer tries the peers of its earlier runs.
     static final long REJOIN_NANOS = TimeUnit.SECONDS.toNanos(8);
 
@@ -51,7 +51,7 @@ public final class FirstSearch {
     }
 
     /// @param answers the addresses of the targets that have answered
-    public FirstSearch(
+    public InitialDiscovery(
             List<JoinTarget> targets,
             Supplier<Map<JoinTarget, List<InetSocketAddress>>> answers,
             LongSupplier nanoTime) {

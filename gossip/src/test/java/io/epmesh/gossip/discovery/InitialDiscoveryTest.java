@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class FirstSearchTest {
+class InitialDiscoveryTest {
     private static final InetSocketAddress OWN = at("240.0.0.1");
     private static final InetSocketAddress OTHER = at("240.0.0.2");
     private static final JoinTarget SEED = new JoinTarget.Peer("seed", 4370);
@@ -22,7 +22,7 @@ class FirstSearchTest {
 
     @Test
     void noJoin_isOver_evenIfThePortDoesNotOpen() {
-        FirstSearch search = new FirstSearch(List.of(), () -> answers, () -> now);
+        InitialDiscovery search = new InitialDiscovery(List.of(), () -> answers, () -> now);
         assertThat(search.isOver()).as("it may have been in a mesh").isFalse();
         search.remember(List.of());
         assertThat(search.isOver()).isTrue();
@@ -30,7 +30,7 @@ class FirstSearchTest {
 
     @Test
     void joinNamesOnlyThisHost_isOverOnceThatIsKnown_andStaysOver() {
-        FirstSearch search = listening(List.of(), SEED);
+        InitialDiscovery search = listening(List.of(), SEED);
         assertThat(search.isOver()).isFalse();
         answers.put(SEED, List.of(OWN, at("127.0.1.1")));
         assertThat(search.isOver()).isTrue();
@@ -40,9 +40,9 @@ class FirstSearchTest {
 
     @Test
     void newPeer_withAnotherSeedOrMulticast_goesOnWaiting() {
-        FirstSearch bySeed = listening(List.of(), SEED);
+        InitialDiscovery bySeed = listening(List.of(), SEED);
         JoinTarget group = new JoinTarget.Multicast(4370);
-        FirstSearch byMulticast = listening(List.of(), group);
+        InitialDiscovery byMulticast = listening(List.of(), group);
         answers.putAll(Map.of(SEED, List.of(OWN, OTHER), group, List.of()));
         now += DAY;
         assertThat(bySeed.isOver()).isFalse();
@@ -52,11 +52,11 @@ class FirstSearchTest {
     @Test
     void sharedList_thatStaysEmpty_endsTheSearch_butNotOneThatFails() {
         JoinTarget list = new JoinTarget.Directory(Path.of("/shared"));
-        FirstSearch search = listening(List.of(), list);
+        InitialDiscovery search = listening(List.of(), list);
         answers.put(list, List.of());
         assertThat(search.isOver()).isFalse();
         answers.clear();
-        now += FirstSearch.LISTING_NANOS;
+        now += InitialDiscovery.LISTING_NANOS;
         assertThat(search.isOver()).isFalse();
         answers.put(list, List.of());
         assertThat(search.isOver()).isTrue();
@@ -64,15 +64,15 @@ class FirstSearchTest {
 
     @Test
     void formerMember_triesItsKnownPeersForSomeSeconds() {
-        FirstSearch search = listening(List.of(OTHER));
-        now += FirstSearch.REJOIN_NANOS - 1;
+        InitialDiscovery search = listening(List.of(OTHER));
+        now += InitialDiscovery.REJOIN_NANOS - 1;
         assertThat(search.isOver()).isFalse();
         now++;
         assertThat(search.isOver()).isTrue();
     }
 
-    private FirstSearch listening(List<InetSocketAddress> remembered, JoinTarget... targets) {
-        FirstSearch search = new FirstSearch(List.of(targets), () -> answers, () -> now);
+    private InitialDiscovery listening(List<InetSocketAddress> remembered, JoinTarget... targets) {
+        InitialDiscovery search = new InitialDiscovery(List.of(targets), () -> answers, () -> now);
         search.remember(remembered);
         search.listens(OWN, OWN);
         return search;

@@ -3,7 +3,7 @@ package io.epmesh.gossip.runtime;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Shows whether a thread makes progress. Written by that thread, read by the [Watchdog].
-final class Pulse {
+final class Progress {
     /// Rises with each task (odd) and each wait (even).
     private final AtomicLong counter = new AtomicLong();
 

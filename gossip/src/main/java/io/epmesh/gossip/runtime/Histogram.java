@@ -8,17 +8,17 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /// A histogram of durations. Thread-safe.
-final class Stopwatch {
+final class Histogram {
     private static final long[] BOUNDS_MILLIS = {1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 5_000};
 
     private final LongAdder nanos = new LongAdder();
     private final LongAdder[] counts = new LongAdder[BOUNDS_MILLIS.length + 1];
 
-    Stopwatch() {
+    Histogram() {
         Arrays.setAll(counts, _ -> new LongAdder());
     }
 
-    void took(long duration) {
+    void record(long duration) {
         int bucket = 0;
         while (bucket < BOUNDS_MILLIS.length && duration > BOUNDS_MILLIS[bucket] * 1_000_000) {
             bucket++;
