@@ -2,7 +2,7 @@
 
 import {SHAPES, isAlarming, nodePage, s} from '/dom.js';
 import {address, count, plural} from '/format.js';
-import {HEAD, LINE, MOST} from '/layout.js';
+import {HEAD_HEIGHT, LINE_HEIGHT, MAX_NODES} from '/layout.js';
 
 /**
  * @param inside the link of the cables within this host, if there are any
@@ -10,30 +10,31 @@ import {HEAD, LINE, MOST} from '/layout.js';
  */
 export function box(host, inside, choice) {
   const {width} = host;
-  const isWell = host.state === 'up' || host.state === 'elsewhere';
-  const role = !isWell ? `◐ ${host.state}` : host.self ? 'this peer' : '';
-  const isTroubled = inside && inside.kind !== 'cable open';
+  const isHealthy = host.state === 'up' || host.state === 'elsewhere';
+  const role = !isHealthy ? `◐ ${host.state}` : host.self ? 'this peer' : '';
+  const hasCableAlarm = inside && inside.kind !== 'cable open';
   const cables = inside && `${inside.words} inside`;
-  const note = isTroubled ? cables
+  const note = hasCableAlarm ? cables
     : [contents(host), cables ?? (host.relay && 'relay'), !host.id && 'no peer'].filter(Boolean).join(' · ');
   const side = choice?.sides.get(host.name);
   const room = width - 24 - (side ? 18 : role.length * 6.6);
   const about = [host.name, role, note].filter(Boolean).join(', ');
   const head = [
     s('title', {}, about),
-    s('rect', {class: 'hit', x: 1, y: 1, width: width - 2, height: HEAD - 4, rx: 5}),
+    s('rect', {class: 'hit', x: 1, y: 1, width: width - 2, height: HEAD_HEIGHT - 4, rx: 5}),
     s('text', {class: 'title', x: 10, y: 19}, clip(host.name, room / 9)),
     side ? badge(side, width - 16, 15)
-      : s('text', {class: isWell ? 'note' : 'note alarm', x: width - 10, y: 19, 'text-anchor': 'end'}, role),
-    s('text', {class: isTroubled ? 'note alarm' : 'note', x: 10, y: 35}, clip(note, (width - 16) / 6.3))];
+      : s('text', {class: isHealthy ? 'note' : 'note alarm', x: width - 10, y: 19, 'text-anchor': 'end'}, role),
+    s('text', {class: hasCableAlarm ? 'note alarm' : 'note', x: 10, y: 35}, clip(note, (width - 16) / 6.3))];
   return s('g', {class: 'host ' + host.state, transform: `translate(${host.x} ${host.y})`},
     s('rect', {class: 'box', width, height: host.height, rx: 6}),
     choice ? pick(host.name, 'host ' + about, choice, head) : s('g', {}, head),
-    host.nodes.slice(0, MOST).map((node, i) =>
-      s('g', {transform: `translate(0 ${HEAD + i * LINE})`, 'data-name': node.name.toLowerCase()},
+    host.nodes.slice(0, MAX_NODES).map((node, i) =>
+      s('g', {transform: `translate(0 ${HEAD_HEIGHT + i * LINE_HEIGHT})`, 'data-name': node.name.toLowerCase()},
         line(node, host, choice))),
-    host.nodes.length > MOST && s('a', {href: '#/names'},
-      s('text', {class: 'note', x: 26, y: HEAD + MOST * LINE + 16}, `and ${count(host.nodes.length - MOST)} more`)));
+    host.nodes.length > MAX_NODES && s('a', {href: '#/names'},
+      s('text', {class: 'note', x: 26, y: HEAD_HEIGHT + MAX_NODES * LINE_HEIGHT + 16},
+        `and ${count(host.nodes.length - MAX_NODES)} more`)));
 }
 
 function contents({nodes, mappings}) {
@@ -51,10 +52,10 @@ function line(node, host, choice) {
   const port = name.length * 7.3 + 82 > width ? '' : ':' + node.port;
   const children = [
     s('title', {}, about),
-    s('rect', {class: 'hit', x: 1, width: width - 2, height: LINE}),
+    s('rect', {class: 'hit', x: 1, width: width - 2, height: LINE_HEIGHT}),
     s('text', {class: isAlarming(node.state) ? 'label alarm' : 'label', x: 10, y: 16}, SHAPES[node.state]),
     s('text', {class: 'label name', x: 26, y: 16}, clip(name, (width - (side ? 52 : 34)) / 7.3)),
-    side ? badge(side, width - 16, LINE / 2)
+    side ? badge(side, width - 16, LINE_HEIGHT / 2)
       : s('text', {class: 'label note', x: width - 10, y: 16, 'text-anchor': 'end'}, port)];
   return choice ? pick(node.node, 'node ' + about, choice, children)
     : s('a', {href: nodePage(node.node), id: 'to-' + node.node, 'aria-label': about}, children);

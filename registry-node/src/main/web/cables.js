@@ -4,7 +4,7 @@ import {CONDITIONS, cablesNow} from '/conditions.js';
 import {h, show} from '/dom.js';
 import {count, duration, plural} from '/format.js';
 import {anyRelay, hasRelay, isCut, mesh, order} from '/mesh.js';
-import {ask} from '/write.js';
+import {confirmDialog} from '/write.js';
 
 const TIMES = [['30s', '30 seconds'], ['2m', '2 minutes'], ['10m', '10 minutes'], ['1h', '1 hour'],
   ['ever', 'until fixed']];
@@ -17,7 +17,7 @@ export function effectOf(cut) {
   return up === down ? up : `${cut.low} sends: ${up}, ${cut.high} sends: ${down}`;
 }
 
-/** @param onRelay tells whether any of some hosts and nodes is on a host with a relay */
+/** @param onRelay returns whether any of the given hosts and nodes is on a host with a relay */
 export function cablesPanel(sides, choose, onRelay) {
   const kind = h('select', {id: 'kind', onchange: () => update(new Set(['all']))},
     h('option', {value: 'stall'}, 'cut silently'), h('option', {value: 'reset'}, 'cut by reset'),
@@ -39,8 +39,8 @@ export function cablesPanel(sides, choose, onRelay) {
     h('div', {class: 'bar'}, give,
       h('button', {onclick: () => run('fix', body(false)), id: 'fix'}, 'Fix'),
       h('button', {class: 'plain', onclick: () => { sides.clear(); choose(null); }}, 'Clear')));
-  const useless = h('p', {class: 'alarm'}, 'Neither side has a relay, so nothing between them can be cut.');
-  const offer = h('section', {}, h('h2', {}, 'Cut or slow'), chosen, useless, form);
+  const noRelayWarning = h('p', {class: 'alarm'}, 'Neither side has a relay, so nothing between them can be cut.');
+  const offer = h('section', {}, h('h2', {}, 'Cut or slow'), chosen, noRelayWarning, form);
   const inForce = h('section', {}, h('h2', {}, 'Cables'), orders, said);
   const none = h('p', {class: 'empty none'}, 'No peer has a relay, so the mesh does not see connections '
     + 'between nodes. To cut or slow them, start the peers with ', h('code', {}, '--relay all'), '.');
@@ -62,7 +62,7 @@ export function cablesPanel(sides, choose, onRelay) {
     const order = body(true);
     const verb = kind.value === 'slow' ? 'Slow' : 'Cut';
     const time = TIMES.find(([value]) => value === order.for)[1];
-    const sure = ask(`${verb} cables?`,
+    const sure = confirmDialog(`${verb} cables?`,
       `${verb} traffic ${order.oneWay ? 'from' : 'between'} ${order.left.join(', ')} `
       + `${order.oneWay ? 'to' : 'and'} ${order.right.join(', ')}, `
       + `${order.for === 'ever' ? 'until fixed' : 'for ' + time}. Nodes may lose contact.`,
@@ -87,8 +87,8 @@ export function cablesPanel(sides, choose, onRelay) {
   function update(parts) {
     if (['all', 'peers', 'cables', 'status'].some((it) => parts.has(it))) {
       const isChosen = of('A').length > 0 && of('B').length > 0;
-      useless.hidden = !isChosen || onRelay([...sides.keys()]);
-      give.disabled = !isChosen || !useless.hidden;
+      noRelayWarning.hidden = !isChosen || onRelay([...sides.keys()]);
+      give.disabled = !isChosen || !noRelayWarning.hidden;
       offer.hidden = !anyRelay();
       inForce.hidden = offer.hidden && mesh.cables.cuts.length === 0; // orders outlive relays
       none.hidden = !offer.hidden || !mesh.services || mesh.peers.length === 0 || !mesh.status?.joined;

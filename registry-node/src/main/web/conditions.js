@@ -19,7 +19,7 @@ export function cablesNow() {
   return [...byPair.values()];
 }
 
-/** A relay keeps a cable to an unplugged host until TCP gives up, so its word is not enough. */
+/** A relay keeps a cable to an unplugged host until TCP gives up, so the state that it reports is not enough. */
 function conditionOf({source, target, state, toTarget, toSource}, isSilent) {
   if (isCut(toTarget) || isCut(toSource)) return 'cut';
   if (isSilent(source) || isSilent(target)) return 'unknown';

@@ -14,7 +14,7 @@ const GROUPS = {
   cables: ['cut', 'slowed', 'fixed', 'cut-over'],
 };
 
-const LOUD = new Set(['lost', 'orphaned', 'withdrawn', 'conflict', 'peer-orphaned',
+const ALARMING = new Set(['lost', 'orphaned', 'withdrawn', 'conflict', 'peer-orphaned',
   'peer-quarantined', 'cut']);
 
 const GLYPHS = {
@@ -24,7 +24,7 @@ const GLYPHS = {
   'peer-orphaned': '◐', 'peer-left': '○', 'peer-quarantined': '⊘',
 };
 
-const MOST = 300;
+const MAX_LINES = 300;
 const PAUSE_MILLIS = 250;
 
 export function eventsView(moment) {
@@ -42,17 +42,17 @@ export function eventsView(moment) {
   let scrolled = false;
   /** The ids of the folds that are open. */
   const opened = new Set();
-  let later = null;
+  let drawTimer = null;
 
   /** Draws new events after a pause, because thousands may come at once. */
   function update(parts) {
     if (parts.has('all')) draw();
-    else if (parts.has('events')) later ??= setTimeout(draw, PAUSE_MILLIS);
+    else if (parts.has('events')) drawTimer ??= setTimeout(draw, PAUSE_MILLIS);
   }
 
   function draw() {
-    clearTimeout(later);
-    later = null;
+    clearTimeout(drawTimer);
+    drawTimer = null;
     const kinds = kind.value ? new Set(GROUPS[kind.value]) : null;
     const wanted = text.value.trim().toLowerCase();
     const found = mesh.events.filter((event) => (!kinds || kinds.has(event.kind))
@@ -60,8 +60,8 @@ export function eventsView(moment) {
     const short = shortLives(mesh.events);
     const lines = wanted ? found : fold(found, short);
     total.textContent = plural(found.length, 'event')
-      + (lines.length > MOST ? `, newest ${MOST} lines shown` : '') + ', as seen by this peer';
-    const held = hold();
+      + (lines.length > MAX_LINES ? `, newest ${MAX_LINES} lines shown` : '') + ', as seen by this peer';
+    const restoreScrollPosition = keepScrollPosition();
     show(chart, found.length > 1 && timeline(found, short));
     const index = at ? lines.findIndex((it) => (it.folded ?? [it]).some((event) => event.id === at)) : -1;
     if (index >= 0 && !scrolled) opened.add(lines[index].id);
@@ -70,7 +70,7 @@ export function eventsView(moment) {
         : 'Nothing has changed since this peer started.'),
     at && index < 0 && mesh.events.length > 0 && h('p', {class: 'alarm'},
       `Event ${at} is no longer available.`));
-    held();
+    restoreScrollPosition();
     if (index >= 0 && !scrolled) {
       scrolled = true;
       document.getElementById('e-' + at)?.scrollIntoView({block: 'center'});
@@ -78,7 +78,7 @@ export function eventsView(moment) {
   }
 
   /** Keeps the line being read in place while newer events arrive above it. */
-  function hold() {
+  function keepScrollPosition() {
     const main = list.closest('main');
     const top = (line) => line.getBoundingClientRect().top;
     const read = main?.scrollTop > 0
@@ -94,7 +94,7 @@ export function eventsView(moment) {
   return {
     element,
     update,
-    close: () => clearTimeout(later),
+    close: () => clearTimeout(drawTimer),
     go(next) {
       at = next;
       scrolled = false;
@@ -106,13 +106,13 @@ export function eventsView(moment) {
 
 /** As many items as are shown: those around an index, or the newest if it is negative. */
 function around(items, index) {
-  const end = index >= 0 ? Math.min(items.length, index + MOST / 2) : items.length;
-  return items.slice(Math.max(0, end - MOST), end);
+  const end = index >= 0 ? Math.min(items.length, index + MAX_LINES / 2) : items.length;
+  return items.slice(Math.max(0, end - MAX_LINES), end);
 }
 
 /**
  * Lists events and folds, newest first, with a line for each day.
- * @param view {at: the id of the marked event, short: events that are never loud, opened: ids of folds}
+ * @param view {at: the id of the marked event, short: events that are never shown as alarms, opened: ids of folds}
  */
 export function eventList(lines, view = {}) {
   let lastDay = '';
@@ -133,11 +133,12 @@ const glyph = (shape) => h('span', {class: 'glyph', 'aria-hidden': 'true'}, shap
 
 const eventItem = (event, {at, short}) => h('li', {id: 'e-' + event.id, class: event.id === at && 'at'},
   time(event.at),
-  h('span', {class: LOUD.has(event.kind) && !short?.has(event) && 'alarm'}, glyph(GLYPHS[event.kind] ?? '·'), event.kind),
+  h('span', {class: ALARMING.has(event.kind) && !short?.has(event) && 'alarm'},
+    glyph(GLYPHS[event.kind] ?? '·'), event.kind),
   h('span', {class: 'what'}, sentence(event)),
   h('a', {class: 'here', id: 'l-' + event.id, href: '#/events/' + event.id, 'aria-label': 'Link to this moment'}, 'link'));
 
-/** It names the nodes, since one that crashes at each start is short-lived too. */
+/** A fold names its nodes, since a node that crashes at each start is short-lived too. */
 function foldItem({id, at, folded}, view) {
   const ended = folded.filter((event) => event.kind === 'lost').map((event) => event.node);
   const names = [...new Set(ended.toReversed())];
@@ -199,7 +200,7 @@ function timeline(events, short) {
     const bar = bars[Math.min(BARS - 1, Math.floor((event.millis - first) / span * BARS))];
     const weight = 1 + Number(event.more ?? 0);
     bar.all += weight;
-    if (LOUD.has(event.kind) && !short.has(event)) bar.loud += weight;
+    if (ALARMING.has(event.kind) && !short.has(event)) bar.loud += weight;
     bar.id ??= event.id;
   });
   const scale = (n) => (n ? 3 + 33 * Math.log1p(n) / Math.log1p(Math.max(...bars.map((bar) => bar.all))) : 0);

@@ -8,7 +8,7 @@ const WITH_PEER_MILLIS = 1000;
 /** The events of the nodes that this peer saw start, and end soon after. */
 export function shortLives(events) {
   const ofPeers = Map.groupBy(events.filter((it) => it.kind.startsWith('peer-')), (it) => it.peer);
-  const isOwn = ({peer, millis}) =>
+  const isIndependentOfPeer = ({peer, millis}) =>
     !ofPeers.get(peer)?.some((it) => Math.abs(it.millis - millis) < WITH_PEER_MILLIS);
   const lives = new Map();
   const short = new Set();
@@ -22,7 +22,7 @@ export function shortLives(events) {
     if (event.kind === 'registered' || event.kind === 'named') {
       lives.set(`${event.peer} ${event.node}`, life);
     } else if (event.kind === 'lost' && event.millis - life[0].millis < SHORT_MILLIS
-        && isOwn(life[0]) && isOwn(event)) {
+        && isIndependentOfPeer(life[0]) && isIndependentOfPeer(event)) {
       life.forEach((it) => short.add(it));
     }
   }

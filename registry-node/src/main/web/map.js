@@ -6,7 +6,7 @@ import {cablesPanel} from '/cables.js';
 import {h, s, show} from '/dom.js';
 import {cableLinks, gossipLinks, hostsNow, locator} from '/hosts.js';
 import {joining} from '/joining.js';
-import {MOST, path, place, tagPlace, ways} from '/layout.js';
+import {MAX_NODES, path, place, tagPlace, routeLinks} from '/layout.js';
 import {anyRelay, mesh} from '/mesh.js';
 import {sharedPanel} from '/shared.js';
 
@@ -17,18 +17,18 @@ export function mapView() {
   const sides = new Map();
   const join = joining();
   const drawing = h('div', {});
-  const shared = sharedPanel(light);
+  const shared = sharedPanel(highlight);
   const cables = cablesPanel(sides, choose, onRelay);
   const element = [join.element, h('div', {class: 'columns'},
     h('section', {'aria-label': 'Map'}, drawing),
     h('aside', {class: 'panel', 'aria-label': 'Cables and names'}, cables.element, shared.element))];
   // The map is drawn in the screen's own pixels, so that its text keeps its size on a phone.
-  const sizes = new ResizeObserver(soon);
+  const sizes = new ResizeObserver(scheduleRedraw);
   sizes.observe(drawing);
   let hosts = [];
-  let lit = null;
+  let highlighted = null;
   let last = '';
-  let later = null;
+  let redrawTimer = null;
 
   function choose(what) {
     if (what !== null) {
@@ -46,24 +46,24 @@ export function mapView() {
   }
 
   /** Marks the nodes with a name; null marks none. */
-  function light(name) {
-    lit = name;
+  function highlight(name) {
+    highlighted = name;
     drawing.querySelectorAll('[data-name]').forEach((it) => it.classList.toggle('lit', it.dataset.name === name));
   }
 
   function update(parts) {
-    if (parts.has('names')) soon(); // they may come by the thousand
+    if (parts.has('names')) scheduleRedraw(); // thousands of names may change at once
     if (['all', 'peers', 'cables', 'status'].some((part) => parts.has(part))) redraw();
     cables.update(parts);
   }
 
-  function soon() {
-    later ??= setTimeout(redraw, PAUSE_MILLIS);
+  function scheduleRedraw() {
+    redrawTimer ??= setTimeout(redraw, PAUSE_MILLIS);
   }
 
   function redraw() {
-    clearTimeout(later);
-    later = null;
+    clearTimeout(redrawTimer);
+    redrawTimer = null;
     hosts = hostsNow();
     join.update();
     shared.update();
@@ -72,16 +72,16 @@ export function mapView() {
     const links = [...cableLinks(hosts), ...gossipLinks(hosts)];
     const width = drawing.clientWidth;
     const text = JSON.stringify([width, links, choice && [...sides],
-      hosts.map((host) => [{...host, nodes: host.nodes.slice(0, MOST)}, host.nodes.length])]);
+      hosts.map((host) => [{...host, nodes: host.nodes.slice(0, MAX_NODES)}, host.nodes.length])]);
     if (text === last) return;
     last = text;
     show(drawing, mesh.peers.length ? [draw(hosts, links, width, choice), legend(hosts, links)]
       : h('p', {class: 'empty'}, 'Asking the peer…'));
-    light(lit);
+    highlight(highlighted);
   }
 
   function close() {
-    clearTimeout(later);
+    clearTimeout(redrawTimer);
     sizes.disconnect();
   }
 
@@ -92,27 +92,27 @@ function draw(hosts, links, width, choice) {
   const between = links.filter(({ends}) => ends[0] !== ends[1]).sort((a, b) => isQuiet(a) - isQuiet(b));
   const pairs = between.map(({ends}) => ends.map((i) => hosts[i]));
   const {rows, height} = place(hosts, pairs, width);
-  const led = ways(pairs, rows);
+  const routes = routeLinks(pairs, rows);
   const title = (i) => s('title', {}, `${pairs[i][0].name} and ${pairs[i][1].name}: ${between[i].words}`);
   return s('svg', {class: 'map', viewBox: `0 0 ${width} ${height}`, role: 'group',
     'aria-label': 'Hosts and their names'},
-  between.map((link, i) => s('path', {class: link.kind, d: path(led[i])}, title(i))),
+  between.map((link, i) => s('path', {class: link.kind, d: path(routes[i])}, title(i))),
   hosts.map((host, i) => box(host, links.find(({ends}) => ends[0] === i && ends[1] === i), choice)),
-  tags(between, led, title));
+  tags(between, routes, title));
 }
 
 const isQuiet = ({kind}) => kind === 'cable open' || kind.startsWith('gossip');
 
 /**
  * Always labels cables that are not open; other links only where there is room. Among cables,
- * gossip that is well needs no label.
+ * healthy gossip needs no label.
  */
-function tags(links, led, title) {
+function tags(links, routes, title) {
   const taken = [];
   const hasCables = links.some(({kind}) => kind.startsWith('cable'));
   return links.map((link, i) => {
     if (hasCables && link.kind === 'gossip agree') return null;
-    const tag = tagPlace(led[i], link.words.length * 6.4 + 14, taken, !isQuiet(link));
+    const tag = tagPlace(routes[i], link.words.length * 6.4 + 14, taken, !isQuiet(link));
     if (!tag) return null;
     taken.push(tag);
     const {x, y, width} = tag;

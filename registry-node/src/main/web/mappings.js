@@ -4,7 +4,7 @@ import {h, nodeLink, show} from '/dom.js';
 import {address, age, count, plural} from '/format.js';
 import {mesh} from '/mesh.js';
 import {rows} from '/rows.js';
-import {ask, write} from '/write.js';
+import {confirmDialog, write} from '/write.js';
 
 const TITLES = ['Node', 'Address', 'Notes', 'Added on', 'Age', 'Action'];
 
@@ -83,7 +83,7 @@ export function mappingsView(argument, {search}) {
     event.preventDefault();
     const name = node.value.trim();
     const old = mappings.find((it) => it.node === name);
-    if (old && !await ask('Replace the mapping?',
+    if (old && !await confirmDialog('Replace the mapping?',
       `${name} is mapped to ${address(old.address, old.port)}.`, 'Replace')) return;
     // The peer explains what is wrong with a port that is not a number.
     const body = {host: host.value.trim() || undefined, port: Number(port.value) || port.value,
@@ -101,7 +101,7 @@ export function mappingsView(argument, {search}) {
       && mesh.peers.some((it) => !it.self && it.state !== 'left' && it.hosts.includes(writer));
     if (isForeign) {
       show(said, `${name} belongs to ${writer}: remove it there.`);
-    } else if (await ask('Remove the mapping?', `All peers forget the mapping of ${name}.`, 'Remove')
+    } else if (await confirmDialog('Remove the mapping?', `All peers forget the mapping of ${name}.`, 'Remove')
         && await change('DELETE', name)) {
       show(said, `Removed ${name}.`);
     }

@@ -21,7 +21,7 @@ export const mesh = {
   since: Date.now(),
 };
 
-const KEPT = 8192;
+const MAX_EVENTS = 8192;
 const POLL_MILLIS = 3000;
 const listeners = new Set();
 let pending = new Set();
@@ -57,7 +57,7 @@ function link(now) {
 
 let snapshot = null;
 
-function takeNames({kind, more, nodes, gone}) {
+function applyNames({kind, more, nodes, gone}) {
   if (kind === 'snapshot') {
     snapshot ??= new Map();
     nodes.forEach((node) => snapshot.set(node.node, node));
@@ -74,17 +74,17 @@ function takeNames({kind, more, nodes, gone}) {
   changed('names');
 }
 
-const known = new Set();
+const eventIds = new Set();
 
-function takeEvent(event) {
-  if (known.has(event.id)) return;
-  known.add(event.id);
+function addEvent(event) {
+  if (eventIds.has(event.id)) return;
+  eventIds.add(event.id);
   mesh.events.push({...event, millis: Date.parse(event.at)});
-  if (mesh.events.length > KEPT) {
-    const oldest = mesh.events.splice(0, KEPT / 4);
-    const ofPeers = oldest.filter((old) => /^(peer-|started$)/.test(old.kind)).slice(-KEPT / 8);
-    oldest.forEach((old) => known.delete(old.id));
-    ofPeers.forEach((old) => known.add(old.id));
+  if (mesh.events.length > MAX_EVENTS) {
+    const oldest = mesh.events.splice(0, MAX_EVENTS / 4);
+    const ofPeers = oldest.filter((old) => /^(peer-|started$)/.test(old.kind)).slice(-MAX_EVENTS / 8);
+    oldest.forEach((old) => eventIds.delete(old.id));
+    ofPeers.forEach((old) => eventIds.add(old.id));
     mesh.events.unshift(...ofPeers);
   }
   changed('events');
@@ -94,19 +94,19 @@ function takeEvent(event) {
 
 let source = null;
 
-function follow() {
+function openStream() {
   source = new EventSource('/api/v1/events?names=true');
   source.onopen = () => {
     snapshot = null;
     link('live');
     refreshAll();
   };
-  source.onmessage = (message) => takeEvent(JSON.parse(message.data));
-  source.addEventListener('names', (message) => takeNames(JSON.parse(message.data)));
+  source.onmessage = (message) => addEvent(JSON.parse(message.data));
+  source.addEventListener('names', (message) => applyNames(JSON.parse(message.data)));
   source.onerror = () => {
     link('broken');
     if (source?.readyState === EventSource.CLOSED) {
-      setTimeout(follow, 2000); // refused, for example by a peer that is still starting
+      setTimeout(openStream, 2000); // refused, for example by a peer that is still starting
     }
   };
 }
@@ -119,7 +119,7 @@ async function get(path) {
   return response;
 }
 
-/** Fetches a part. Logs no error while the peer is away: the page already shows that. */
+/** Fetches a part. Logs no error while the peer is unreachable: the page already shows that. */
 async function fetchPart(part, path, take) {
   try {
     take(await (await get(path)).json());
@@ -132,7 +132,7 @@ async function fetchPart(part, path, take) {
 const fetchPeers = () => Promise.all([
   fetchPart('peers', '/api/v1/peers', (body) => { mesh.peers = body.peers; }),
   fetchPart('peers', '/api/v1/services', (body) => { mesh.services = body; })]);
-const fetchStatus = () => fetchPart('status', '/api/v1/status', takeStatus);
+const fetchStatus = () => fetchPart('status', '/api/v1/status', applyStatus);
 
 /** Whether the last fetch of the cables succeeded. If not, the next poll repeats it. */
 let cablesKnown = false;
@@ -145,7 +145,7 @@ function fetchCables() {
   });
 }
 
-function takeStatus(status) {
+function applyStatus(status) {
   // A new difference is usually a change on its way, so check once more before the next poll.
   if (!status.converged && mesh.status?.converged !== false) setTimeout(() => refresh(fetchStatus), 400);
   mesh.status = {...status, at: Date.now()};
@@ -217,10 +217,10 @@ function poll() {
 }
 
 export function start() {
-  follow();
+  openStream();
   // A page in the back/forward cache would keep its connection, and there are few.
   addEventListener('pagehide', () => source?.close());
-  addEventListener('pageshow', (event) => event.persisted && follow());
+  addEventListener('pageshow', (event) => event.persisted && openStream());
   document.addEventListener('visibilitychange', () => mesh.link === 'live' && refreshAll());
   setInterval(poll, POLL_MILLIS);
   setInterval(() => {

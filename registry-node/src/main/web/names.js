@@ -11,11 +11,11 @@ const peerHost = (id) => {
 };
 
 const COLUMNS = [
-  {key: 'node', title: 'Node', look: 'node clip', of: (n) => n.node},
-  {key: 'address', title: 'Address', look: 'mono clip', of: (n) => address(n.address, n.port)},
+  {key: 'node', title: 'Node', classes: 'node clip', of: (n) => n.node},
+  {key: 'address', title: 'Address', classes: 'mono clip', of: (n) => address(n.address, n.port)},
   {key: 'source', title: 'Source', of: (n) => n.source},
   {key: 'state', title: 'State', of: stateOf},
-  {key: 'peer', title: 'Host', look: 'clip', of: (n) => peerHost(n.peer)},
+  {key: 'peer', title: 'Host', classes: 'clip', of: (n) => peerHost(n.peer)},
   {key: 'type', title: 'Type', of: (n) => n.type},
   {key: 'since', title: 'Age', of: (n) => n.since},
 ];
@@ -38,7 +38,7 @@ export function namesView(argument, {search}) {
   const table = rows({
     label: 'Names', columns: COLUMNS.length, head: h('thead', {}, h('tr', {}, heads)),
     make: () => COLUMNS.map((column) =>
-      h('td', {class: column.look}, column.key === 'node' && h('a', {}))),
+      h('td', {class: column.classes}, column.key === 'node' && h('a', {}))),
     fill,
   });
   const element = [
@@ -50,7 +50,7 @@ export function namesView(argument, {search}) {
   ];
   element[1] = table.element;
   let shown = [];
-  let dirty = null;
+  let rebuildTimer = null;
 
   function fill(cells, node) {
     COLUMNS.forEach((column, i) => {
@@ -78,8 +78,8 @@ export function namesView(argument, {search}) {
   }
 
   function rebuild() {
-    clearTimeout(dirty);
-    dirty = null;
+    clearTimeout(rebuildTimer);
+    rebuildTimer = null;
     const text = search.value.trim().toLowerCase();
     const filter = wanted.value;
     shown = inLastOrder().filter((node) => matches(node, text, filter));
@@ -107,7 +107,7 @@ export function namesView(argument, {search}) {
     }
   }
 
-  /** All names: first those shown, in their order, which leaves little to sort. */
+  /** All names: those already shown come first, in their order, so that sorting is quick. */
   function inLastOrder() {
     const seen = new Set();
     const nodes = [];
@@ -165,10 +165,10 @@ export function namesView(argument, {search}) {
     go: () => true,
     update(parts) {
       if (parts.has('all')) rebuild();
-      else if (parts.has('names') || parts.has('peers')) dirty ??= setTimeout(rebuild, 200);
+      else if (parts.has('names') || parts.has('peers')) rebuildTimer ??= setTimeout(rebuild, 200);
     },
     close() {
-      clearTimeout(dirty);
+      clearTimeout(rebuildTimer);
       table.close();
     },
   };

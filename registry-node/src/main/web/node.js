@@ -8,18 +8,18 @@ import {cablesNow} from '/conditions.js';
 import {hostOf, mesh, stateOf} from '/mesh.js';
 import {dnsName} from '/shared.js';
 
-const MOST_NAMESAKES = 20;
+const MAX_NAMESAKES = 20;
 
 export function nodeView(name) {
   const facts = h('section', {'aria-label': 'Node'});
-  const rivals = h('section', {'aria-label': 'Other entries of this name'});
+  const conflicts = h('section', {'aria-label': 'Other entries of this name'});
   const cables = h('section', {'aria-label': 'Cables'});
   const history = h('section', {'aria-label': 'History'});
-  let asked = '';
+  let fetchedKey = '';
 
   function update(parts) {
     if (['all', 'names', 'peers', 'time'].some((it) => parts.has(it))) showFacts(facts, name);
-    if (['all', 'names'].some((it) => parts.has(it))) askRivals();
+    if (['all', 'names'].some((it) => parts.has(it))) fetchConflicts();
     if (['all', 'cables', 'peers', 'status'].some((it) => parts.has(it))) showCables(cables, name);
     if (['all', 'events'].some((it) => parts.has(it))) {
       const own = mesh.events.filter((event) => event.node === name || event.was === name);
@@ -29,20 +29,20 @@ export function nodeView(name) {
   }
 
   /** The names have only the winner of a conflict; this fetches the others. */
-  async function askRivals() {
+  async function fetchConflicts() {
     const node = mesh.names.get(name);
     const key = node?.conflicting ? JSON.stringify(node) : '';
-    if (key === asked) return;
-    asked = key;
+    if (key === fetchedKey) return;
+    fetchedKey = key;
     if (!key) {
-      show(rivals);
+      show(conflicts);
       return;
     }
     try {
       const glob = encodeURIComponent(name.replace(/[*?]/g, '?'));
       const answer = await (await fetch('/api/v1/names?match=' + glob)).json();
       const others = answer.names.filter((it) => it.node === name && !it.winner);
-      show(rivals, h('h2', {class: 'alarm'}, '◆ Conflict'),
+      show(conflicts, h('h2', {class: 'alarm'}, '◆ Conflict'),
         h('p', {class: 'empty'}, 'Other entries have the same full name. All lookups return '
           + 'the one above; stop or rename the others:'),
         h('ul', {class: 'plain'}, others.map((it) => h('li', {}, h('code', {}, address(it.address, it.port)),
@@ -52,7 +52,7 @@ export function nodeView(name) {
     }
   }
 
-  return {element: [facts, rivals, cables, history], update, showsCables: true};
+  return {element: [facts, conflicts, cables, history], update, showsCables: true};
 }
 
 const peerName = (id) => {
@@ -93,8 +93,8 @@ function namesakes({node, name}) {
   const others = [...mesh.names.values()]
     .filter((it) => it.node !== node && it.name.toLowerCase() === name.toLowerCase()).map((it) => it.node).sort();
   return others.length > 0 && ['Same name', [
-    others.slice(0, MOST_NAMESAKES).map((it, i) => [i > 0 && ', ', h('a', {id: 'to-' + it, href: nodePage(it)}, it)]),
-    others.length > MOST_NAMESAKES && ` and ${count(others.length - MOST_NAMESAKES)} more`]];
+    others.slice(0, MAX_NAMESAKES).map((it, i) => [i > 0 && ', ', h('a', {id: 'to-' + it, href: nodePage(it)}, it)]),
+    others.length > MAX_NAMESAKES && ` and ${count(others.length - MAX_NAMESAKES)} more`]];
 }
 
 function showCables(element, name) {

@@ -37,15 +37,15 @@ const COLUMNS = [
   {title: 'State', of: (peer) => state(peer.state)},
   {title: 'Nodes', of: (peer) => count(peer.names)},
   {title: 'Version', of: (peer) => peer.version},
-  {title: 'Uptime', of: (peer, told) => told.uptimeMs && duration(told.uptimeMs)},
-  {title: 'Round trip', of: (peer, told) => (peer.self ? null : millis(told.roundTripMs)),
+  {title: 'Uptime', of: (peer, answer) => answer.uptimeMs && duration(answer.uptimeMs)},
+  {title: 'Round trip', of: (peer, answer) => (peer.self ? null : millis(answer.roundTripMs)),
     about: 'Time for a gossip request and its answer, through the queues of both peers'},
   {title: 'Heard', of: heard, about: 'Time since this peer last heard that the other was running'},
   {title: 'Lag', of: lag, about: 'Changes that this peer has and the other lacks'},
-  {title: 'Digest', mono: true, of: (peer, told) => told.digest?.slice(0, 8),
+  {title: 'Digest', mono: true, of: (peer, answer) => answer.digest?.slice(0, 8),
     about: 'Digest of everything the peer knows; peers with equal digests agree',
-    tip: (peer, told) => told.digest},
-  {title: 'Memory', of: (peer, told) => told.residentBytes && bytes(told.residentBytes)},
+    tip: (peer, answer) => answer.digest},
+  {title: 'Memory', of: (peer, answer) => answer.residentBytes && bytes(answer.residentBytes)},
   {title: 'Clock', of: clockOf, about: 'How far its clock is ahead of this peer’s (+) or behind (−)'},
   {title: 'Address', mono: true, of: (peer) => peer.advertise.join(' ')},
   {title: 'EPMD', of: (peer) => peer.epmdPort},
@@ -59,18 +59,18 @@ function heard(peer) {
   return peer.lastHeardMs < 1000 ? `${peer.lastHeardMs} ms` : duration(peer.lastHeardMs);
 }
 
-function lag(peer, told) {
-  if (peer.self || !told.lags) return null;
-  const missing = told.lags.reduce((sum, it) => sum + it.missing, 0);
+function lag(peer, answer) {
+  if (peer.self || !answer.lags) return null;
+  const missing = answer.lags.reduce((sum, it) => sum + it.missing, 0);
   return missing ? h('span', {class: 'alarm'}, plural(missing, 'change'))
-    : told.lags.length ? h('span', {class: 'alarm'}, 'differs') : 'none';
+    : answer.lags.length ? h('span', {class: 'alarm'}, 'differs') : 'none';
 }
 
 /** A difference of less than half a round trip cannot be measured. */
-function clockOf(peer, told) {
-  if (peer.self || told.clockAheadMs === undefined) return null;
-  const off = told.clockAheadMs;
-  if (Math.abs(off) <= told.roundTripMs / 2 + 1) return 'same';
+function clockOf(peer, answer) {
+  if (peer.self || answer.clockAheadMs === undefined) return null;
+  const off = answer.clockAheadMs;
+  if (Math.abs(off) <= answer.roundTripMs / 2 + 1) return 'same';
   const text = (off > 0 ? '+' : '−')
     + (Math.abs(off) < 1000 ? `${Math.abs(off)} ms` : `${(Math.abs(off) / 1000).toFixed(1)} s`);
   return Math.abs(off) < 1000 ? text : h('span', {class: 'alarm'}, text);
@@ -80,12 +80,12 @@ const millis = (it) => (it === undefined ? null : it < 10 ? `${it.toFixed(1)} ms
 
 function peers() {
   if (!mesh.peers.length) return h('p', {class: 'empty'}, 'Asking the peer…');
-  const told = answers();
+  const byPeer = answers();
   return h('div', {class: 'wide'}, h('table', {},
     h('thead', {}, h('tr', {}, COLUMNS.map((column) =>
       h('th', {scope: 'col', title: column.about}, column.title)))),
     h('tbody', {}, mesh.peers.map((peer) => {
-      const its = told.get(peer.id) ?? {};
+      const its = byPeer.get(peer.id) ?? {};
       return h('tr', {}, COLUMNS.map((column) =>
         h('td', {class: column.mono && 'mono', title: column.tip?.(peer, its), 'data-title': column.title},
           column.of(peer, its) || '–')));

@@ -3,8 +3,8 @@
 
 import {h} from '/dom.js';
 
-const HEIGHT = 26;
-const BEYOND = 6;
+const ROW_HEIGHT = 26;
+const OVERSCAN_ROWS = 6;
 
 /**
  * @param head the header row
@@ -22,17 +22,17 @@ export function rows({label, head, columns, make, fill}) {
   const pool = [];
   let items = [];
   let first = 0;
-  let asked = false;
+  let isPaintScheduled = false;
 
   function paint() {
-    asked = false;
-    const room = Math.ceil((element.clientHeight || 600) / HEIGHT) + 2 * BEYOND;
+    isPaintScheduled = false;
+    const room = Math.ceil((element.clientHeight || 600) / ROW_HEIGHT) + 2 * OVERSCAN_ROWS;
     const before = first;
     first = Math.max(0, Math.min(items.length - room,
-      Math.floor(element.scrollTop / HEIGHT) - BEYOND));
+      Math.floor(element.scrollTop / ROW_HEIGHT) - OVERSCAN_ROWS));
     const last = Math.min(items.length, first + room);
-    above.firstChild.style.height = `${first * HEIGHT}px`;
-    below.firstChild.style.height = `${(items.length - last) * HEIGHT}px`;
+    above.firstChild.style.height = `${first * ROW_HEIGHT}px`;
+    below.firstChild.style.height = `${(items.length - last) * ROW_HEIGHT}px`;
     while (pool.length < last - first) {
       const cells = make();
       const row = h('tr', {}, cells);
@@ -40,7 +40,7 @@ export function rows({label, head, columns, make, fill}) {
       body.insertBefore(row, below);
     }
     // After a longer scroll most rows differ, and refilling them costs less than moving them.
-    if (Math.abs(first - before) < pool.length / 4) turn(first - before);
+    if (Math.abs(first - before) < pool.length / 4) rotate(first - before);
     pool.forEach(({row, cells}, i) => {
       const at = first + i;
       row.hidden = at >= last;
@@ -52,7 +52,7 @@ export function rows({label, head, columns, make, fill}) {
   }
 
   /** Moves this many rows from the top to the bottom, or back if it is negative. */
-  function turn(count) {
+  function rotate(count) {
     for (let i = 0; i < count; i++) {
       pool.push(pool.shift());
       body.insertBefore(pool.at(-1).row, below);
@@ -63,22 +63,22 @@ export function rows({label, head, columns, make, fill}) {
     }
   }
 
-  function later() {
-    if (!asked) {
-      asked = true;
+  function schedulePaint() {
+    if (!isPaintScheduled) {
+      isPaintScheduled = true;
       requestAnimationFrame(paint);
     }
   }
 
-  element.addEventListener('scroll', later, {passive: true});
-  const sizes = new ResizeObserver(later);
+  element.addEventListener('scroll', schedulePaint, {passive: true});
+  const sizes = new ResizeObserver(schedulePaint);
   sizes.observe(element);
   return {
     element,
     show(list) {
       items = list;
       table.setAttribute('aria-rowcount', String(list.length + 1));
-      later();
+      schedulePaint();
     },
     close: () => sizes.disconnect(),
   };

@@ -4,8 +4,8 @@ import {h, show} from '/dom.js';
 import {count, plural} from '/format.js';
 import {mesh} from '/mesh.js';
 
-const MOST_NAMES = 8;
-const MOST_HOSTS = 6;
+const MAX_NAMES = 8;
+const MAX_HOSTS = 6;
 
 /** The name under which this peer lists all nodes of a name; null if it does not. */
 export const dnsName = (name) => (mesh.services?.dns && mesh.status?.joined && /^[\w-]{1,63}$/.test(name)
@@ -14,26 +14,27 @@ export const dnsName = (name) => (mesh.services?.dns && mesh.status?.joined && /
 /** The nodes by the part before the @. Case does not matter, as in DNS. */
 const byName = () => Map.groupBy(mesh.names.values(), (node) => node.name.toLowerCase());
 
-/** @param light is called with the name that the user points at, or null */
-export function sharedPanel(light) {
+/** @param highlight is called with the name that the user points at, or null */
+export function sharedPanel(highlight) {
   const element = h('section', {});
   let last = '';
 
   function update() {
     const all = [...byName()].sort(([a, x], [b, y]) => y.length - x.length || (a < b ? -1 : 1));
-    const shown = all.slice(0, MOST_NAMES).map(([name, nodes]) => ({name, dns: dnsName(name), hosts: hosts(nodes)}));
+    const shown = all.slice(0, MAX_NAMES).map(([name, nodes]) => ({name, dns: dnsName(name), hosts: hosts(nodes)}));
     const text = JSON.stringify([shown, all.length, mesh.namesKnown]);
     if (text === last) return;
     last = text;
-    light(null);
+    highlight(null);
     show(element, h('h2', {}, shown.some((it) => it.dns) ? 'Nodes by name, and in DNS' : 'Nodes by name'),
       h('ul', {class: 'shared'}, shown.map(item)),
-      all.length > MOST_NAMES && h('a', {href: '#/names'}, `and ${plural(all.length - MOST_NAMES, 'more name')}`),
+      all.length > MAX_NAMES && h('a', {href: '#/names'}, `and ${plural(all.length - MAX_NAMES, 'more name')}`),
       mesh.namesKnown && all.length === 0 && h('p', {class: 'empty'},
         'No node is registered yet. Start one on the peer’s host: erl -sname a'));
   }
 
-  const item = ({name, dns, hosts: where}) => h('li', {onmouseenter: () => light(name), onmouseleave: () => light(null)},
+  const item = ({name, dns, hosts: where}) => h('li', {onmouseenter: () => highlight(name),
+    onmouseleave: () => highlight(null)},
     h('code', {}, h('b', {}, name), dns && h('span', {class: 'soft'}, dns.slice(name.length))),
     h('span', {}, where));
 
@@ -42,6 +43,6 @@ export function sharedPanel(light) {
 
 function hosts(nodes) {
   const all = nodes.map((node) => node.host).sort();
-  return all.slice(0, MOST_HOSTS).join(', ')
-    + (all.length > MOST_HOSTS ? ` and ${count(all.length - MOST_HOSTS)} more` : '');
+  return all.slice(0, MAX_HOSTS).join(', ')
+    + (all.length > MAX_HOSTS ? ` and ${count(all.length - MAX_HOSTS)} more` : '');
 }

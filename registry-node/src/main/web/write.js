@@ -9,7 +9,7 @@ let token = '';
 export async function write(method, path, body) {
   const answer = await send(method, path, body);
   if (answer.status !== 403 || !/operator/.test(answer.body.error ?? '')) return answer;
-  const given = await askToken();
+  const given = await promptForToken();
   if (given === null) return null;
   token = given;
   return send(method, path, body);
@@ -29,7 +29,7 @@ async function send(method, path, body) {
 }
 
 /** Shows a dialog. Resolves to whether the user chose `yes`. */
-export function ask(title, text, yes, ...fields) {
+export function confirmDialog(title, text, yes, ...fields) {
   return new Promise((resolve) => {
     const close = (answer) => {
       dialog.close();
@@ -47,10 +47,10 @@ export function ask(title, text, yes, ...fields) {
   });
 }
 
-async function askToken() {
+async function promptForToken() {
   const input = h('input', {type: 'password', id: 'token', 'aria-label': 'Token', autocomplete: 'off',
     onkeydown: (event) => event.key === 'Enter' && document.getElementById('yes').click()});
-  const yes = await ask('Operator token', 'Enter the token from this peer’s operator-file. '
+  const yes = await confirmDialog('Operator token', 'Enter the token from this peer’s operator-file. '
     + 'This page forgets it when you close it.', 'Continue', input);
   return yes ? input.value.trim() : null;
 }
