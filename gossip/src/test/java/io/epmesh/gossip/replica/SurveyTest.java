@@ -63,7 +63,7 @@ class SurveyTest {
     }
 
     @Test
-    void standing_ofWhoAgrees_tellsHowItIs() {
+    void standing_ofAPeerThatAgrees_hasItsVitals() {
         Standing told = asked(40 * MILLI);
         assertThat(told.digest()).isEqualTo(a.digest());
         assertThat(told.differences()).isEmpty();
@@ -77,7 +77,7 @@ class SurveyTest {
 
     /// A peer used to read its own memory use for each answer, on the gossip thread.
     @Test
-    void asker_ofMany_looksAtItselfOnce() {
+    void survey_ofManyPeers_readsOwnVitalsOnce() {
         AtomicInteger looks = new AtomicInteger();
         Replica asker =
                 new Replica(
@@ -102,7 +102,7 @@ class SurveyTest {
     }
 
     @Test
-    void standing_ofWhoLacksEntries_saysHowMany() {
+    void standing_ofAPeerThatLacksEntries_saysHowMany() {
         a.own(HashTreePMap.empty());
         a.own(HashTreePMap.singleton(X, Bytes.utf8("w")));
         a.ready(); // lost
@@ -110,14 +110,14 @@ class SurveyTest {
     }
 
     @Test
-    void standing_ofWhoHasMore_saysHowMuch() {
+    void standing_ofAPeerThatIsAhead_saysHowMuch() {
         b.own(HashTreePMap.empty());
         b.ready(); // lost
         assertThat(asked(0).differences()).containsExactly(new Difference(Optional.of(B), 0, 1));
     }
 
     @Test
-    void standing_ofWhoLacksMappings_saysHowMany() {
+    void standing_ofAPeerThatLacksMappings_saysHowMany() {
         write(a, MAPPED, V);
         write(a, MAPPED, Bytes.utf8("w"));
         a.ready(); // lost
@@ -125,7 +125,7 @@ class SurveyTest {
     }
 
     @Test
-    void standing_ofWhoHearsSomebodyElse_saysWhom() {
+    void standing_ofAPeerThatThinksAnotherDead_namesThatOne() {
         PeerId c = new PeerId(3, 3);
         Replica other = peer(c, new Vitals(0, 0, 0));
         other.own(HashTreePMap.singleton(X, V));
@@ -229,7 +229,7 @@ class SurveyTest {
     }
 
     @Test
-    void survey_ofWhoDoesNotReturnTheQuestion_isWaitedForOnce() {
+    void survey_ofAPeerThatDoesNotReturnTheQuestion_isWaitedForOnce() {
         start(a, Reach.MESH);
         a.ready();
         a.received(fromB(new Summary(a.digest())), now);
@@ -243,7 +243,7 @@ class SurveyTest {
     }
 
     @Test
-    void answer_toAQuestionOfLongAgo_isNotMeasured() {
+    void answer_toAQuestionThatHasTimedOut_isNotMeasured() {
         start(a, Reach.MESH);
         a.ready();
         Summary late =
@@ -257,7 +257,7 @@ class SurveyTest {
     }
 
     @Test
-    void answer_toWhoAsksNoQuestion_isTheDigestAlone() throws Exception {
+    void answer_toASummaryWithoutAQuestion_isTheDigestAlone() throws Exception {
         Summary old = new Summary(true, a.digest(), Optional.empty(), Optional.empty());
         b.received(MessageCodec.encode(new Header(A, new Beat(1, 9), 2), old), now);
         List<Packet> sent = b.ready().packets();

@@ -27,10 +27,10 @@ import java.util.function.Supplier;
 public final class Convergence {
     /// The most lags reported for one peer, so that an answer for hundreds of peers fits into a
     /// frame.
-    private static final int LAGS = 20;
+    private static final int MAX_LAGS = 20;
 
-    /// Answers arrive on the gossip thread, which must not be held up.
-    private static final Executor READER = Thread.ofVirtual().name("agreement")::start;
+    /// Answers arrive on the gossip thread, which must not be delayed.
+    private static final Executor OFF_GOSSIP_THREAD = Thread.ofVirtual().name("agreement")::start;
 
     private final Supplier<NameTable> table;
     private final Surveys surveys;
@@ -53,13 +53,16 @@ public final class Convergence {
     /// Asks all peers, which takes up to 1.5 s.
     CompletionStage<Status> ask() {
         return surveys.start(Reach.MESH)
-                .thenApplyAsync(standings -> status(standings).with(joinProblems.get()), READER);
+                .thenApplyAsync(
+                        standings -> status(standings).with(joinProblems.get()), OFF_GOSSIP_THREAD);
     }
 
     /// Asks this peer's neighbours. Their agreement is not that of the mesh, so no spell is timed.
     CompletionStage<Status> askNearby() {
         return surveys.start(Reach.NEIGHBOURS)
-                .thenApplyAsync(standings -> status(standings, (_, _) -> divergence.get()), READER);
+                .thenApplyAsync(
+                        standings -> status(standings, (_, _) -> divergence.get()),
+                        OFF_GOSSIP_THREAD);
     }
 
     /// Groups the answers of all peers, and records the check.
@@ -116,7 +119,7 @@ public final class Convergence {
                 standing.differences().stream()
                         .map(it -> lag(table, it))
                         .sorted(Comparator.comparingLong((Lag it) -> -it.missing() - it.ahead()))
-                        .limit(LAGS)
+                        .limit(MAX_LAGS)
                         .toList());
     }
 

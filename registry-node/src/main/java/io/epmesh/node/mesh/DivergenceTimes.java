@@ -13,13 +13,13 @@ import java.util.Set;
 /// @param begunAt when the current spell began; empty: the last check found no difference
 /// @param checkedAt when the last check was
 /// @param digests what it found
-/// @param past lengths of the newest [#KEPT] spells, oldest first
+/// @param past lengths of the newest [#MAX_SPELLS] spells, oldest first
 public record DivergenceTimes(
         Optional<Long> begunAt, long checkedAt, Set<String> digests, List<Duration> past) {
     public static final DivergenceTimes NONE =
             new DivergenceTimes(Optional.empty(), 0, Set.of(), List.of());
 
-    private static final int KEPT = 100;
+    private static final int MAX_SPELLS = 100;
 
     /// If two checks are further apart, a spell may have ended at any time between them. A
     /// dashboard checks every 3 s, and a survey takes up to 1.5 s.
@@ -66,7 +66,7 @@ public record DivergenceTimes(
                 Optional.empty(),
                 nanos,
                 found,
-                all.subList(Math.max(0, all.size() - KEPT), all.size()));
+                all.subList(Math.max(0, all.size() - MAX_SPELLS), all.size()));
     }
 
     public Summary summary() {

@@ -78,11 +78,11 @@ public final class SharedQuery<T> {
         long now = clock.getAsLong();
         refilledAt = now + Math.max(0, refilledAt - now) + INTERVAL_NANOS;
         runQuery()
-                .whenComplete((answer, bug) -> {
-                    if (bug == null) {
+                .whenComplete((answer, failure) -> {
+                    if (failure == null) {
                         round.get().complete(answer);
                     } else {
-                        round.get().completeExceptionally(bug);
+                        round.get().completeExceptionally(failure);
                     }
                     long pause = refilledAt - (BURST - 1) * INTERVAL_NANOS - clock.getAsLong();
                     scheduler.accept(this::release, Math.max(0, pause));

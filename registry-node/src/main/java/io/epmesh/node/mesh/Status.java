@@ -11,7 +11,7 @@ import java.util.Optional;
 /// Whether all peers have the same data: those that answered, grouped by its digest.
 ///
 /// @param self id of the peer that asked
-/// @param converged whether there is one group, and no living peer is silent
+/// @param converged whether there is one group, and every living peer has answered
 /// @param groups peers of equal digest, the group of the asking peer first
 /// @param silent peers believed alive that did not answer in time
 /// @param divergence how long peers have differed, as the asking peer has seen it
@@ -23,7 +23,6 @@ public record Status(
         List<PeerRef> silent,
         DivergenceTimes.Summary divergence,
         List<JoinProblem> joinProblems) {
-    /// Copies the lists.
     public Status {
         groups = List.copyOf(groups);
         silent = List.copyOf(silent);
@@ -40,7 +39,7 @@ public record Status(
         this(self, converged, groups, silent, divergence, List.of());
     }
 
-    /// {@return the peers that are known to be silent} They are not asked, so no status has them.
+    /// {@return the dead peers} A survey does not ask them, so no status lists them.
     public static List<PeerRef> orphaned(Iterator<PeerEntry> peers) {
         List<PeerRef> orphaned = new ArrayList<>();
         peers.forEachRemaining(peer -> {
@@ -55,12 +54,10 @@ public record Status(
         return new Status(self, converged, groups, silent, divergence, problems);
     }
 
-    /// Peers with the same data.
+    /// Peers with equal digests.
     ///
     /// @param digest their digest, hexadecimal
-    /// @param peers the peers
     public record Group(String digest, List<PeerRef> peers) {
-        /// Copies the list.
         public Group {
             peers = List.copyOf(peers);
         }
@@ -74,15 +71,11 @@ public record Status(
     /// @param lags how it differs from the asking peer, largest first; cut short if there are very
     ///   many
     public record PeerRef(String id, String host, Optional<Told> told, List<Lag> lags) {
-        /// Copies the list.
         public PeerRef {
             lags = List.copyOf(lags);
         }
 
-        /// A peer of which no more is known.
-        ///
-        /// @param id 32 lower-case hexadecimal digits
-        /// @param host canonical host name; empty while unknown
+        /// A peer that has not answered.
         public PeerRef(String id, String host) {
             this(id, host, Optional.empty(), List.of());
         }
@@ -104,7 +97,7 @@ public record Status(
             Duration uptime, long residentBytes, Duration roundTrip, Duration clockAhead) {}
 
     /// A difference between a peer and the asking peer. If both numbers are 0, the two judge the
-    /// owner differently: whether it is silent, or which of its nodes still run.
+    /// owner differently: whether it is dead, or which of its nodes still run.
     ///
     /// @param owner id of the peer whose names differ; empty: the mappings and cuts
     /// @param host of the owner; empty while unknown

@@ -42,7 +42,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void status_ofTwoOpinions_startsWithOurs() {
+    void status_ofTwoDigests_listsOursFirst() {
         Map<PeerId, Optional<Standing>> standings = new LinkedHashMap<>();
         standings.put(id(1), standing(OTHER));
         standings.put(id(2), standing(ONE));
@@ -59,7 +59,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void status_ofOneOpinion_isConvergedUnlessSomeoneIsSilent() {
+    void status_ofOneDigest_isConvergedUnlessSomeoneIsSilent() {
         assertThat(convergence.status(Map.of(id(1), standing(ONE), id(2), standing(ONE))))
                 .satisfies(status -> assertThat(status.converged()).isTrue())
                 .satisfies(status -> assertThat(status.groups()).hasSize(1));
@@ -68,7 +68,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void status_ofWhoLags_saysWhoseChangesAndHowMany_theMostFirst() {
+    void status_ofALaggingPeer_listsItsLagsLargestFirst() {
         Standing behind =
                 new Standing(
                         ONE,

@@ -14,18 +14,18 @@ class SharedQueryTest {
     private static final long SECOND = 1_000_000_000L;
 
     private final List<CompletableFuture<Integer>> asked = new ArrayList<>();
-    private final Queue<Runnable> resting = new ArrayDeque<>();
+    private final Queue<Runnable> scheduled = new ArrayDeque<>();
     private final List<Long> startTimes = new ArrayList<>();
     private long now;
 
-    /// Running a task of `resting` moves the clock to its time.
+    /// Running a task of `scheduled` moves the clock to its time.
     private final SharedQuery<Integer> rounds =
             new SharedQuery<>(
                     this::question,
                     () -> now,
                     (task, nanos) -> {
                         long due = now + nanos;
-                        resting.add(() -> {
+                        scheduled.add(() -> {
                             now = Math.max(now, due);
                             task.run();
                         });
@@ -52,7 +52,7 @@ class SharedQueryTest {
     /// Each question of a client once meant one to every peer. A hundred at once, which strangers
     /// may ask over the mesh session, meant a hundred messages for each.
     @Test
-    void manyAtOnce_areTwoRounds_andWhoComesLateGetsNoAnswerFromBefore() {
+    void manyAtOnce_areTwoRounds_andLateCallersGetAFreshAnswer() {
         CompletableFuture<Integer> first = ask();
         List<CompletableFuture<Integer>> others = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
@@ -63,25 +63,25 @@ class SharedQueryTest {
         assertThat(first).isCompletedWithValue(1);
         assertThat(others).noneMatch(CompletableFuture::isDone);
 
-        resting.remove().run();
+        scheduled.remove().run();
         assertThat(asked).hasSize(2);
         asked.getLast().complete(2);
         assertThat(others).allSatisfy(it -> assertThat(it).isCompletedWithValue(2));
     }
 
     @Test
-    void oneAfterTheOther_restsInBetween() {
+    void oneAfterTheOther_areTwoQueries_andNoneFollows() {
         CompletableFuture<Integer> first = ask();
         asked.getFirst().complete(1);
         assertThat(first).isDone();
         CompletableFuture<Integer> second = ask();
         assertThat(asked).hasSize(1);
 
-        resting.remove().run();
+        scheduled.remove().run();
         asked.getLast().complete(2);
         assertThat(second).isCompletedWithValue(2);
-        resting.remove().run();
-        assertThat(resting).as("nobody asks").isEmpty();
+        scheduled.remove().run();
+        assertThat(scheduled).as("nobody asks").isEmpty();
         assertThat(asked).hasSize(2);
     }
 
@@ -94,7 +94,7 @@ class SharedQueryTest {
             CompletableFuture<Integer> answer = ask();
             asked.getLast().complete(1);
             assertThat(answer).isDone();
-            resting.remove().run();
+            scheduled.remove().run();
             assertThat(now - before).isLessThanOrEqualTo(2 * SECOND);
         }
 
@@ -108,26 +108,26 @@ class SharedQueryTest {
             CompletableFuture<Integer> answer = ask();
             asked.getLast().complete(i);
             assertThat(answer).isCompletedWithValue(i);
-            resting.remove().run();
+            scheduled.remove().run();
             assertThat(now).isEqualTo(3 * SECOND * i);
             now += 3 * SECOND;
         }
     }
 
     @Test
-    void roundThatFails_failsItsOwnAskersAlone() {
+    void roundThatFails_failsOnlyItsOwnCallers() {
         CompletableFuture<Integer> first = ask();
         CompletableFuture<Integer> second = ask();
         asked.getFirst().completeExceptionally(new IllegalStateException("stopped"));
         assertThat(first).isCompletedExceptionally();
 
-        resting.remove().run();
+        scheduled.remove().run();
         asked.getLast().complete(2);
         assertThat(second).isCompletedWithValue(2);
     }
 
     @Test
-    void questionThatThrows_isOneThatFails() {
+    void queryThatThrows_failsItsCallers() {
         SharedQuery<Integer> broken =
                 new SharedQuery<>(
                         () -> {
