@@ -53,7 +53,7 @@ public final class Daemon {
     private static final Logger LOG = System.getLogger(Daemon.class.getName());
 
     /// Time for a leaving peer's last messages to reach the others.
-    private static final long FAREWELL_MILLIS = 300;
+    private static final long LEAVE_GRACE_MILLIS = 300;
 
     static {
         // otherwise Netty tries three other libraries first
@@ -189,7 +189,7 @@ public final class Daemon {
                         new ReplicatedMesh.ThisPeer(
                                 task -> Thread.ofVirtual().name("resolve").start(task),
                                 this::readiness,
-                                () -> later(lifetime::stop, FAREWELL_MILLIS)));
+                                () -> schedule(lifetime::stop, LEAVE_GRACE_MILLIS)));
         sessions =
                 new MeshSessions(
                         mesh,
@@ -228,7 +228,7 @@ public final class Daemon {
     private void addListeners() {
         NameLearner learner = new NameLearner(handshake, scheduler, nodes);
         BoundAddresses bound = new BoundAddresses(scheduler, nodes, learner);
-        nodes.announceTo(new NodeFollowers(replication, learner, bound, adoption));
+        nodes.setListener(new LocalNodesListener(replication, learner, bound, adoption));
         network.onBound(relay::moveTo);
         replication.onPublished(cuts::published);
         replication.onPublished((_, _) -> dns.changed());
@@ -317,7 +317,7 @@ public final class Daemon {
         return 1;
     }
 
-    private void later(Runnable task, long millis) {
+    private void schedule(Runnable task, long millis) {
         try {
             var _ = scheduler.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {

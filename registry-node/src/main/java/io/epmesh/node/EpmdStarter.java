@@ -40,10 +40,10 @@ import java.util.Set;
 /// a restart are published before the port is bound.
 final class EpmdStarter {
     private static final Logger LOG = System.getLogger(EpmdStarter.class.getName());
-    private static final Duration REHEARSAL = Duration.ofSeconds(10);
+    private static final Duration SELF_TEST_TIMEOUT = Duration.ofSeconds(10);
 
     /// How many epmds may take the port and be ended during one start.
-    private static final int MOST_INTRUDERS = 5;
+    private static final int MAX_COMPETING_EPMDS = 5;
 
     private final Configuration configuration;
     private final DistributionHandshake handshake;
@@ -53,7 +53,7 @@ final class EpmdStarter {
     private final MeshSessions sessions;
     private final Directory directory;
     private final Access access;
-    private final KeptPort kept;
+    private final KeptPort keptPort;
 
     EpmdStarter(
             Configuration configuration,
@@ -71,21 +71,21 @@ final class EpmdStarter {
         this.sessions = sessions;
         this.directory = directory;
         this.access = access;
-        this.kept = new KeptPort(configuration);
+        this.keptPort = new KeptPort(configuration);
     }
 
     /// The running server; empty if it could not start, with a sentence in the log.
     Optional<EpmdServer> start() throws InterruptedException, IOException {
         Optional<EpmdServer> server =
                 configuration.takeover() || hasLostPort() ? takeOver() : bind(adopt(List.of()));
-        server.ifPresent(it -> kept.served(it.port()));
+        server.ifPresent(it -> keptPort.served(it.port()));
         return server;
     }
 
     /// Any `erl` starts an epmd if it finds the port free while the peer restarts.
     private boolean hasLostPort() {
         int port = configuration.epmd().port();
-        if (!kept.mayReclaim()
+        if (!keptPort.mayReclaim()
                 || EpmdServer.inheritsSockets()
                 || SocketHolders.listeningAt(port).stream()
                         .noneMatch(SocketHolders.Holder::isEpmd)) {
@@ -103,17 +103,17 @@ final class EpmdStarter {
         int port = configuration.epmd().port();
         StartResult result = listen(port, adoptions, List.of());
         for (int i = 0;
-                i < MOST_INTRUDERS
+                i < MAX_COMPETING_EPMDS
                         && result instanceof StartResult.AddressInUse
-                        && endIntruder(port);
+                        && endCompetingEpmd(port);
                 i++) {
             result = listen(port, adoptions, List.of());
         }
         return started(result);
     }
 
-    private boolean endIntruder(int port) throws InterruptedException {
-        if (!configuration.takeover() && !kept.mayReclaim()) {
+    private boolean endCompetingEpmd(int port) throws InterruptedException {
+        if (!configuration.takeover() && !keptPort.mayReclaim()) {
             return false;
         }
         Takeover takeover = new Takeover(port, ListeningSockets::read, handshake);
@@ -134,43 +134,44 @@ final class EpmdStarter {
                 LOG.log(Level.ERROR, sentence);
                 yield Optional.empty();
             }
-            case TakeoverCheck.Ready ready -> inPlaceOfAnother(ready);
+            case TakeoverCheck.Ready ready -> replaceEpmd(ready);
         };
     }
 
-    private Optional<EpmdServer> inPlaceOfAnother(TakeoverCheck.Ready ready)
+    private Optional<EpmdServer> replaceEpmd(TakeoverCheck.Ready ready)
             throws InterruptedException, IOException {
         Adoptions adoptions = adopt(ready.imported());
-        if (ready.found() && !rehearse()) {
+        if (ready.found() && !selfTest()) {
             return Optional.empty();
         }
         int port = configuration.epmd().port();
-        kept.keepAddresses();
+        keptPort.keepAddresses();
         List<Integer> sockets = ready.sockets(addresses());
-        Optional<EpmdServer> beside =
+        Optional<EpmdServer> onSharedSockets =
                 sockets.isEmpty() ? Optional.empty() : started(listen(port, adoptions, sockets));
-        if (!sockets.isEmpty() && beside.isEmpty()) {
+        if (!sockets.isEmpty() && onSharedSockets.isEmpty()) {
             return Optional.empty();
         }
         Optional<String> refusal = ready.end();
         if (refusal.isPresent()) {
             LOG.log(Level.ERROR, refusal.get());
-            beside.ifPresent(EpmdServer::close);
+            onSharedSockets.ifPresent(EpmdServer::close);
             return Optional.empty();
         }
-        return beside.isPresent() ? beside : bind(adoptions);
+        return onSharedSockets.isPresent() ? onSharedSockets : bind(adoptions);
     }
 
     /// Serves on a free port for a moment. Problems show before the other epmd is ended, and all
     /// classes are loaded, so the port is without an epmd for only milliseconds.
-    private boolean rehearse() {
+    private boolean selfTest() {
         Optional<EpmdServer> started = started(listen(0, Adoptions.NONE, List.of()));
         if (started.isEmpty()) {
             return false;
         }
         try (EpmdServer server = started.get()) {
             InetSocketAddress own = new InetSocketAddress(OwnAddresses.loopback(), server.port());
-            EpmdResult answer = new EpmdClient(own, REHEARSAL).lookup(new NodeName("rehearsal"));
+            EpmdResult answer =
+                    new EpmdClient(own, SELF_TEST_TIMEOUT).lookup(new NodeName("rehearsal"));
             if (answer instanceof EpmdResult.Unavailable(String reason)) {
                 LOG.log(
                         Level.ERROR,

@@ -37,13 +37,15 @@ final class PeerHealth implements Health {
         CompletableFuture<Boolean> fresh = new CompletableFuture<>();
         CompletableFuture<Boolean> current = check.updateAndGet(it -> it.isDone() ? fresh : it);
         if (current == fresh) {
-            var _ = fresh.completeAsync(this::answers, Thread.ofVirtual().name("ready")::start);
+            var _ =
+                    fresh.completeAsync(
+                            this::acceptsSession, Thread.ofVirtual().name("ready")::start);
         }
         return current.minimalCompletionStage();
     }
 
     /// Opens a session, since an EPMD request would count in the metrics of lookups.
-    private boolean answers() {
+    private boolean acceptsSession() {
         try (MeshClient _ =
                 MeshClient.connect(OwnAddresses.loopback().getHostAddress(), epmdPort, timeout)) {
             return true;

@@ -42,14 +42,14 @@ final class PeerNetwork {
     private final List<Consumer<InetAddress>> listeners = new CopyOnWriteArrayList<>();
 
     /// The configuration, with defaults that follow this host's addresses.
-    private volatile Configuration present;
+    private volatile Configuration effective;
 
     /// The network of the current identity; empty before the first.
     private volatile Optional<JGroupsNetwork> network = Optional.empty();
 
     PeerNetwork(Configuration configuration, LocalNodes nodes, TunnelKey key) {
         this.configuration = configuration;
-        this.present = configuration;
+        this.effective = configuration;
         this.nodes = nodes;
         this.key = key;
         this.reachable =
@@ -72,12 +72,12 @@ final class PeerNetwork {
     }
 
     List<Setting> settings() {
-        return present.settings();
+        return effective.settings();
     }
 
     Network create(Identity identity) {
         Configuration.Gossip gossip = configuration.gossip();
-        JGroupsNetwork made =
+        JGroupsNetwork created =
                 new JGroupsNetwork(
                         new NetworkSettings(
                                 gossip.meshName(),
@@ -90,8 +90,8 @@ final class PeerNetwork {
                                 gossip.keyFile()),
                         this::gossipBound,
                         key::use);
-        network = Optional.of(made);
-        return made;
+        network = Optional.of(created);
+        return created;
     }
 
     private NetworkSettings.Place place() {
@@ -106,17 +106,17 @@ final class PeerNetwork {
     private void gossipBound(InetSocketAddress listens) {
         Configuration.Gossip gossip = configuration.gossip();
         InetAddress address = gossip.follows() ? reachable.current() : gossip.address();
-        if (!address.equals(present.gossip().address())) {
+        if (!address.equals(effective.gossip().address())) {
             LOG.log(
                     Level.INFO,
                     "other hosts reach this one at {0}, not at {1}",
                     AddressText.compress(address.getHostAddress()),
-                    AddressText.compress(present.gossip().address().getHostAddress()));
+                    AddressText.compress(effective.gossip().address().getHostAddress()));
         }
-        present = present.movedTo(address, OwnAddresses.nonLoopback());
+        effective = effective.movedTo(address, OwnAddresses.nonLoopback());
         nodes.describe(it ->
                 it.withGossipAddress(AddressText.text(listens))
-                        .withHost(present.host().names(), advertised(present)));
+                        .withHost(effective.host().names(), advertised(effective)));
         listeners.forEach(listener -> listener.accept(address));
     }
 

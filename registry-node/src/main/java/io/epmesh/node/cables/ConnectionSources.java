@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 /// port. For another host, its relay is asked. Answers one question at a time on the thread
 /// `sources`, and none if the queue is full.
 public final class ConnectionSources implements SourceFinder, AutoCloseable {
-    private static final int WAITING = 64;
+    private static final int MAX_QUEUED = 64;
 
     private final Supplier<Collection<LocalNode>> nodes;
     private final Map<InetAddress, List<String>> meshNames;
@@ -39,7 +39,7 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
                     1,
                     0,
                     TimeUnit.SECONDS,
-                    new ArrayBlockingQueue<>(WAITING),
+                    new ArrayBlockingQueue<>(MAX_QUEUED),
                     task -> Thread.ofPlatform().name("sources").daemon().unstarted(task));
 
     /// @param nodes this host's registered nodes
@@ -72,13 +72,13 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
     public CompletionStage<Optional<String>> find(
             InetSocketAddress client, InetSocketAddress server) {
         try {
-            return CompletableFuture.supplyAsync(() -> look(client, server), executor);
+            return CompletableFuture.supplyAsync(() -> findByProcess(client, server), executor);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
     }
 
-    private Optional<String> look(InetSocketAddress client, InetSocketAddress server) {
+    private Optional<String> findByProcess(InetSocketAddress client, InetSocketAddress server) {
         List<LocalNode> here =
                 nodes.get().stream()
                         .filter(node ->

@@ -21,11 +21,15 @@ import java.util.stream.Collectors;
 /// @param cables of the mesh
 /// @param hasRelay whether this peer has one
 /// @param table the orders that apply
-/// @param book all known orders
+/// @param knownCuts all known orders
 record CutCommands(
-        NameTable names, MeshCables cables, boolean hasRelay, EffectiveCuts table, KnownCuts book) {
+        NameTable names,
+        MeshCables cables,
+        boolean hasRelay,
+        EffectiveCuts table,
+        KnownCuts knownCuts) {
     /// The most cuts that a refusal lists.
-    private static final int NAMED = 10;
+    private static final int MAX_LISTED_CUTS = 10;
 
     /// The decision on an order.
     sealed interface Decision {
@@ -82,22 +86,22 @@ record CutCommands(
     }
 
     private Optional<String> tooMany(Collection<NodePair> pairs) {
-        long added = pairs.stream().filter(pair -> !book.has(pair)).count();
-        return added == 0 || book.size() + added <= KnownCuts.LIMIT
+        long added = pairs.stream().filter(pair -> !knownCuts.has(pair)).count();
+        return added == 0 || knownCuts.size() + added <= KnownCuts.LIMIT
                 ? Optional.empty()
                 : Optional.of(
                         "cuts: %d new, %d already in the mesh (expected: at most %d in total)"
-                                .formatted(added, book.size(), KnownCuts.LIMIT));
+                                .formatted(added, knownCuts.size(), KnownCuts.LIMIT));
     }
 
     private static String partial(CutSides sides, List<CutEntry> part) {
         String text =
                 part.stream()
-                        .limit(NAMED)
+                        .limit(MAX_LISTED_CUTS)
                         .map(cut -> cut.pair().toString())
                         .collect(Collectors.joining("; "));
         return "'%s' is only part of these cuts: %s%s (expected: whole cuts)"
-                .formatted(sides, text, part.size() > NAMED ? "; …" : "");
+                .formatted(sides, text, part.size() > MAX_LISTED_CUTS ? "; …" : "");
     }
 
     private String writer() {

@@ -17,19 +17,20 @@ final class CutEvents {
 
     /// The events between two tables.
     ///
-    /// @param book has the fixes and their writers
-    static List<Draft> between(EffectiveCuts before, EffectiveCuts after, KnownCuts book) {
+    /// @param knownCuts has the fixes and their writers
+    static List<Draft> between(EffectiveCuts before, EffectiveCuts after, KnownCuts knownCuts) {
         List<Draft> events = new ArrayList<>();
         for (CutEntry entry : after.entries()) {
             Optional<CutEntry> was = before.at(entry.pair());
-            if (was.isEmpty() || isAnother(was.get(), entry)) {
+            if (was.isEmpty() || differs(was.get(), entry)) {
                 events.add(ordered(entry));
             }
         }
         for (CutEntry entry : before.entries()) {
             if (after.at(entry.pair()).isEmpty()) {
                 events.add(
-                        book.fix(entry.pair())
+                        knownCuts
+                                .fix(entry.pair())
                                 .map(fix -> of(Kind.FIXED, entry.pair()).with("by", fix.writer()))
                                 .orElseGet(() -> of(Kind.CUT_OVER, entry.pair())));
             }
@@ -37,7 +38,7 @@ final class CutEvents {
         return events;
     }
 
-    private static boolean isAnother(CutEntry was, CutEntry is) {
+    private static boolean differs(CutEntry was, CutEntry is) {
         return !was.when().equals(is.when())
                 || !was.lowToHigh().equals(is.lowToHigh())
                 || !was.highToLow().equals(is.highToLow());

@@ -63,7 +63,7 @@ record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List
             List<NodePattern> rights = ends(sides.right(), cable);
             lefts.forEach(left -> rights.forEach(right -> joined.add(NodePair.of(left, right))));
             boolean isJoined = !lefts.isEmpty() && !rights.isEmpty();
-            if (cable.isUnattributed() && !isJoined && isMeant(cable.target())) {
+            if (cable.isUnattributed() && !isJoined && isOnEitherSide(cable.target())) {
                 remarks.add(new Remark(Remark.Kind.UNATTRIBUTED, cable.source(), cable.target()));
             }
         }
@@ -81,7 +81,7 @@ record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List
         return remarks.stream().distinct().toList();
     }
 
-    private boolean isMeant(String target) {
+    private boolean isOnEitherSide(String target) {
         return FullName.read(target)
                 .filter(node ->
                         sides.patterns().stream()

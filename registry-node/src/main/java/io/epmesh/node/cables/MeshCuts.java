@@ -49,10 +49,10 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     private static final Logger LOG = System.getLogger(MeshCuts.class.getName());
     private static final long TICK_MILLIS = 1_000;
     private static final int SWEEP_TICKS = 30;
-    private static final int ORDERS = 256;
+    private static final int MAX_PENDING_ORDERS = 256;
 
     /// An arbitrary id: the peer that would verify its nodes does the sweeping.
-    private static final PeerId SWEPT = new PeerId(0, 0);
+    private static final PeerId SWEEP_ELECTION_ID = new PeerId(0, 0);
 
     private final TaskThread thread;
     private final Supplier<KnownCuts.Time> clock;
@@ -63,13 +63,13 @@ public final class MeshCuts implements Cuts, AutoCloseable {
 
     /// One for each order that may still start. Further ones are refused, which bounds the thread's
     /// queue.
-    private final Semaphore free = new Semaphore(ORDERS);
+    private final Semaphore orderPermits = new Semaphore(MAX_PENDING_ORDERS);
 
     /// Published changes that were not read yet. One task reads them all.
-    private final AtomicReference<Optional<Untaken>> untaken =
+    private final AtomicReference<Optional<PendingChanges>> pending =
             new AtomicReference<>(Optional.empty());
 
-    private KnownCuts book = new KnownCuts();
+    private KnownCuts knownCuts = new KnownCuts();
     private Optional<PeerId> self = Optional.empty();
     private int ticks;
 
@@ -86,11 +86,12 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     private volatile Optional<PeerId> publisher = Optional.empty();
 
     /// @param changed keys since the last snapshot that was read
-    private record Untaken(Snapshot newest, Set<Key> changed) {
-        static Optional<Untaken> add(Optional<Untaken> before, Snapshot newest, List<Key> keys) {
+    private record PendingChanges(Snapshot newest, Set<Key> changed) {
+        static Optional<PendingChanges> add(
+                Optional<PendingChanges> before, Snapshot newest, List<Key> keys) {
             Set<Key> changed = new HashSet<>(keys);
             before.ifPresent(it -> changed.addAll(it.changed()));
-            return Optional.of(new Untaken(newest, changed));
+            return Optional.of(new PendingChanges(newest, changed));
         }
     }
 
@@ -128,27 +129,28 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     /// Reads a published change. Called on the gossip thread. The first change of a run is applied
     /// to the relay before this returns, so no lookup is answered earlier.
     public void published(Snapshot snapshot, Changes changes) {
-        boolean begins = !publisher.equals(Optional.of(snapshot.self()));
+        boolean isNewIdentity = !publisher.equals(Optional.of(snapshot.self()));
         List<Key> keys =
                 changes.mappings().stream().filter(key -> key.kind() == NodePair.KIND).toList();
-        if (keys.isEmpty() && !begins) {
+        if (keys.isEmpty() && !isNewIdentity) {
             return;
         }
         publisher = Optional.of(snapshot.self());
-        boolean isAwaited =
-                untaken.getAndUpdate(before -> Untaken.add(before, snapshot, keys)).isPresent();
-        CompletableFuture<Void> taken = new CompletableFuture<>();
-        if (begins || !isAwaited) {
+        boolean isScheduled =
+                pending.getAndUpdate(before -> PendingChanges.add(before, snapshot, keys))
+                        .isPresent();
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        if (isNewIdentity || !isScheduled) {
             run(() -> {
                 try {
-                    take();
+                    applyChanges();
                 } finally {
-                    taken.complete(null);
+                    applied.complete(null);
                 }
             });
         }
-        if (begins && !thread.isShutdown()) {
-            taken.join();
+        if (isNewIdentity && !thread.isShutdown()) {
+            applied.join();
         }
     }
 
@@ -213,13 +215,15 @@ public final class MeshCuts implements Cuts, AutoCloseable {
 
     /// Decides on the thread `cuts`, and answers after the change is applied to the relay.
     private CompletionStage<CutResult> order(
-            Supplier<CompletionStage<MeshCables>> asked, Function<CutCommands, Decision> decide) {
-        if (!free.tryAcquire()) {
-            return refused("%d orders are already in progress. Try again later".formatted(ORDERS));
+            Supplier<CompletionStage<MeshCables>> query, Function<CutCommands, Decision> decide) {
+        if (!orderPermits.tryAcquire()) {
+            return refused(
+                    "%d orders are already in progress. Try again later"
+                            .formatted(MAX_PENDING_ORDERS));
         }
-        return asked.get()
+        return query.get()
                 .thenCompose(cables -> decided(cables, decide))
-                .whenComplete((_, _) -> free.release());
+                .whenComplete((_, _) -> orderPermits.release());
     }
 
     private CompletionStage<CutResult> decided(
@@ -228,14 +232,14 @@ public final class MeshCuts implements Cuts, AutoCloseable {
         try {
             return CompletableFuture.supplyAsync(
                             () ->
-                                    carryOut(
+                                    execute(
                                             decide.apply(
                                                     new CutCommands(
                                                             names.get(),
                                                             cables,
                                                             hasRelay,
                                                             table,
-                                                            book))),
+                                                            knownCuts))),
                             thread)
                     .thenCompose(Function.identity());
         } catch (RejectedExecutionException e) {
@@ -243,7 +247,7 @@ public final class MeshCuts implements Cuts, AutoCloseable {
         }
     }
 
-    private CompletionStage<CutResult> carryOut(Decision decision) {
+    private CompletionStage<CutResult> execute(Decision decision) {
         return switch (decision) {
             case Decision.Refused(String reason) -> refused(reason);
             case Decision.Write(List<MappingChange> none, List<Remark> remarks)
@@ -252,7 +256,8 @@ public final class MeshCuts implements Cuts, AutoCloseable {
             case Decision.Write(List<MappingChange> changes, List<Remark> remarks) ->
                     writeFrom(0, changes)
                             .thenApplyAsync(
-                                    outcome -> new CutResult(outcome, remarks), this::runAnyway);
+                                    outcome -> new CutResult(outcome, remarks),
+                                    this::runEvenIfStopped);
         };
     }
 
@@ -288,17 +293,18 @@ public final class MeshCuts implements Cuts, AutoCloseable {
         thread.shutdown();
     }
 
-    private void take() {
-        untaken.getAndSet(Optional.empty()).ifPresent(it -> take(it.newest(), it.changed()));
+    private void applyChanges() {
+        pending.getAndSet(Optional.empty())
+                .ifPresent(it -> applyChanges(it.newest(), it.changed()));
     }
 
-    private void take(Snapshot snapshot, Collection<Key> changed) {
+    private void applyChanges(Snapshot snapshot, Collection<Key> changed) {
         if (self.equals(Optional.of(snapshot.self()))) {
-            book.take(snapshot, changed, clock.get());
+            knownCuts.take(snapshot, changed, clock.get());
         } else { // a new run, under another identity
             self = Optional.of(snapshot.self());
-            book = new KnownCuts();
-            book.take(snapshot, snapshot.mappings().keySet(), clock.get());
+            knownCuts = new KnownCuts();
+            knownCuts.take(snapshot, snapshot.mappings().keySet(), clock.get());
         }
         refresh();
     }
@@ -313,20 +319,20 @@ public final class MeshCuts implements Cuts, AutoCloseable {
 
     /// Looks again in a while if there are orders, since they end with time.
     private void refresh() {
-        if (book.size() > 0 && !ticking) {
+        if (knownCuts.size() > 0 && !ticking) {
             ticking = true;
-            later();
+            scheduleTick();
         }
         EffectiveCuts before = table;
-        EffectiveCuts after = book.table(clock.get());
+        EffectiveCuts after = knownCuts.table(clock.get());
         table = after;
-        events.accept(CutEvents.between(before, after, book));
-        if (!after.treatsAlike(before)) {
+        events.accept(CutEvents.between(before, after, knownCuts));
+        if (!after.hasSameEffects(before)) {
             control.ifPresent(relay -> relay.govern(policy()));
         }
     }
 
-    private void later() {
+    private void scheduleTick() {
         try {
             var _ = thread.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
@@ -337,9 +343,10 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     /// Of all peers that see the same peers, only one does this, because each writer is remembered
     /// forever.
     private void sweep() {
-        List<MappingChange> stale = book.stale(clock.get());
+        List<MappingChange> stale = knownCuts.stale(clock.get());
         Snapshot snapshot = names.get().snapshot();
-        if (!stale.isEmpty() && Verifier.of(SWEPT, snapshot).equals(Optional.of(snapshot.self()))) {
+        if (!stale.isEmpty()
+                && Verifier.of(SWEEP_ELECTION_ID, snapshot).equals(Optional.of(snapshot.self()))) {
             var _ =
                     write.apply(stale.stream().limit(Limits.CHANGES).toList())
                             .thenAccept(
@@ -365,7 +372,7 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     }
 
     /// Runs an answer that must be given even if the peer is stopping and the thread has ended.
-    private void runAnyway(Runnable answer) {
+    private void runEvenIfStopped(Runnable answer) {
         try {
             thread.execute(answer);
         } catch (RejectedExecutionException e) {

@@ -37,26 +37,26 @@ record RelayCables(PeerRelay relay, Supplier<NameTable> table) implements CableC
 
     @Override
     public CompletionStage<MeshCables> meshCables() {
-        List<PeerId> asked = new ArrayList<>();
+        List<PeerId> queried = new ArrayList<>();
         List<CompletableFuture<Optional<CableListing>>> answers = new ArrayList<>();
         for (Map.Entry<PeerId, InetSocketAddress> other :
                 TargetLocator.tunnels(table.get()).entrySet()) {
-            asked.add(other.getKey());
+            queried.add(other.getKey());
             answers.add(relay.cablesOf(other.getValue()).toCompletableFuture());
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .thenCombine(cables(), (_, own) -> together(own, asked, answers));
+                .thenCombine(cables(), (_, own) -> merge(own, queried, answers));
     }
 
-    /// @param answers complete, in the order of `asked`
-    private MeshCables together(
+    /// @param answers complete, in the order of `queried`
+    private MeshCables merge(
             List<CableEntry> own,
-            List<PeerId> asked,
+            List<PeerId> queried,
             List<CompletableFuture<Optional<CableListing>>> answers) {
         List<CableEntry> cables = new ArrayList<>(own);
         List<String> silent = new ArrayList<>();
-        for (int i = 0; i < asked.size(); i++) {
-            PeerId peer = asked.get(i);
+        for (int i = 0; i < queried.size(); i++) {
+            PeerId peer = queried.get(i);
             answers.get(i)
                     .join()
                     .ifPresentOrElse(

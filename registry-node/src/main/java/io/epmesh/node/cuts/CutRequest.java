@@ -90,11 +90,11 @@ public record CutRequest(CutSides sides, Effect effect, boolean oneWay, Optional
                         sides.right().stream()
                                 .map(to -> {
                                     NodePair pair = NodePair.of(from, to);
-                                    boolean isUp = pair.low().equals(from);
+                                    boolean isLowToHigh = pair.low().equals(from);
                                     CableOrder order =
                                             new CableOrder(
-                                                    isUp ? effect : back,
-                                                    isUp ? back : effect,
+                                                    isLowToHigh ? effect : back,
+                                                    isLowToHigh ? back : effect,
                                                     lasts,
                                                     writer);
                                     return MappingChange.put(pair.key(), order.encode());

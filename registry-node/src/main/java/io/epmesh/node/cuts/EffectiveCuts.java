@@ -89,7 +89,7 @@ public final class EffectiveCuts {
     }
 
     /// Whether another table treats all cables the same way. The remaining times may differ.
-    public boolean treatsAlike(EffectiveCuts other) {
+    public boolean hasSameEffects(EffectiveCuts other) {
         return rules().equals(other.rules());
     }
 

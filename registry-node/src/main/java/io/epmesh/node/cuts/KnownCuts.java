@@ -33,13 +33,13 @@ public final class KnownCuts {
     /// refused.
     public static final int LIMIT = 10_000;
 
-    private static final Duration FIX_KEPT = Duration.ofDays(1);
+    private static final Duration FIX_RETENTION = Duration.ofDays(1);
 
     /// A wall clock may be wrong. It makes an order stale only this long after its end, and only if
-    /// the order was known here for [#KNOWN_LEAST].
+    /// the order was known here for [#MIN_KNOWN].
     private static final Duration WALL_GRACE = Duration.ofDays(1);
 
-    private static final Duration KNOWN_LEAST = Duration.ofHours(1);
+    private static final Duration MIN_KNOWN = Duration.ofHours(1);
 
     private final Map<Key, Mapping> byKey = new TreeMap<>();
 
@@ -169,10 +169,11 @@ public final class KnownCuts {
     private boolean isStale(Candidate candidate, Time now) {
         Optional<Duration> kept =
                 CableOrder.decode(candidate.value())
-                        .flatMap(order -> order.isFix() ? Optional.of(FIX_KEPT) : order.lasts());
+                        .flatMap(order ->
+                                order.isFix() ? Optional.of(FIX_RETENTION) : order.lasts());
         return kept.isPresent()
                 && (known(candidate, now).compareTo(kept.get()) >= 0
-                        || (known(candidate, now).compareTo(KNOWN_LEAST) >= 0
+                        || (known(candidate, now).compareTo(MIN_KNOWN) >= 0
                                 && wallAge(candidate, now).compareTo(kept.get().plus(WALL_GRACE))
                                         >= 0));
     }

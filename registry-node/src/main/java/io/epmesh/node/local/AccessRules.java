@@ -18,16 +18,16 @@ import java.util.function.Predicate;
 /// that comes too soon after another is logged when it tries again.
 public final class AccessRules implements Access {
     private static final Logger LOG = System.getLogger(AccessRules.class.getName());
-    private static final long LINE_NANOS = 1_000_000_000;
-    private static final int REMEMBERED = 1_024;
+    private static final long LOG_INTERVAL_NANOS = 1_000_000_000;
+    private static final int MAX_LOGGED_SOURCES = 1_024;
 
     private final Allowed lookups;
     private final Allowed registrations;
     private final Predicate<InetAddress> isPeer;
     private final LongSupplier nanoTime;
-    private final Cache<Refusal, Boolean> told =
-            Caffeine.newBuilder().maximumSize(REMEMBERED).executor(Runnable::run).build();
-    private long lastLine;
+    private final Cache<Refusal, Boolean> logged =
+            Caffeine.newBuilder().maximumSize(MAX_LOGGED_SOURCES).executor(Runnable::run).build();
+    private long lastLoggedAt;
 
     private record Refusal(Wish wish, InetAddress source) {}
 
@@ -40,7 +40,7 @@ public final class AccessRules implements Access {
         this.registrations = registrations;
         this.isPeer = isPeer;
         this.nanoTime = nanoTime;
-        this.lastLine = nanoTime.getAsLong() - LINE_NANOS;
+        this.lastLoggedAt = nanoTime.getAsLong() - LOG_INTERVAL_NANOS;
     }
 
     @Override
@@ -65,11 +65,11 @@ public final class AccessRules implements Access {
     public void refused(Wish wish, InetAddress remote) {
         long now = nanoTime.getAsLong();
         Refusal refusal = new Refusal(wish, remote);
-        if (now - lastLine < LINE_NANOS || told.getIfPresent(refusal) != null) {
+        if (now - lastLoggedAt < LOG_INTERVAL_NANOS || logged.getIfPresent(refusal) != null) {
             return;
         }
-        lastLine = now;
-        told.put(refusal, true);
+        lastLoggedAt = now;
+        logged.put(refusal, true);
         switch (wish) {
             case ASK ->
                     LOG.log(

@@ -106,7 +106,7 @@ public final class LocalNodes {
     }
 
     /// Notifies this listener, instead of any other, of all changes from now on.
-    public void announceTo(Listener newListener) {
+    public void setListener(Listener newListener) {
         listener = newListener;
     }
 

@@ -26,14 +26,14 @@ public final class NameLearner {
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(60));
 
-    private static final int AT_ONCE = 32;
-    private static final int WAITING = 65_536;
+    private static final int MAX_IN_FLIGHT = 32;
+    private static final int MAX_QUEUED = 65_536;
 
     private final DistributionHandshake handshake;
     private final ScheduledExecutorService scheduler;
     private final LocalNodes nodes;
     private final Deque<Attempt> waiting = new ArrayDeque<>();
-    private int asking;
+    private int inFlight;
 
     private record Attempt(Registration registration, InetAddress address, int number) {}
 
@@ -57,16 +57,16 @@ public final class NameLearner {
     }
 
     private void enqueue(Attempt attempt) {
-        if (waiting.size() < WAITING) {
+        if (waiting.size() < MAX_QUEUED) {
             waiting.add(attempt);
         }
         next();
     }
 
     private void next() {
-        while (asking < AT_ONCE && !waiting.isEmpty()) {
+        while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
             Attempt attempt = waiting.remove();
-            asking++;
+            inFlight++;
             Registration registration = attempt.registration();
 
             handshake
@@ -79,7 +79,7 @@ public final class NameLearner {
     }
 
     private void answered(Attempt attempt, Optional<HandshakeResult> result) {
-        asking--;
+        inFlight--;
         Registration registration = attempt.registration();
         String name = registration.name().value();
         if (result.isPresent()

@@ -24,7 +24,7 @@ public final class EventLog {
                     .collect(Collectors.toUnmodifiableMap(Event.Kind::toString, Event.Kind::level));
 
     private final AtomicReference<EventHistory> history;
-    private final List<Runnable> followers = new CopyOnWriteArrayList<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /// @param run distinguishes this history from all others
     EventLog(int run) {
@@ -37,8 +37,8 @@ public final class EventLog {
 
     /// As [io.epmesh.node.mesh.Mesh#onChange], on the thread that adds an event.
     Runnable onChange(Runnable changed) {
-        followers.add(changed);
-        return () -> followers.remove(changed);
+        listeners.add(changed);
+        return () -> listeners.remove(changed);
     }
 
     /// Adds the events of one change.
@@ -54,7 +54,7 @@ public final class EventLog {
             after = before.next(at, drafts);
         } while (!history.compareAndSet(before, after));
         after.after(Optional.of(before.last())).forEach(EventLog::log);
-        followers.forEach(Runnable::run);
+        listeners.forEach(Runnable::run);
     }
 
     private static void log(Event event) {

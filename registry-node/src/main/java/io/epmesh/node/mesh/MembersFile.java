@@ -35,7 +35,7 @@ final class MembersFile implements AutoCloseable {
     private final Path file;
     private final Supplier<List<RememberedMember>> members;
     private final TaskThread thread;
-    private final AtomicBoolean isDue = new AtomicBoolean();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
     private List<String> written = List.of();
     private boolean hasWarned;
 
@@ -67,26 +67,26 @@ final class MembersFile implements AutoCloseable {
     }
 
     private void writeIn(long millis) {
-        if (isDue.compareAndSet(false, true)) {
+        if (isScheduled.compareAndSet(false, true)) {
             var _ = thread.schedule(this::write, millis, TimeUnit.MILLISECONDS);
         }
     }
 
     private void write() {
-        isDue.set(false);
+        isScheduled.set(false);
         List<String> lines = members.get().stream().map(RememberedMember::line).sorted().toList();
         if (lines.equals(written)) {
             return;
         }
         try {
-            Path draft = file.resolveSibling(NAME + ".new");
+            Path temporary = file.resolveSibling(NAME + ".new");
             Files.write(
-                    draft,
+                    temporary,
                     lines,
                     StandardOpenOption.CREATE,
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.DSYNC);
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             written = lines;
             hasWarned = false;
         } catch (IOException e) {
@@ -102,7 +102,7 @@ final class MembersFile implements AutoCloseable {
 
     @Override
     public void close() {
-        if (isDue.get()) {
+        if (isScheduled.get()) {
             thread.execute(this::write);
         }
         thread.shutdown();

@@ -87,9 +87,9 @@ final class MeshFiles {
     }
 
     private static void writeLabel(Path directory, String mesh) throws IOException {
-        Path draft = directory.resolve(LABEL + ".new");
-        Files.writeString(draft, mesh + "\n", CREATE, TRUNCATE_EXISTING, SYNC);
+        Path temporary = directory.resolve(LABEL + ".new");
+        Files.writeString(temporary, mesh + "\n", CREATE, TRUNCATE_EXISTING, SYNC);
         Journal.forceDirectoryOf(
-                Files.move(draft, directory.resolve(LABEL), StandardCopyOption.ATOMIC_MOVE));
+                Files.move(temporary, directory.resolve(LABEL), StandardCopyOption.ATOMIC_MOVE));
     }
 }

@@ -36,29 +36,29 @@ import org.pcollections.PMap;
 /// that are not proven to be the registered ones, by the rules of [OrphanFindings]. Owned by the
 /// thread of `scheduler`.
 public final class OrphanVerification {
-    private static final long ROUND_MILLIS = 1_000;
+    private static final long TICK_MILLIS = 1_000;
 
     /// How often the nodes of one owner are asked.
-    private static final long AGAIN_NANOS = 3_000_000_000L;
+    private static final long PROBE_INTERVAL_NANOS = 3_000_000_000L;
 
-    private static final int AT_ONCE = 64;
+    private static final int MAX_IN_FLIGHT = 64;
 
     private final DistributionHandshake handshake;
     private final ScheduledExecutorService scheduler;
     private final Supplier<NameTable> table;
     private final Judge judge;
     private final Consumer<Throwable> onBug;
-    private final Map<PeerId, Long> lookedAt = new HashMap<>();
+    private final Map<PeerId, Long> probedAt = new HashMap<>();
     private final Map<PeerId, OrphanFindings> findings = new HashMap<>();
 
     /// The owners of the last round if none was orphaned: the same ones need no further look.
     private Map<PeerId, OwnerView> healthy = Map.of();
 
     /// Nodes of orphaned owners that log each greeting.
-    private final Map<PeerId, Set<Key>> logging = new ConcurrentHashMap<>();
+    private final Map<PeerId, Set<Key>> noisyNodes = new ConcurrentHashMap<>();
 
     /// Owners that are being verified. Each round removes its own.
-    private final Set<PeerId> looking = ConcurrentHashMap.newKeySet();
+    private final Set<PeerId> inProgress = ConcurrentHashMap.newKeySet();
 
     /// Receives the verdicts.
     public interface Judge {
@@ -83,31 +83,31 @@ public final class OrphanVerification {
     public void start() {
         var _ =
                 scheduler.scheduleWithFixedDelay(
-                        this::look, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
+                        this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    private void tick() {
         Snapshot snapshot = table.get().snapshot();
         if (snapshot.owners().equals(healthy)) {
             return;
         }
         long now = System.nanoTime();
-        lookedAt.keySet().retainAll(snapshot.owners().keySet()); // forgets dropped owners
-        logging.keySet().retainAll(snapshot.owners().keySet());
+        probedAt.keySet().retainAll(snapshot.owners().keySet()); // forgets dropped owners
+        noisyNodes.keySet().retainAll(snapshot.owners().keySet());
         findings.keySet().retainAll(snapshot.owners().keySet());
         boolean allHealthy = true;
         for (OwnerView owner : snapshot.owners().values()) {
             if (owner.phase() != Phase.ORPHANED) {
-                lookedAt.remove(owner.id());
-                logging.remove(owner.id());
+                probedAt.remove(owner.id());
+                noisyNodes.remove(owner.id());
                 findings.remove(owner.id());
                 continue;
             }
             allHealthy = false;
-            Long last = lookedAt.get(owner.id());
-            boolean due = last == null || now - last >= AGAIN_NANOS;
-            if (due && !looking.contains(owner.id())) {
-                begin(
+            Long last = probedAt.get(owner.id());
+            boolean due = last == null || now - last >= PROBE_INTERVAL_NANOS;
+            if (due && !inProgress.contains(owner.id())) {
+                startRound(
                         owner,
                         Verifier.withWitnesses(owner.id(), snapshot).indexOf(snapshot.self()),
                         now);
@@ -117,7 +117,7 @@ public final class OrphanVerification {
     }
 
     /// @param rank 0 if this peer is the verifier, higher for a witness, negative for neither
-    private void begin(OwnerView owner, int rank, long now) {
+    private void startRound(OwnerView owner, int rank, long now) {
         OrphanFindings own = findings.computeIfAbsent(owner.id(), _ -> new OrphanFindings(now));
         if (rank < 0) {
             return;
@@ -129,8 +129,8 @@ public final class OrphanVerification {
                 return;
             }
         }
-        lookedAt.put(owner.id(), now);
-        looking.add(owner.id());
+        probedAt.put(owner.id(), now);
+        inProgress.add(owner.id());
         Rule rule =
                 rank > 0
                         ? OrphanFindings::ofWitness
@@ -150,15 +150,15 @@ public final class OrphanVerification {
         return registrations;
     }
 
-    /// One round, on its own thread: [#AT_ONCE] nodes at a time, so as not to flood a host with
-    /// many.
+    /// One round, on its own thread: [#MAX_IN_FLIGHT] nodes at a time, so as not to flood a host
+    /// with many.
     private void verify(OwnerView owner, List<NodeRegistration> all, Rule rule) {
         try {
             Map<Key, Probe> probes = new HashMap<>();
-            for (int from = 0; from < all.size(); from += AT_ONCE) {
+            for (int from = 0; from < all.size(); from += MAX_IN_FLIGHT) {
                 Map<Key, CompletableFuture<Optional<Probe>>> asked = new HashMap<>();
                 for (NodeRegistration node :
-                        all.subList(from, Math.min(from + AT_ONCE, all.size()))) {
+                        all.subList(from, Math.min(from + MAX_IN_FLIGHT, all.size()))) {
                     asked.put(node.key(), ask(owner, node));
                 }
                 for (Map.Entry<Key, CompletableFuture<Optional<Probe>>> each : asked.entrySet()) {
@@ -181,7 +181,7 @@ public final class OrphanVerification {
         } catch (RuntimeException bug) {
             onBug.accept(bug);
         } finally {
-            looking.remove(owner.id());
+            inProgress.remove(owner.id());
         }
     }
 
@@ -200,15 +200,15 @@ public final class OrphanVerification {
         if (target.isUnresolved()) {
             return CompletableFuture.completedFuture(Optional.of(Probe.REFUSED));
         }
-        Set<Key> reached = logging.computeIfAbsent(owner.id(), _ -> ConcurrentHashMap.newKeySet());
+        Set<Key> noisy = noisyNodes.computeIfAbsent(owner.id(), _ -> ConcurrentHashMap.newKeySet());
         CompletionStage<HandshakeResult> asked =
-                reached.contains(node.key())
+                noisy.contains(node.key())
                         ? handshake.reach(target)
                         : handshake.ask(target, node.protocol().highestVersion());
         return asked.thenApply(
                         result -> {
                             if (result.isLogged()) {
-                                reached.add(node.key());
+                                noisy.add(node.key());
                             }
                             return probe(node, result);
                         })
@@ -225,11 +225,11 @@ public final class OrphanVerification {
                         node.hostIs() == HostIs.VERIFIED
                                 ? full.equals(node.shortName() + "@" + node.host())
                                 : full.startsWith(node.shortName() + "@");
-                boolean sameLife =
+                boolean sameCreation =
                         !node.creationVerified()
                                 || creation.isEmpty()
                                 || creation.getAsLong() == node.creation();
-                yield Optional.of(sameName && sameLife ? Probe.PROVEN : Probe.REFUSED);
+                yield Optional.of(sameName && sameCreation ? Probe.PROVEN : Probe.REFUSED);
             }
             case HandshakeResult.Accepts _,
                     HandshakeResult.Encrypted _,

@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 /// id  incarnation  silent since, in seconds from 1970, or -  description in Base64
 /// ```
 ///
-/// @param silentSince empty while it is living
+/// @param deadSince empty while it is living
 record RememberedMember(
-        PeerId id, long incarnation, Optional<Instant> silentSince, PeerDescription description) {
+        PeerId id, long incarnation, Optional<Instant> deadSince, PeerDescription description) {
     /// As long as gossip keeps a dead member.
-    private static final Duration KEPT = Duration.ofDays(1);
+    private static final Duration RETENTION = Duration.ofDays(1);
 
     private static final Pattern LINE =
             Pattern.compile("([0-9a-f]{32}) ([0-9]{1,18}) ([0-9]{1,12}|-) ([\\w+/=]+)");
@@ -51,18 +51,18 @@ record RememberedMember(
                 " ",
                 id.toString(),
                 Long.toString(incarnation),
-                silentSince.map(it -> Long.toString(it.getEpochSecond())).orElse("-"),
+                deadSince.map(it -> Long.toString(it.getEpochSecond())).orElse("-"),
                 Base64.getEncoder().encodeToString(description.encode().toArray()));
     }
 
     /// The same member, silent since `now` at the latest.
-    RememberedMember silent(Instant now) {
-        Instant since = silentSince.filter(now::isAfter).orElse(now);
+    RememberedMember asDead(Instant now) {
+        Instant since = deadSince.filter(now::isAfter).orElse(now);
         return new RememberedMember(id, incarnation, Optional.of(since), description);
     }
 
     boolean isExpired(Instant now) {
-        return silentSince.filter(it -> !it.plus(KEPT).isAfter(now)).isPresent();
+        return deadSince.filter(it -> !it.plus(RETENTION).isAfter(now)).isPresent();
     }
 
     /// Whether another peer has taken its place, as after the loss of a data directory.

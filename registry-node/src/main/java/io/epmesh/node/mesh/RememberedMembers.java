@@ -31,7 +31,7 @@ record RememberedMembers(
     static RememberedMembers of(Collection<RememberedMember> members, Instant now) {
         PMap<PeerId, RememberedMember> absent = NONE.absent;
         for (RememberedMember member : members) {
-            absent = member.isExpired(now) ? absent : absent.plus(member.id(), member.silent(now));
+            absent = member.isExpired(now) ? absent : absent.plus(member.id(), member.asDead(now));
         }
         return new RememberedMembers(NONE.present, absent);
     }
@@ -79,13 +79,13 @@ record RememberedMembers(
         if (owner == null || id.equals(table.snapshot().self())) {
             return Optional.empty();
         }
-        Optional<Instant> silentSince =
+        Optional<Instant> deadSince =
                 owner.phase() == Phase.LIVING
                         ? Optional.empty()
                         : Optional.ofNullable(present.getOrDefault(id, absent.get(id)))
-                                .flatMap(RememberedMember::silentSince)
+                                .flatMap(RememberedMember::deadSince)
                                 .or(() -> Optional.of(now));
         return table.description(id)
-                .map(it -> new RememberedMember(id, owner.stamp().incarnation(), silentSince, it));
+                .map(it -> new RememberedMember(id, owner.stamp().incarnation(), deadSince, it));
     }
 }

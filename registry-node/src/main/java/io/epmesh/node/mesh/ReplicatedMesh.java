@@ -11,6 +11,7 @@ import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.LiveIterator;
 import io.epmesh.node.naming.MappingChanges;
 import io.epmesh.node.naming.MappingEntry;
 import io.epmesh.node.naming.MappingRequest;
@@ -21,7 +22,6 @@ import io.epmesh.node.naming.NodeMapping;
 import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.node.naming.PeerEntry;
 import io.epmesh.node.naming.Scope;
-import io.epmesh.node.naming.Walk;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -91,8 +91,10 @@ public final class ReplicatedMesh implements Mesh {
     @Override
     public Iterator<NodeEntry> names(Scope scope) {
         return switch (scope) {
-            case MESH -> new Walk<>(() -> table().names(), name -> table().entries(name));
-            case LOCAL -> new Walk<>(() -> table().namesHere(), name -> table().entriesHere(name));
+            case MESH -> new LiveIterator<>(() -> table().names(), name -> table().entries(name));
+            case LOCAL ->
+                    new LiveIterator<>(
+                            () -> table().namesHere(), name -> table().entriesHere(name));
         };
     }
 
@@ -134,7 +136,7 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     private Iterator<PeerEntry> peersOfTable() {
-        return new Walk<>(
+        return new LiveIterator<>(
                 () -> table().peers(),
                 place -> {
                     NameTable now = table();
@@ -146,7 +148,7 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public Iterator<MappingEntry> mappings() {
-        return new Walk<>(
+        return new LiveIterator<>(
                 () -> table().mappings(), name -> List.copyOf(table().mappingsOf(name).values()));
     }
 
@@ -182,35 +184,35 @@ public final class ReplicatedMesh implements Mesh {
     public CompletionStage<WriteOutcome> forget(String peer) {
         Map<PeerId, RememberedMember> absent = new HashMap<>();
         published.absent().get().stream()
-                .filter(it -> isMeant(it.id(), Optional.of(it.description()), peer))
+                .filter(it -> matches(it.id(), Optional.of(it.description()), peer))
                 .forEach(it -> absent.put(it.id(), it));
-        List<PeerId> meant =
+        List<PeerId> matching =
                 Stream.concat(
                                 table().snapshot().owners().values().stream()
                                         .filter(owner -> owner.phase() != Phase.LEFT)
                                         .map(OwnerView::id)
-                                        .filter(id -> isMeant(id, table().description(id), peer)),
+                                        .filter(id -> matches(id, table().description(id), peer)),
                                 absent.keySet().stream())
                         .distinct()
                         .toList();
-        if (meant.size() != 1) {
+        if (matching.size() != 1) {
             return CompletableFuture.completedFuture(
                     new WriteOutcome.Refused(
-                            meant.isEmpty()
+                            matching.isEmpty()
                                     ? "peer '%s' is not known here".formatted(peer)
                                     : "peer '%s' is ambiguous, it matches %s. Give the full id"
-                                            .formatted(peer, meant)));
+                                            .formatted(peer, matching)));
         }
-        if (meant.getFirst().equals(table().snapshot().self())) {
+        if (matching.getFirst().equals(table().snapshot().self())) {
             return CompletableFuture.completedFuture(
                     new WriteOutcome.Refused(
                             "peer '%s' is this one. To remove it from the mesh, run `epmesh leave`"
                                     .formatted(peer)));
         }
-        return Optional.ofNullable(absent.get(meant.getFirst()))
+        return Optional.ofNullable(absent.get(matching.getFirst()))
                 .map(it ->
                         gossip.get().forget(it.id(), it.incarnation(), it.description().encode()))
-                .orElseGet(() -> gossip.get().forget(meant.getFirst()));
+                .orElseGet(() -> gossip.get().forget(matching.getFirst()));
     }
 
     @Override
@@ -258,7 +260,7 @@ public final class ReplicatedMesh implements Mesh {
                 isSelf);
     }
 
-    private static boolean isMeant(PeerId id, Optional<PeerDescription> description, String peer) {
+    private static boolean matches(PeerId id, Optional<PeerDescription> description, String peer) {
         return (peer.length() >= 4 && id.toString().startsWith(peer))
                 || description.filter(it -> it.hosts().contains(peer)).isPresent();
     }

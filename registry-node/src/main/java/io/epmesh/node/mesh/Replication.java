@@ -42,13 +42,13 @@ import org.pcollections.PMap;
 /// writes the table; any thread may read it.
 public final class Replication implements Gossip.Listener, PeerDns.View, AutoCloseable {
     /// How long a new identity waits for the disk before this peer goes on without it.
-    private static final long DISK_MILLIS = 2_000;
+    private static final long DISK_TIMEOUT_MILLIS = 2_000;
 
     /// How often a directory that could not be used is tried again.
     private static final long RETRY_MILLIS = 2_000;
 
     /// Time for a temporary identity's last messages to reach the others.
-    private static final long FAREWELL_MILLIS = 300;
+    private static final long LEAVE_GRACE_MILLIS = 300;
 
     private static final System.Logger LOG = System.getLogger(Replication.class.getName());
 
@@ -65,8 +65,9 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
     private volatile DataDirectory data;
     private final SecureRandom random = new SecureRandom();
     private final EventLog events = new EventLog(random.nextInt());
-    private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
-    private final List<BiConsumer<Snapshot, Changes>> followers = new CopyOnWriteArrayList<>();
+    private final List<Runnable> nameListeners = new CopyOnWriteArrayList<>();
+    private final List<BiConsumer<Snapshot, Changes>> snapshotListeners =
+            new CopyOnWriteArrayList<>();
     private final MembersFile membersFile;
     private volatile NameHistory history;
     private volatile RememberedMembers members = RememberedMembers.NONE;
@@ -179,17 +180,17 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
     }
 
     private Runnable onChange(Runnable changed) {
-        watchers.add(changed);
+        nameListeners.add(changed);
         Runnable endEvents = events.onChange(changed);
         return () -> {
-            watchers.remove(changed);
+            nameListeners.remove(changed);
             endEvents.run();
         };
     }
 
-    /// Calls `follower` with each published state, on the gossip thread.
-    public void onPublished(BiConsumer<Snapshot, Changes> follower) {
-        followers.add(follower);
+    /// Calls `listener` with each published state, on the gossip thread.
+    public void onPublished(BiConsumer<Snapshot, Changes> listener) {
+        snapshotListeners.add(listener);
     }
 
     public Gossip running() {
@@ -213,12 +214,12 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
         history = before.next(before.table().next(snapshot, changes));
         remember(changes);
         events.add(NameEvents.between(before.table(), history.table(), changes));
-        followers.forEach(follower -> follower.accept(snapshot, changes));
-        for (PeerId predecessor : Succession.predecessors(history.table(), changes)) {
+        snapshotListeners.forEach(listener -> listener.accept(snapshot, changes));
+        for (PeerId predecessor : Predecessors.find(history.table(), changes)) {
             var _ = running().forget(predecessor); // refused if it is running after all
         }
         if (history.version().number() != before.version().number()) {
-            watchers.forEach(Runnable::run);
+            nameListeners.forEach(Runnable::run);
         }
     }
 
@@ -236,7 +237,7 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
     @Override
     public void identityTaken() {
         if (!leaving) {
-            renewals.execute(this::beginAnew);
+            renewals.execute(this::renewIdentity);
         }
     }
 
@@ -285,7 +286,7 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
 
     /// Continues under a new identity. While the disk hangs, the identity is temporary and has no
     /// journal: the old gossip may still be writing it.
-    private void beginAnew() {
+    private void renewIdentity() {
         try {
             Gossip before = running();
             DataDirectory held = data;
@@ -296,9 +297,9 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
                     .daemon()
                     .start(() -> reopen(before, held, reopened));
             try {
-                goOn(reopened.get(DISK_MILLIS, TimeUnit.MILLISECONDS));
+                restartWith(reopened.get(DISK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
             } catch (TimeoutException hangs) {
-                goOn(DataDirectory.none());
+                restartWith(DataDirectory.none());
                 replaceTemporary(reopened.get());
             }
             retryLater();
@@ -354,23 +355,25 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
     private void replaceTemporary(DataDirectory next) {
         leaving = true;
         var _ = running().leave();
-        var _ = renewals.schedule(() -> afterLeaving(next), FAREWELL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ =
+                renewals.schedule(
+                        () -> afterLeaving(next), LEAVE_GRACE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void afterLeaving(DataDirectory next) {
         running().close();
         leaving = false;
         try {
-            goOn(next);
+            restartWith(next);
         } catch (IOException e) {
             onBug.accept(e);
         }
     }
 
-    private void goOn(DataDirectory next) throws IOException {
+    private void restartWith(DataDirectory next) throws IOException {
         data = next;
         publish();
-        watchers.forEach(Runnable::run); // even if this host has no names
+        nameListeners.forEach(Runnable::run); // even if this host has no names
         running().start();
         running().ownChanged(); // the old gossip was told of changes in between
         if (closed) {

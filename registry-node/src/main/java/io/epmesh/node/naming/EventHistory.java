@@ -51,8 +51,8 @@ public final class EventHistory {
         for (Event.Draft draft : bounded(drafts)) {
             EventId id = new EventId(last.run(), ++number);
             kept = kept.plus(number, new Event(id, at, draft.kind().toString(), draft.fields()));
-            Event aged = kept.get(number - REMEMBERED);
-            if (aged != null && !isOfPeer(aged)) {
+            Event expired = kept.get(number - REMEMBERED);
+            if (expired != null && !isPeerEvent(expired)) {
                 kept = kept.minus(number - REMEMBERED);
             } else if (kept.size() > REMEMBERED + OLDER_OF_PEERS) {
                 kept = kept.minusFirstEntry();
@@ -61,7 +61,7 @@ public final class EventHistory {
         return new EventHistory(new EventId(last.run(), number), kept);
     }
 
-    private static boolean isOfPeer(Event event) {
+    private static boolean isPeerEvent(Event event) {
         return event.kind().startsWith("peer-")
                 || event.kind().equals(Event.Kind.STARTED.toString());
     }
@@ -70,19 +70,19 @@ public final class EventHistory {
         if (drafts.size() <= OF_ONE_KIND) {
             return drafts;
         }
-        List<Event.Draft> told = new ArrayList<>();
+        List<Event.Draft> kept = new ArrayList<>();
         Map<Event.Kind, Integer> counts = new EnumMap<>(Event.Kind.class);
         for (Event.Draft draft : drafts) {
             if (counts.merge(draft.kind(), 1, Integer::sum) <= OF_ONE_KIND) {
-                told.add(draft);
+                kept.add(draft);
             }
         }
         counts.forEach((kind, count) -> {
             if (count > OF_ONE_KIND) {
-                told.add(Event.Draft.of(kind).with("more", count - OF_ONE_KIND));
+                kept.add(Event.Draft.of(kind).with("more", count - OF_ONE_KIND));
             }
         });
-        return told;
+        return kept;
     }
 
     /// {@return the newest event's id}
@@ -98,7 +98,7 @@ public final class EventHistory {
     /// @return the events, oldest first
     public Iterator<Event> read(Optional<EventId> known, Supplier<EventHistory> newest) {
         long end = last.number();
-        return new Walk<>(
+        return new LiveIterator<>(
                 () -> newest.get().events.headMap(end, true).keySet(),
                 before(known),
                 number -> Optional.ofNullable(newest.get().events.get(number)).stream().toList());

@@ -8,7 +8,7 @@ public final class Glob {
     public static final int MAX_LENGTH = 1_024;
 
     /// In no name.
-    private static final char NOTHING = 0;
+    private static final char NO_WILDCARD = 0;
 
     private final String text;
     private final boolean full;
@@ -34,7 +34,7 @@ public final class Glob {
     ///
     /// @param node the name
     public boolean matches(FullName node) {
-        return matches(full ? node.toString() : node.name(), NOTHING);
+        return matches(full ? node.toString() : node.name(), NO_WILDCARD);
     }
 
     /// Whether all names that match another pattern match this one; `false` may also mean unknown.
@@ -46,8 +46,8 @@ public final class Glob {
     /// Greedy match that only backtracks to the last star. It takes at most pattern × name steps; a
     /// regular expression could take exponential time.
     ///
-    /// @param many a character that `?` does not match: the `*` of another pattern
-    private boolean matches(String name, char many) {
+    /// @param wildcard a character that `?` does not match: the `*` of another pattern
+    private boolean matches(String name, char wildcard) {
         int p = 0;
         int n = 0;
         int star = -1;
@@ -58,7 +58,7 @@ public final class Glob {
                 resume = n;
             } else if (p < text.length()
                     && (text.charAt(p) == name.charAt(n)
-                            || (text.charAt(p) == '?' && name.charAt(n) != many))) {
+                            || (text.charAt(p) == '?' && name.charAt(n) != wildcard))) {
                 p++;
                 n++;
             } else if (star >= 0) {

@@ -21,7 +21,7 @@ import org.pcollections.TreePSet;
 record Listings(
         TreePSet<FullName> mappings,
         PMap<FullName, TreePSet<Key>> localKeys,
-        TreePSet<PeerPlace> peers) {
+        TreePSet<PeerSortKey> peers) {
     static final Listings EMPTY =
             new Listings(TreePSet.empty(), HashTreePMap.empty(), TreePSet.empty());
 
@@ -37,41 +37,41 @@ record Listings(
     /// @param names of the table's entries; shared, as they make up much of its size
     Listings next(
             EntryDecoder before, EntryDecoder after, Changes changes, PMap<Ref, FullName> names) {
-        TreePSet<FullName> named = mappings;
+        TreePSet<FullName> mappedNames = mappings;
         PMap<FullName, TreePSet<Key>> local = localKeys;
         for (Key key : changes.mappings()) {
             if (key.kind() != NodeMapping.KIND) {
                 continue;
             }
-            FullName answered = names.get(Ref.ofMapping(key));
-            FullName name = answered != null ? answered : NodeMapping.node(key).orElse(null);
+            FullName inTable = names.get(Ref.ofMapping(key));
+            FullName name = inTable != null ? inTable : NodeMapping.node(key).orElse(null);
             if (name == null) {
                 continue;
             }
-            boolean isMapped = answered != null || isReadable(key, after.snapshot());
+            boolean isMapped = inTable != null || isReadable(key, after.snapshot());
             if (name.isOfSpeaker()) {
                 TreePSet<Key> keys = local.getOrDefault(name, TreePSet.empty());
                 keys = isMapped ? keys.plus(key) : keys.minus(key);
                 isMapped = !keys.isEmpty();
                 local = isMapped ? local.plus(name, keys) : local.minus(name);
             }
-            named = isMapped ? named.plus(name) : named.minus(name);
+            mappedNames = isMapped ? mappedNames.plus(name) : mappedNames.minus(name);
         }
-        TreePSet<PeerPlace> placed = peers;
+        TreePSet<PeerSortKey> sortedPeers = peers;
         Set<PeerId> owners = new HashSet<>(changes.owners());
         owners.addAll(changes.entries().keySet());
         for (PeerId owner : owners) {
-            PeerPlace was = PeerPlace.of(owner, before.descriptions());
-            PeerPlace is = PeerPlace.of(owner, after.descriptions());
+            PeerSortKey was = PeerSortKey.of(owner, before.descriptions());
+            PeerSortKey is = PeerSortKey.of(owner, after.descriptions());
             boolean known = after.snapshot().owners().containsKey(owner);
             if (!known || !was.equals(is)) {
-                placed = placed.minus(was);
+                sortedPeers = sortedPeers.minus(was);
             }
-            if (known && !placed.contains(is)) {
-                placed = placed.plus(is);
+            if (known && !sortedPeers.contains(is)) {
+                sortedPeers = sortedPeers.plus(is);
             }
         }
-        return new Listings(named, local, placed);
+        return new Listings(mappedNames, local, sortedPeers);
     }
 
     private static boolean isReadable(Key key, Snapshot snapshot) {

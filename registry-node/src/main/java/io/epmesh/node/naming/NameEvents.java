@@ -38,7 +38,7 @@ public final class NameEvents {
     public static List<Draft> between(NameTable before, NameTable after, Changes changes) {
         NameEvents events = new NameEvents(before, after);
         if (before.snapshot().owners().isEmpty()) {
-            events.begun();
+            events.addStartEvents();
         } else {
             changes.owners().forEach(events::peer);
             changes.mappings().stream()
@@ -49,7 +49,7 @@ public final class NameEvents {
         return events.drafts;
     }
 
-    private void begun() {
+    private void addStartEvents() {
         PeerId self = after.snapshot().self();
         drafts.add(
                 ofPeer(Kind.STARTED, self)
@@ -58,7 +58,7 @@ public final class NameEvents {
                                 after.description(self).map(PeerDescription::version).orElse("?")));
         after.entriesHere().stream()
                 .filter(entry -> entry.source() == Source.ADOPTED)
-                .forEach(entry -> tell(Kind.ADOPTED, entry));
+                .forEach(entry -> add(Kind.ADOPTED, entry));
     }
 
     private void peer(PeerId id) {
@@ -75,11 +75,11 @@ public final class NameEvents {
             drafts.add(ofPeer(is.quarantined() ? Kind.PEER_QUARANTINED : Kind.PEER_RELEASED, id));
         }
         if (was == null || was.phase() != is.phase()) {
-            moved(id, was, is);
+            phaseChanged(id, was, is);
         }
     }
 
-    private void moved(PeerId id, @Nullable OwnerView was, OwnerView is) {
+    private void phaseChanged(PeerId id, @Nullable OwnerView was, OwnerView is) {
         switch (is.phase()) {
             case LIVING -> {
                 boolean sameRun =
@@ -135,38 +135,39 @@ public final class NameEvents {
                             .with("port", put.get().port())
                             .with("by", put.get().writer()));
         }
-        contested(put.get().node(), was == null ? 0 : contenders(was), contenders(is));
+        addConflictEvent(
+                put.get().node(), was == null ? 0 : candidateCount(was), candidateCount(is));
     }
 
-    private static int contenders(Mapping mapping) {
+    private static int candidateCount(Mapping mapping) {
         return MappingEntry.of(mapping).map(it -> 1 + it.conflicts().size()).orElse(0);
     }
 
     /// Adds the events of registrations. An owner has each short name once, so one that returns
     /// with another host part is the same.
     private void registrations() {
-        Map<Place, NodeEntry> old = registrations(before);
-        Map<Place, NodeEntry> now = registrations(after);
-        old.forEach((place, entry) -> {
-            if (now.containsKey(place)) {
+        Map<RegistrationId, NodeEntry> old = registrations(before);
+        Map<RegistrationId, NodeEntry> now = registrations(after);
+        old.forEach((id, entry) -> {
+            if (now.containsKey(id)) {
                 return;
             }
-            if (phase(after, place.owner()) == Phase.ORPHANED) {
+            if (phase(after, id.owner()) == Phase.ORPHANED) {
                 drafts.add(of(Kind.WITHDRAWN, entry).with("why", "unreachable"));
             } else {
-                tell(Kind.LOST, entry);
+                add(Kind.LOST, entry);
             }
         });
-        now.forEach((place, entry) -> registration(place.owner(), old.get(place), entry));
+        now.forEach((id, entry) -> registration(id.owner(), old.get(id), entry));
         for (FullName name : after.touched()) {
-            contested(name, before.entries(name).size(), after.entries(name).size());
+            addConflictEvent(name, before.entries(name).size(), after.entries(name).size());
         }
     }
 
     private void registration(String owner, @Nullable NodeEntry was, NodeEntry is) {
         Optional<Kind> kind = kind(owner, was, is);
         if (was == null || was.node().equals(is.node())) {
-            kind.ifPresent(it -> tell(it, is));
+            kind.ifPresent(it -> add(it, is));
         } else {
             drafts.add(of(kind.orElse(Kind.NAMED), is).with("was", was.node()));
         }
@@ -174,7 +175,7 @@ public final class NameEvents {
 
     /// @param owner id of the peer
     /// @param key of the registration, which stays when the node tells its host part
-    private record Place(String owner, Key key) {}
+    private record RegistrationId(String owner, Key key) {}
 
     private static Key key(NameTable table, String owner, FullName node) {
         Key ofNamesake = NodeRegistration.key(node.toString());
@@ -183,21 +184,22 @@ public final class NameEvents {
                 : NodeRegistration.key(node.name());
     }
 
-    private Map<Place, NodeEntry> registrations(NameTable table) {
-        Map<Place, NodeEntry> byPlace = new LinkedHashMap<>();
+    private Map<RegistrationId, NodeEntry> registrations(NameTable table) {
+        Map<RegistrationId, NodeEntry> byId = new LinkedHashMap<>();
         for (FullName name : after.touched()) {
             table.registrations(name)
                     .forEach(entry ->
                             entry.peer()
                                     .ifPresent(peer ->
-                                            byPlace.put(
-                                                    new Place(peer, key(table, peer, name)),
+                                            byId.put(
+                                                    new RegistrationId(
+                                                            peer, key(table, peer, name)),
                                                     entry)));
         }
-        return byPlace;
+        return byId;
     }
 
-    private void contested(FullName name, int was, int is) {
+    private void addConflictEvent(FullName name, int was, int is) {
         if (was <= 1 && is > 1) {
             drafts.add(Draft.of(Kind.CONFLICT).with("node", name).with("entries", is));
         } else if (was > 1 && is <= 1) {
@@ -230,7 +232,7 @@ public final class NameEvents {
         return Optional.empty();
     }
 
-    private void tell(Kind kind, NodeEntry entry) {
+    private void add(Kind kind, NodeEntry entry) {
         drafts.add(of(kind, entry));
     }
 

@@ -21,20 +21,20 @@ public final class NameHistory {
     private final NameVersion version;
 
     /// The names each version changed. Invariant: the keys are consecutive up to the version's, the
-    /// values hold `remembered` names, at most [#REMEMBERED].
+    /// values hold `nameCount` names, at most [#REMEMBERED].
     private final TreePMap<Long, List<FullName>> changes;
 
-    private final int remembered;
+    private final int nameCount;
 
     private NameHistory(
             NameTable table,
             NameVersion version,
             TreePMap<Long, List<FullName>> changes,
-            int remembered) {
+            int nameCount) {
         this.table = table;
         this.version = version;
         this.changes = changes;
-        this.remembered = remembered;
+        this.nameCount = nameCount;
     }
 
     /// {@return a new history}
@@ -51,11 +51,11 @@ public final class NameHistory {
     public NameHistory next(NameTable newer) {
         List<FullName> changed = newer.changed();
         if (changed.isEmpty()) {
-            return new NameHistory(newer, version, changes, remembered);
+            return new NameHistory(newer, version, changes, nameCount);
         }
         long number = version.number() + 1;
         TreePMap<Long, List<FullName>> kept = changes.plus(number, changed);
-        int names = remembered + changed.size();
+        int names = nameCount + changed.size();
         while (names > REMEMBERED) {
             names -= kept.firstEntry().getValue().size();
             kept = kept.minusFirstEntry();

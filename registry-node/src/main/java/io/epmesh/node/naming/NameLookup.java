@@ -24,12 +24,12 @@ public record NameLookup(NameTable table, Own own) {
     /// @return the winner
     public Optional<NodeEntry> full(FullName node) {
 
-        Optional<NodeEntry> shown = table.lookup(node);
-        return shown.isPresent() && !table.isOwn(shown.get())
-                ? shown
-                : own(node.name(), shown)
-                        .filter(entry -> answers(entry, node))
-                        .or(() -> own(node.toString(), shown));
+        Optional<NodeEntry> inTable = table.lookup(node);
+        return inTable.isPresent() && !table.isOwn(inTable.get())
+                ? inTable
+                : own(node.name(), inTable)
+                        .filter(entry -> matches(entry, node))
+                        .or(() -> own(node.toString(), inTable));
     }
 
     /// The entry for a short name on this host, as [NameTable#lookupHere].
@@ -38,8 +38,8 @@ public record NameLookup(NameTable table, Own own) {
     /// @return the entry
     public Optional<NodeEntry> here(String name) {
 
-        Optional<NodeEntry> shown = table.lookupHere(name);
-        return own(name, shown).or(() -> shown.filter(entry -> !table.isOwn(entry)));
+        Optional<NodeEntry> inTable = table.lookupHere(name);
+        return own(name, inTable).or(() -> inTable.filter(entry -> !table.isOwn(entry)));
     }
 
     /// The node with a short name and an assumed host part, as [NameTable#lookupAssumed].
@@ -48,22 +48,22 @@ public record NameLookup(NameTable table, Own own) {
     /// @return the winner if there are several
     public Optional<NodeEntry> assumed(String name) {
 
-        Optional<NodeEntry> shown = table.lookupAssumed(name);
-        return shown.isPresent() && !table.isOwn(shown.get())
-                ? shown
-                : own(name, shown).filter(entry -> entry.hostIs() == HostIs.ASSUMED);
+        Optional<NodeEntry> inTable = table.lookupAssumed(name);
+        return inTable.isPresent() && !table.isOwn(inTable.get())
+                ? inTable
+                : own(name, inTable).filter(entry -> entry.hostIs() == HostIs.ASSUMED);
     }
 
     /// Takes the standing from the table.
-    private Optional<NodeEntry> own(String name, Optional<NodeEntry> shown) {
+    private Optional<NodeEntry> own(String name, Optional<NodeEntry> inTable) {
         return own.entry(name, table.snapshot().self())
                 .map(entry ->
-                        shown.filter(table::isOwn)
+                        inTable.filter(table::isOwn)
                                 .map(it -> entry.as(it.standing()))
                                 .orElse(entry));
     }
 
-    private boolean answers(NodeEntry entry, FullName node) {
+    private boolean matches(NodeEntry entry, FullName node) {
         return entry.node().equals(node)
                 || (entry.hostIs() == HostIs.ASSUMED
                         && (node.isOfSpeaker() || table.hostsHere().contains(node.host())));

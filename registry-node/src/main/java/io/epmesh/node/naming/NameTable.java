@@ -57,14 +57,14 @@ public final class NameTable {
     /// @param names those that have an entry of this host, see [NameTable#isHere]
     /// @param overridden the registrations of this peer that a mapping overrides, with its port
     private record Here(TreePSet<FullName> names, PMap<FullName, Integer> overridden) {
-        Here with(FullName name, List<RankedEntry> held, EntryDecoder now) {
+        Here with(FullName name, List<RankedEntry> ranked, EntryDecoder now) {
             Optional<Integer> port =
-                    held.stream()
+                    ranked.stream()
                             .filter(one -> one.override() && one.shadowed())
                             .map(one -> one.entry().port())
                             .findFirst();
             return new Here(
-                    held.stream().anyMatch(one -> isHere(one, now))
+                    ranked.stream().anyMatch(one -> isHere(one, now))
                             ? names.plus(name)
                             : names.minus(name),
                     port.isPresent() ? overridden.plus(name, port.get()) : overridden.minus(name));
@@ -110,41 +110,43 @@ public final class NameTable {
     /// @param changes how it differs from this table's
     /// @return its table
     public NameTable next(Snapshot newer, Changes changes) {
-        Set<PeerId> whole = new HashSet<>(changes.owners());
+        Set<PeerId> reloaded = new HashSet<>(changes.owners());
         changes.entries()
                 .forEach((owner, keys) -> {
                     if (keys.contains(PeerDescription.KEY)) {
-                        whole.add(owner);
+                        reloaded.add(owner);
                     }
                 });
         EntryDecoder now =
                 new EntryDecoder(
-                        entries.self(), newer, described(entries.descriptions(), newer, whole));
+                        entries.self(),
+                        newer,
+                        descriptions(entries.descriptions(), newer, reloaded));
         PMap<Ref, FullName> newNames = names;
         TreePMap<FullName, List<RankedEntry>> newByName = byName;
-        Set<FullName> looked = new HashSet<>();
-        for (Ref ref : touched(now, changes, whole)) {
+        Set<FullName> affected = new HashSet<>();
+        for (Ref ref : touched(now, changes, reloaded)) {
             FullName was = newNames.get(ref);
             if (was != null) {
-                looked.add(was);
+                affected.add(was);
                 newNames = newNames.minus(ref);
                 newByName = without(newByName, was, ref, now);
             }
             Optional<RankedEntry> found = now.at(ref);
             if (found.isPresent()) {
                 FullName name = found.get().entry().node();
-                looked.add(name);
+                affected.add(name);
                 newNames = newNames.plus(ref, name);
                 newByName = with(newByName, found.get(), now);
             }
         }
         TreePMap<FullName, List<RankedEntry>> after = newByName;
         Here newHere = here;
-        for (FullName name : looked) {
+        for (FullName name : affected) {
             newHere = newHere.with(name, after.getOrDefault(name, List.of()), now);
         }
         List<FullName> differ =
-                looked.stream()
+                affected.stream()
                         .filter(name -> !winner(after, name).equals(winner(byName, name)))
                         .toList();
         return new NameTable(
@@ -153,7 +155,7 @@ public final class NameTable {
                 newByName,
                 newHere,
                 listings.next(entries, now, changes, newNames),
-                looked,
+                affected,
                 differ);
     }
 
@@ -166,8 +168,8 @@ public final class NameTable {
 
     private static Optional<NodeEntry> winner(
             PMap<FullName, List<RankedEntry>> map, FullName name) {
-        List<RankedEntry> held = map.get(name);
-        return held == null ? Optional.empty() : Optional.of(held.getFirst().entry());
+        List<RankedEntry> ranked = map.get(name);
+        return ranked == null ? Optional.empty() : Optional.of(ranked.getFirst().entry());
     }
 
     /// {@return the snapshot of this table}
@@ -181,14 +183,14 @@ public final class NameTable {
     /// @param node full name; `localhost` and 127.x mean this host
     /// @return the winner
     public Optional<NodeEntry> lookup(FullName node) {
-        List<RankedEntry> held = byName.get(node);
-        if (held != null) {
-            return Optional.of(held.getFirst().entry());
+        List<RankedEntry> ranked = byName.get(node);
+        if (ranked != null) {
+            return Optional.of(ranked.getFirst().entry());
         }
         Key key = NodeRegistration.key(node.name());
         return entries.descriptions().entrySet().stream()
                 .filter(peer -> isHostOf(node.host(), peer))
-                .flatMap(peer -> held(Ref.of(peer.getKey(), key)).stream())
+                .flatMap(peer -> entryAt(Ref.of(peer.getKey(), key)).stream())
                 .filter(one -> one.entry().hostIs() == HostIs.ASSUMED)
                 .min(RankedEntry.WINNER_FIRST)
                 .map(RankedEntry::entry);
@@ -201,7 +203,7 @@ public final class NameTable {
     public Optional<NodeEntry> lookupAssumed(String name) {
         Key key = NodeRegistration.key(name);
         return entries.descriptions().keySet().stream()
-                .flatMap(peer -> held(Ref.of(peer, key)).stream())
+                .flatMap(peer -> entryAt(Ref.of(peer, key)).stream())
                 .filter(one -> one.entry().hostIs() == HostIs.ASSUMED)
                 .min(RankedEntry.WINNER_FIRST)
                 .map(RankedEntry::entry);
@@ -213,7 +215,7 @@ public final class NameTable {
     /// @param name short name
     /// @return the entry
     public Optional<NodeEntry> lookupHere(String name) {
-        return held(Ref.of(entries.self(), NodeRegistration.key(name)))
+        return entryAt(Ref.of(entries.self(), NodeRegistration.key(name)))
                 .map(RankedEntry::entry)
                 .or(() -> mappingsHere(name).stream().findFirst());
     }
@@ -275,7 +277,7 @@ public final class NameTable {
     public Stream<NodeEntry> winnersOf(String host) {
         FullName first = new FullName("!", host); // sorts before the host's other names
         return byName.tailMap(first, true).values().stream()
-                .map(held -> held.getFirst().entry())
+                .map(ranked -> ranked.getFirst().entry())
                 .takeWhile(entry -> entry.node().host().equals(host));
     }
 
@@ -317,7 +319,7 @@ public final class NameTable {
     }
 
     /// {@return all peers, in the order of their hosts}
-    public NavigableSet<PeerPlace> peers() {
+    public NavigableSet<PeerSortKey> peers() {
         return listings.peers();
     }
 
@@ -389,7 +391,7 @@ public final class NameTable {
                 : peer.getValue().hosts().contains(host);
     }
 
-    private Optional<RankedEntry> held(Ref ref) {
+    private Optional<RankedEntry> entryAt(Ref ref) {
         FullName name = names.get(ref);
         return name == null
                 ? Optional.empty()
@@ -406,7 +408,7 @@ public final class NameTable {
                 .findFirst();
     }
 
-    private static PMap<PeerId, PeerDescription> described(
+    private static PMap<PeerId, PeerDescription> descriptions(
             PMap<PeerId, PeerDescription> before, Snapshot newer, Set<PeerId> changed) {
         PMap<PeerId, PeerDescription> after = before;
         for (PeerId peer : changed) {
@@ -423,11 +425,11 @@ public final class NameTable {
     }
 
     /// All places whose entries may differ now.
-    private Set<Ref> touched(EntryDecoder now, Changes changes, Set<PeerId> whole) {
+    private Set<Ref> touched(EntryDecoder now, Changes changes, Set<PeerId> reloaded) {
         Set<Ref> touched = new HashSet<>();
         changes.entries()
                 .forEach((owner, keys) -> keys.forEach(key -> touched.add(Ref.of(owner, key))));
-        for (PeerId owner : whole) {
+        for (PeerId owner : reloaded) {
             for (Snapshot either : List.of(snapshot(), now.snapshot())) {
                 OwnerView view = either.owners().get(owner);
                 if (view != null) {
@@ -444,15 +446,16 @@ public final class NameTable {
 
     private static TreePMap<FullName, List<RankedEntry>> with(
             TreePMap<FullName, List<RankedEntry>> map, RankedEntry added, EntryDecoder now) {
-        List<RankedEntry> held = new ArrayList<>(map.getOrDefault(added.entry().node(), List.of()));
-        held.add(added);
-        return map.plus(added.entry().node(), RankedEntry.ranked(held, now));
+        List<RankedEntry> ranked =
+                new ArrayList<>(map.getOrDefault(added.entry().node(), List.of()));
+        ranked.add(added);
+        return map.plus(added.entry().node(), RankedEntry.ranked(ranked, now));
     }
 
     private static TreePMap<FullName, List<RankedEntry>> without(
             TreePMap<FullName, List<RankedEntry>> map, FullName name, Ref ref, EntryDecoder now) {
-        List<RankedEntry> held = new ArrayList<>(map.getOrDefault(name, List.of()));
-        held.removeIf(one -> one.ref().equals(ref));
-        return held.isEmpty() ? map.minus(name) : map.plus(name, RankedEntry.ranked(held, now));
+        List<RankedEntry> ranked = new ArrayList<>(map.getOrDefault(name, List.of()));
+        ranked.removeIf(one -> one.ref().equals(ref));
+        return ranked.isEmpty() ? map.minus(name) : map.plus(name, RankedEntry.ranked(ranked, now));
     }
 }

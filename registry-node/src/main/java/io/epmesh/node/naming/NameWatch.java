@@ -17,7 +17,7 @@ public final class NameWatch {
     private static final int MAX_NAMES = 100;
 
     /// Names examined for one part, so that the event loop serves others in between.
-    private static final int MAX_LOOKS = 2_000;
+    private static final int MAX_SCANNED = 2_000;
 
     private final Supplier<NameHistory> newest;
     private final Optional<Glob> glob;
@@ -26,10 +26,10 @@ public final class NameWatch {
     private Optional<NameVersion> known;
 
     /// Whether the first part, which is always sent, is still to come.
-    private boolean isNew = true;
+    private boolean isFirst = true;
 
     /// The batch in progress.
-    private Optional<Batch> begun = Optional.empty();
+    private Optional<Batch> inProgress = Optional.empty();
 
     /// @param version what the client knows afterwards
     /// @param names still to be sent, with their current entries
@@ -52,24 +52,24 @@ public final class NameWatch {
     /// @return empty if the client knows all, but never the first time
     public Optional<NameUpdate> next() {
         NameHistory now = newest.get();
-        if (begun.isEmpty() && !isNew && known.equals(Optional.of(now.version()))) {
+        if (inProgress.isEmpty() && !isFirst && known.equals(Optional.of(now.version()))) {
             return Optional.empty();
         }
-        Batch batch = begun.orElseGet(() -> begin(now));
+        Batch batch = inProgress.orElseGet(() -> begin(now));
         NameUpdate part = part(batch, now);
-        boolean tells =
-                isNew
-                        || begun.isPresent()
+        boolean mustSend =
+                isFirst
+                        || inProgress.isPresent()
                         || part.more()
                         || !part.nodes().isEmpty()
                         || !part.gone().isEmpty()
                         || !batch.version().equals(now.version());
-        isNew = false;
-        begun = part.more() ? Optional.of(batch) : Optional.empty();
+        isFirst = false;
+        inProgress = part.more() ? Optional.of(batch) : Optional.empty();
         if (!part.more()) {
             known = Optional.of(batch.version());
         }
-        return tells ? Optional.of(part) : Optional.empty();
+        return mustSend ? Optional.of(part) : Optional.empty();
     }
 
     private Batch begin(NameHistory now) {
@@ -80,14 +80,14 @@ public final class NameWatch {
                         new Batch(
                                 Kind.SNAPSHOT,
                                 now.version(),
-                                new Walk<>(() -> newest.get().names(), List::of)));
+                                new LiveIterator<>(() -> newest.get().names(), List::of)));
     }
 
     /// Takes one version with many names or several with few, each name once.
     private Batch changes(NameVersion from, NameHistory now) {
         Set<FullName> names = new LinkedHashSet<>();
         long number = from.number();
-        for (int looks = 0; number < now.version().number() && looks < MAX_LOOKS; looks++) {
+        for (int scanned = 0; number < now.version().number() && scanned < MAX_SCANNED; scanned++) {
             List<FullName> changed = now.changedBy(number + 1);
             if (names.size() + changed.size() > MAX_NAMES) {
                 if (names.isEmpty()) {
@@ -110,9 +110,9 @@ public final class NameWatch {
         List<NodeEntry> nodes = new ArrayList<>();
         List<FullName> gone = new ArrayList<>();
         Iterator<FullName> names = batch.names();
-        for (int looks = 0;
-                looks < MAX_LOOKS && nodes.size() + gone.size() < MAX_NAMES && names.hasNext();
-                looks++) {
+        for (int scanned = 0;
+                scanned < MAX_SCANNED && nodes.size() + gone.size() < MAX_NAMES && names.hasNext();
+                scanned++) {
             FullName name = names.next();
             if (matches(name)) {
                 Optional<NodeEntry> entry = now.winner(name);

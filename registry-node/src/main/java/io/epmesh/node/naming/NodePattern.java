@@ -67,7 +67,7 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
     ///
     /// @param other pattern
     public boolean overlaps(NodePattern other) {
-        return meet(name(), other.name()) && meet(host(), other.host());
+        return intersect(name(), other.name()) && intersect(host(), other.host());
     }
 
     private String name() {
@@ -80,7 +80,7 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
 
     /// Whether a text can match both. `row[j]` is the answer for the rest of the first from `i` and
     /// that of the second from `j`.
-    private static boolean meet(String first, String second) {
+    private static boolean intersect(String first, String second) {
         if (isPlain(first) && isPlain(second)) {
             return first.equals(second);
         }

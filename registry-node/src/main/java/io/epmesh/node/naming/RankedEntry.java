@@ -60,15 +60,16 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
             order.sort(Comparator.comparing(one -> !one.override()));
         }
         RankedEntry winner = order.removeFirst();
-        Optional<RankedEntry> twin =
+        Optional<RankedEntry> duplicate =
                 order.stream()
-                        .filter(one -> one.maps(winner, view) || winner.maps(one, view))
+                        .filter(one ->
+                                one.isMappingOf(winner, view) || winner.isMappingOf(one, view))
                         .findFirst();
-        twin.ifPresent(order::remove);
+        duplicate.ifPresent(order::remove);
         List<RankedEntry> ranked = new ArrayList<>(held.size());
         ranked.add(winner.as(order.isEmpty() ? Standing.SOLE : Standing.WINNER));
         order.forEach(one -> ranked.add(one.as(Standing.LOSER)));
-        twin.ifPresent(one ->
+        duplicate.ifPresent(one ->
                 ranked.add(
                         new RankedEntry(
                                 one.ref(), one.entry().as(Standing.SOLE), one.override(), true)));
@@ -81,7 +82,7 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
 
     /// Whether this is a mapping of the node that has a registration: it overrides the
     /// registration, or leads to the same port of the same host.
-    private boolean maps(RankedEntry registration, EntryDecoder view) {
+    private boolean isMappingOf(RankedEntry registration, EntryDecoder view) {
         Optional<PeerId> owner = registration.ref().owner();
         if (ref.owner().isPresent() || owner.isEmpty()) {
             return false;

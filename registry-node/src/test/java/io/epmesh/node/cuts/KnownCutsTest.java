@@ -31,7 +31,7 @@ class KnownCutsTest {
     private static final FullName A = FullName.parse("a@h1");
     private static final FullName B = FullName.parse("b@h2");
 
-    private final KnownCuts book = new KnownCuts();
+    private final KnownCuts knownCuts = new KnownCuts();
     private PMap<Key, Mapping> mappings = HashTreePMap.empty();
     private long writers;
 
@@ -64,9 +64,9 @@ class KnownCutsTest {
         stand(PAIR.key(), put(0, cut("10m")));
         assertThat(table(599).entries().getFirst().remaining()).contains(Duration.ofSeconds(1));
         assertThat(table(600).entries()).isEmpty();
-        assertThat(book.table(new Time(0, WALL + 599_000)).entries()).hasSize(1);
-        assertThat(book.table(new Time(0, WALL + 600_000)).entries()).isEmpty();
-        assertThat(book.table(new Time(seconds(600), WALL - 86_400_000)).entries()).isEmpty();
+        assertThat(knownCuts.table(new Time(0, WALL + 599_000)).entries()).hasSize(1);
+        assertThat(knownCuts.table(new Time(0, WALL + 600_000)).entries()).isEmpty();
+        assertThat(knownCuts.table(new Time(seconds(600), WALL - 86_400_000)).entries()).isEmpty();
         stand(PAIR.key(), put(0, cut("ever")));
         assertThat(table(100_000_000).entries()).hasSize(1);
     }
@@ -76,8 +76,8 @@ class KnownCutsTest {
         stand(PAIR.key(), put(0, cut("10m")));
         take(seconds(300));
         stand(PAIR.key(), put(300_000, cut("10m")), seconds(300));
-        assertThat(book.table(new Time(seconds(899), WALL + 899_000)).entries()).hasSize(1);
-        assertThat(book.table(new Time(seconds(900), WALL + 900_000)).entries()).isEmpty();
+        assertThat(knownCuts.table(new Time(seconds(899), WALL + 899_000)).entries()).hasSize(1);
+        assertThat(knownCuts.table(new Time(seconds(900), WALL + 900_000)).entries()).isEmpty();
     }
 
     @Test
@@ -85,7 +85,7 @@ class KnownCutsTest {
         stand(new Key(NodeMapping.KIND, Bytes.utf8("a@h1 b@h2")), put(0, cut("ever")));
         stand(new Key(NodePair.KIND, Bytes.utf8("nonsense")), put(0, cut("ever")));
         assertThat(table(0).entries()).isEmpty();
-        assertThat(book.size()).isEqualTo(1);
+        assertThat(knownCuts.size()).isEqualTo(1);
     }
 
     @Test
@@ -126,8 +126,8 @@ class KnownCutsTest {
         assertThat(stale(599)).isEmpty();
         assertThat(stale(600)).containsExactly(MappingChange.end(PAIR.key(), Set.of(cut.dot())));
         // A wall clock that is ahead ends the cut here, but must not remove it for the others.
-        assertThat(book.stale(new Time(0, WALL + 3_600_000))).isEmpty();
-        assertThat(book.stale(new Time(seconds(3_600), WALL))).hasSize(1);
+        assertThat(knownCuts.stale(new Time(0, WALL + 3_600_000))).isEmpty();
+        assertThat(knownCuts.stale(new Time(seconds(3_600), WALL))).hasSize(1);
     }
 
     @Test
@@ -145,9 +145,9 @@ class KnownCutsTest {
     @Test
     void stale_afterARestart_goesByTheWallClockADayLater() {
         stand(PAIR.key(), put(0, cut("10h")));
-        assertThat(book.stale(new Time(seconds(3_599), WALL + 1_000_000_000))).isEmpty();
-        assertThat(book.stale(new Time(seconds(3_600), WALL + 122_399_000))).isEmpty();
-        assertThat(book.stale(new Time(seconds(3_600), WALL + 122_400_000))).hasSize(1);
+        assertThat(knownCuts.stale(new Time(seconds(3_599), WALL + 1_000_000_000))).isEmpty();
+        assertThat(knownCuts.stale(new Time(seconds(3_600), WALL + 122_399_000))).isEmpty();
+        assertThat(knownCuts.stale(new Time(seconds(3_600), WALL + 122_400_000))).hasSize(1);
     }
 
     @Test
@@ -204,16 +204,16 @@ class KnownCutsTest {
 
     private void stand(Key key, Candidate... candidates) {
         mappings = mappings.plus(key, new Mapping(key, List.of(candidates)));
-        book.take(snapshot(), List.of(key), new Time(0, WALL));
+        knownCuts.take(snapshot(), List.of(key), new Time(0, WALL));
     }
 
     private void stand(Key key, Candidate candidate, long nanos) {
         mappings = mappings.plus(key, new Mapping(key, List.of(candidate)));
-        book.take(snapshot(), List.of(key), new Time(nanos, WALL));
+        knownCuts.take(snapshot(), List.of(key), new Time(nanos, WALL));
     }
 
     private void take(long nanos) {
-        book.take(snapshot(), new ArrayList<>(mappings.keySet()), new Time(nanos, WALL));
+        knownCuts.take(snapshot(), new ArrayList<>(mappings.keySet()), new Time(nanos, WALL));
     }
 
     private Snapshot snapshot() {
@@ -222,11 +222,11 @@ class KnownCutsTest {
 
     /// The cuts this many seconds after all were first seen; the wall clock stands still.
     private EffectiveCuts table(long seconds) {
-        return book.table(new Time(seconds(seconds), WALL));
+        return knownCuts.table(new Time(seconds(seconds), WALL));
     }
 
     private List<MappingChange> stale(long seconds) {
-        return book.stale(new Time(seconds(seconds), WALL));
+        return knownCuts.stale(new Time(seconds(seconds), WALL));
     }
 
     private static long seconds(long seconds) {

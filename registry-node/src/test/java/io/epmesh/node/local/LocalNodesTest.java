@@ -67,7 +67,7 @@ class LocalNodesTest {
     @Test
     void changes_areAnnounced() {
         List<String> told = new ArrayList<>();
-        nodes.announceTo(
+        nodes.setListener(
                 new LocalNodes.Listener() {
                     @Override
                     public void changed() {

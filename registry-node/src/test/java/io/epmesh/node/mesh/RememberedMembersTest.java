@@ -39,7 +39,7 @@ class RememberedMembersTest {
     }
 
     @Test
-    void silentPeer_isKeptForADayFromItsSilence_howeverOftenThisOneRestarts() {
+    void deadPeer_isKeptForADayFromItsDeath_howeverOftenThisOneRestarts() {
         mesh.phase(2, Phase.ORPHANED);
         publish();
         now = now.plus(Duration.ofHours(23));

@@ -19,11 +19,11 @@ import java.util.Set;
 /// An orphan with this peer's name and gossip address is a predecessor. If only one of the two is
 /// equal, it may be another host that is cut off. It then counts only if it started earlier and all
 /// its nodes were found gone, so that a mistake costs it no more than its id.
-final class Succession {
-    private Succession() {}
+final class Predecessors {
+    private Predecessors() {}
 
     /// The predecessors among the owners that have changed.
-    static List<PeerId> predecessors(NameTable table, Changes changes) {
+    static List<PeerId> find(NameTable table, Changes changes) {
         PeerId self = table.snapshot().self();
         boolean hasMoved =
                 changes.entries().getOrDefault(self, Set.of()).contains(PeerDescription.KEY);

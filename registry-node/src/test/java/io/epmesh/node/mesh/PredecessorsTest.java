@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SuccessionTest {
+class PredecessorsTest {
     private final MeshState mesh = new MeshState();
 
     @ParameterizedTest
@@ -25,7 +25,7 @@ class SuccessionTest {
         "10.0.0.1, h2, ORPHANED, ACCEPTS, 1, false",
         "10.0.0.2, h2, ORPHANED, GONE, 1, false"
     })
-    void predecessors_needNameAndAddressOrNodesThatAreGone(
+    void find_needNameAndAddressOrNodesThatAreGone(
             String address,
             String host,
             Phase phase,
@@ -40,6 +40,6 @@ class SuccessionTest {
         mesh.judge(2, Map.of("app", node));
 
         Changes changes = new Changes(Map.of(), Set.of(MeshState.id(2)), Set.of());
-        assertThat(Succession.predecessors(mesh.table(1), changes)).hasSize(retired ? 1 : 0);
+        assertThat(Predecessors.find(mesh.table(1), changes)).hasSize(retired ? 1 : 0);
     }
 }

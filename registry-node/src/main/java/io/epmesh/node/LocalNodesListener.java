@@ -8,7 +8,7 @@ import io.epmesh.node.local.NameLearner;
 import io.epmesh.node.mesh.Replication;
 
 /// Passes the changes of this host's nodes to the parts that follow them.
-record NodeFollowers(
+record LocalNodesListener(
         Replication replication,
         NameLearner learner,
         BoundAddresses bound,

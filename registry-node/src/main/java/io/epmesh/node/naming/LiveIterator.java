@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <K> the sort key
 /// @param <T> the elements
-public final class Walk<K, T> implements Iterator<T> {
+public final class LiveIterator<K, T> implements Iterator<T> {
     private final Supplier<NavigableSet<K>> keys;
     private final Function<K, List<T>> elements;
 
@@ -28,13 +28,13 @@ public final class Walk<K, T> implements Iterator<T> {
     ///
     /// @param keys the newest keys
     /// @param elements the newest elements of a key; none if it is gone
-    public Walk(Supplier<NavigableSet<K>> keys, Function<K, List<T>> elements) {
+    public LiveIterator(Supplier<NavigableSet<K>> keys, Function<K, List<T>> elements) {
         this.keys = keys;
         this.elements = elements;
     }
 
     /// Starts after a key.
-    Walk(Supplier<NavigableSet<K>> keys, K last, Function<K, List<T>> elements) {
+    LiveIterator(Supplier<NavigableSet<K>> keys, K last, Function<K, List<T>> elements) {
         this(keys, elements);
         this.last = last;
     }
