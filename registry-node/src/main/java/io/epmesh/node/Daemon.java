@@ -78,10 +78,9 @@ public final class Daemon {
     private final MeshSessions sessions;
     private final EpmdStarter epmdStarter;
 
-    /// Loads what a peer needs first, on its own thread, mostly while the configuration is still
-    /// being read.
+    /// Preloads slow classes on a background thread, while the configuration is being read.
     public static void load() {
-        // Read at the first lookup. By default a changed DNS record would stay hidden for 30 s.
+        // Read at the first lookup. By default a changed DNS record would go unnoticed for 30 s.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "2");
         Thread.ofPlatform()
@@ -93,11 +92,10 @@ public final class Daemon {
                 });
     }
 
-    /// Runs a peer until it is told to stop.
+    /// Runs a peer until it is stopped.
     ///
-    /// @param configuration of the peer
-    /// @return the exit code: 0 if it was told to stop, 1 if it could not start, 70 after a bug;
-    ///   the log says why
+    /// @return the exit code: 0 after a normal stop, 1 if it could not start, 70 after a bug; the
+    ///   log says why
     /// @throws InterruptedException if the calling thread is interrupted
     public static int run(Configuration configuration) throws InterruptedException {
         return run(configuration, _ -> {});
@@ -105,15 +103,15 @@ public final class Daemon {
 
     /// The addresses at which a peer actually answers.
     ///
-    /// @param http empty if that is off
+    /// @param http empty if HTTP is off
     record Ports(int epmd, Optional<InetSocketAddress> http) {}
 
-    /// The same, with a callback.
+    /// Like [#run(Configuration)], with a callback.
     ///
     /// @param up called once, when the peer answers
     static int run(Configuration configuration, Consumer<Ports> up) throws InterruptedException {
         try {
-            // read first, to report what is wrong with it
+            // The key is read first, so that its errors are reported before anything starts.
             Optional<MeshKey> key =
                     configuration.gossip().keyFile().isPresent()
                             ? Optional.of(MeshKey.read(configuration.gossip().keyFile().get()))
@@ -321,7 +319,7 @@ public final class Daemon {
         try {
             var _ = scheduler.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            // the peer is stopping and does not need it
+            // the peer is stopping and no longer needs the task
         }
     }
 

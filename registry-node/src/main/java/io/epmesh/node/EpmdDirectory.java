@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 /// Connects the EPMD server to this peer: lookups go to the [Resolver], registrations to
 /// [LocalNodes] and a listener. Called on the EPMD event loop, never blocks.
 ///
-/// @param table the newest
+/// @param table supplies the current name table
 /// @param relay opens a listener at an address, and returns its port
 /// @param onStop run when an epmd client stops this peer
 record EpmdDirectory(
@@ -78,7 +78,7 @@ record EpmdDirectory(
                 : CompletableFuture.completedFuture(answer(resolution));
     }
 
-    /// The answer that needs no listener of the relay.
+    /// Converts a result to an EPMD answer; empty if it would need a relay listener.
     private static Optional<PortInfo> answer(Resolution resolution) {
         return switch (resolution) {
             case Resolution.Direct(NodeEntry entry) -> Optional.of(Resolver.portInfo(entry));
@@ -108,7 +108,8 @@ record EpmdDirectory(
                         .toList());
     }
 
-    /// Empty if the address stands for both names of the mesh host. The node is then asked.
+    /// Empty if the address stands for both names of the mesh host. The host part is then learned
+    /// from the node.
     @Override
     public Optional<String> hostAt(InetAddress local) {
         List<String> hosts = resolver.meshHostsAt(local);

@@ -74,7 +74,7 @@ final class EpmdStarter {
         this.keptPort = new KeptPort(configuration);
     }
 
-    /// The running server; empty if it could not start, with a sentence in the log.
+    /// Returns the running server; empty if it could not start, which is logged.
     Optional<EpmdServer> start() throws InterruptedException, IOException {
         Optional<EpmdServer> server =
                 configuration.takeover() || hasLostPort() ? takeOver() : bind(adopt(List.of()));
@@ -82,7 +82,8 @@ final class EpmdStarter {
         return server;
     }
 
-    /// Any `erl` starts an epmd if it finds the port free while the peer restarts.
+    /// Whether an epmd took the port while this peer was down. Any `erl` starts one if the port is
+    /// free.
     private boolean hasLostPort() {
         int port = configuration.epmd().port();
         if (!keptPort.mayReclaim()
@@ -189,7 +190,7 @@ final class EpmdStarter {
         return adoptions;
     }
 
-    /// The addresses to listen on, with those of the mesh host.
+    /// The addresses to listen on, including those of the mesh host.
     private List<InetAddress> addresses() {
         Set<InetAddress> all = new LinkedHashSet<>(configuration.epmd().addresses());
         if (!all.isEmpty()) { // empty: all addresses

@@ -31,13 +31,14 @@ final class Lifetime {
         stop();
     }
 
-    /// A registry that gives wrong answers is worse than one that restarts.
+    /// Stops the peer, because a registry that gives wrong answers is worse than one that restarts.
     void stopForBug(Throwable bug) {
         LOG.log(Level.ERROR, "a bug has stopped this peer", bug);
         exitCode.complete(70);
     }
 
-    /// Leaves the mesh, which stops the peer once the others are told. Stops it in any case.
+    /// Leaves the mesh, which stops the peer once the others are notified. After a failure or
+    /// timeout the peer stops anyway.
     void leave(Mesh mesh) {
         if (exitCode.isDone()) {
             return; // not a signal: the JVM runs its hooks at every exit

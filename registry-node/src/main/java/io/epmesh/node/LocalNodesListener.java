@@ -7,7 +7,8 @@ import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameLearner;
 import io.epmesh.node.mesh.Replication;
 
-/// Passes the changes of this host's nodes to the parts that follow them.
+/// Forwards changes of this host's nodes to gossip, adoption and the learning of names and
+/// addresses.
 record LocalNodesListener(
         Replication replication,
         NameLearner learner,

@@ -31,8 +31,8 @@ import java.util.function.ToLongFunction;
 
 /// A peer's metrics for Prometheus; `docs/monitoring.md` lists them. Thread-safe.
 final class PeerMetrics {
-    /// Writing goes through all names, which would hold up the threads that deliver the figures:
-    /// those of gossip and of the relay.
+    /// Formatting iterates over all names, so it must not run on the gossip or relay thread that
+    /// delivers the figures.
     private static final Executor WRITER = Thread.ofVirtual().name("metrics")::start;
 
     private final Sources sources;
@@ -52,8 +52,8 @@ final class PeerMetrics {
     }
 
     /// The metrics as text. It waits for the digests of the neighbours, about a second at most.
-    /// Each host is scraped every few seconds, so asking all peers would cost more the more there
-    /// are.
+    /// Each host is scraped every few seconds, so querying all peers would make the cost of a
+    /// scrape grow with the mesh.
     CompletionStage<String> text() {
         return sources.mesh()
                 .statusNearby()

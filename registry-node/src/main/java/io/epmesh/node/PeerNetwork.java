@@ -102,7 +102,8 @@ final class PeerNetwork {
                 gossip.advertised());
     }
 
-    /// The port may be any free one, and the address may have changed since the start.
+    /// Publishes the bound address. The port may have been chosen by the system, and the address
+    /// may have changed since the start.
     private void gossipBound(InetSocketAddress listens) {
         Configuration.Gossip gossip = configuration.gossip();
         InetAddress address = gossip.follows() ? reachable.current() : gossip.address();
@@ -120,7 +121,7 @@ final class PeerNetwork {
         listeners.forEach(listener -> listener.accept(address));
     }
 
-    /// What this peer says about itself before its ports are bound.
+    /// This peer's description before its ports are bound.
     static PeerDescription description(Configuration configuration) {
         return new PeerDescription(
                 configuration.epmd().port(),

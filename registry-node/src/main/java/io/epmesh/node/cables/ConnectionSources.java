@@ -23,10 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Finds the node that opened a connection if the handshake does not tell, as with TLS. A node of
-/// this host is found by the connecting process, which also listens on the node's distribution
-/// port. For another host, its relay is asked. Answers one question at a time on the thread
-/// `sources`, and none if the queue is full.
+/// Finds the node that opened a connection if the handshake does not show it, as with TLS. A node
+/// of this host is found by the connecting process, which also listens on the node's distribution
+/// port. For another host, its relay is asked. Handles one request at a time on the thread
+/// `sources`. If its queue is full, the source stays unknown.
 public final class ConnectionSources implements SourceFinder, AutoCloseable {
     private static final int MAX_QUEUED = 64;
 

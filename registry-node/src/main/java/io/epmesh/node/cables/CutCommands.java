@@ -17,8 +17,6 @@ import java.util.stream.Collectors;
 
 /// Decides what an order for cables changes, from what is known at the moment.
 ///
-/// @param names of the mesh
-/// @param cables of the mesh
 /// @param hasRelay whether this peer has one
 /// @param table the orders that apply
 /// @param knownCuts all known orders

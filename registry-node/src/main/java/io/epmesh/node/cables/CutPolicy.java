@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Tells this peer's relay how to treat cables, according to a table of cuts.
+/// Decides how this peer's relay treats cables, from a table of cuts.
 ///
 /// @param table the orders that apply
 /// @param slowedElsewhere whether the relay on the sender's own host delays its data. A cable

@@ -21,9 +21,7 @@ import java.util.stream.Stream;
 /// mesh.
 ///
 /// @param sides of the order
-/// @param names of the mesh
-/// @param cables of the mesh
-/// @param silent peers that did not say which cables they have
+/// @param silent peers that did not report their cables
 record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List<String> silent) {
     /// The reason to refuse the order: a name that is neither in the mesh nor in an earlier order.
     Optional<String> unknown(EffectiveCuts table) {

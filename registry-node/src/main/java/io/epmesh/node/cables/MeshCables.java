@@ -9,7 +9,6 @@ import java.util.List;
 ///   many
 /// @param silent other peers that have a relay and did not answer in time: `HOST (ID)`
 public record MeshCables(List<CableEntry> cables, List<String> silent) {
-    /// Copies the lists.
     public MeshCables {
         cables = List.copyOf(cables);
         silent = List.copyOf(silent);

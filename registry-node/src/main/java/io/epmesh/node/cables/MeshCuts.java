@@ -44,14 +44,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The cuts of the mesh as this peer knows them. Applies them to its relay, and removes those that
-/// have ended. The thread `cuts` owns the book; any thread may call.
+/// have ended. The thread `cuts` owns the mutable state; any thread may call.
 public final class MeshCuts implements Cuts, AutoCloseable {
     private static final Logger LOG = System.getLogger(MeshCuts.class.getName());
     private static final long TICK_MILLIS = 1_000;
     private static final int SWEEP_TICKS = 30;
     private static final int MAX_PENDING_ORDERS = 256;
 
-    /// An arbitrary id: the peer that would verify its nodes does the sweeping.
+    /// An arbitrary id that elects the sweeping peer: the one that [Verifier] chooses for it.
     private static final PeerId SWEEP_ELECTION_ID = new PeerId(0, 0);
 
     private final TaskThread thread;
@@ -61,7 +61,7 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     private final Consumer<List<Event.Draft>> events;
     private final SharedQuery<CableList> listing = new SharedQuery<>(this::list);
 
-    /// One for each order that may still start. Further ones are refused, which bounds the thread's
+    /// One permit per order in progress. Further orders are refused, which bounds the thread's
     /// queue.
     private final Semaphore orderPermits = new Semaphore(MAX_PENDING_ORDERS);
 
@@ -95,8 +95,6 @@ public final class MeshCuts implements Cuts, AutoCloseable {
         }
     }
 
-    /// Starts without cuts and without a relay.
-    ///
     /// @param write to the replicated state
     /// @param events gets an event for each cut and fix
     /// @param onBug called when a broken invariant has stopped the thread: the peer must stop too
@@ -261,7 +259,8 @@ public final class MeshCuts implements Cuts, AutoCloseable {
         };
     }
 
-    /// Writes in parts. A fix can exceed one write, after peers gave cuts while they were apart.
+    /// Writes in parts. A fix can exceed one write, if peers accepted cuts on both sides of a
+    /// partition.
     private CompletionStage<WriteOutcome> writeFrom(int first, List<MappingChange> changes) {
         int end = Math.min(first + Limits.CHANGES, changes.size());
         return write.apply(changes.subList(first, end))
@@ -275,7 +274,7 @@ public final class MeshCuts implements Cuts, AutoCloseable {
                         });
     }
 
-    /// Not a refusal, which would say that nothing has changed.
+    /// Reports a partial write as unknown, because a refusal would mean that nothing has changed.
     private static CompletionStage<WriteOutcome> partly(int done, int all, String reason) {
         return CompletableFuture.completedFuture(
                 new WriteOutcome.Unknown(
@@ -317,7 +316,7 @@ public final class MeshCuts implements Cuts, AutoCloseable {
         }
     }
 
-    /// Looks again in a while if there are orders, since they end with time.
+    /// Recomputes the effective cuts. Schedules a tick while there are orders, because they expire.
     private void refresh() {
         if (knownCuts.size() > 0 && !ticking) {
             ticking = true;
@@ -340,7 +339,7 @@ public final class MeshCuts implements Cuts, AutoCloseable {
         }
     }
 
-    /// Of all peers that see the same peers, only one does this, because each writer is remembered
+    /// Removes stale orders. Only one elected peer does so, because the mesh remembers every writer
     /// forever.
     private void sweep() {
         List<MappingChange> stale = knownCuts.stale(clock.get());
@@ -371,7 +370,7 @@ public final class MeshCuts implements Cuts, AutoCloseable {
                 .isPresent();
     }
 
-    /// Runs an answer that must be given even if the peer is stopping and the thread has ended.
+    /// Completes a reply even if the peer is stopping and the thread has ended.
     private void runEvenIfStopped(Runnable answer) {
         try {
             thread.execute(answer);

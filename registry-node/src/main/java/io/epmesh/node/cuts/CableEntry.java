@@ -30,8 +30,7 @@ public record CableEntry(
         WAITING,
         /// Both ends are connected.
         JOINED,
-        /// One end was lost while its direction was stalled. The cable is reset when that is
-        /// opened.
+        /// One end closed while its direction was stalled. The cable is reset when the stall ends.
         BROKEN
     }
 

@@ -8,7 +8,6 @@ import java.util.List;
 /// @param cables grouped by relay, the oldest of each first
 /// @param silent peers whose relay did not answer
 public record CableList(List<CutEntry> cuts, List<CableEntry> cables, List<String> silent) {
-    /// Copies the lists.
     public CableList {
         cuts = List.copyOf(cuts);
         cables = List.copyOf(cables);

@@ -20,12 +20,11 @@ import java.util.Optional;
 /// @param lowToHigh effect on what the nodes of the low side send
 /// @param highToLow effect on what the nodes of the high side send
 /// @param lasts how long it applies, above 0; empty: until the next order
-/// @param writer host of the peer that took it
+/// @param writer host of the peer that accepted the order
 public record CableOrder(
         Effect lowToHigh, Effect highToLow, Optional<Duration> lasts, String writer) {
     private static final long LONGEST_MILLIS = Duration.ofDays(36_500).toMillis();
 
-    /// Checks the duration, and that a reset applies to both ways.
     public CableOrder {
         lasts.ifPresent(time -> Ranges.check("lasts in ms", time.toMillis(), 1, LONGEST_MILLIS));
         if (lowToHigh.equals(Effect.reset()) != highToLow.equals(Effect.reset())) {
@@ -44,7 +43,6 @@ public record CableOrder(
         return lowToHigh.equals(Effect.open()) && highToLow.equals(Effect.open());
     }
 
-    /// {@return the value}
     public Bytes encode() {
         ValueWriter out = new ValueWriter();
         effect(out, lowToHigh);

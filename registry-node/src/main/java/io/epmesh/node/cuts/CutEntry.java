@@ -10,7 +10,7 @@ import java.util.Optional;
 /// @param lowToHigh effect on what the nodes of the low side send
 /// @param highToLow effect on what the nodes of the high side send
 /// @param remaining how long it still applies here; empty: until the next order
-/// @param writer host of the peer that took the order
+/// @param writer host of the peer that accepted the order
 /// @param when it was given, by that peer's clock
 public record CutEntry(
         NodePair pair,

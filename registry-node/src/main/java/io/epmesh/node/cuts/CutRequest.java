@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
 
 /// A request to cut or slow the cables between two groups of nodes.
 ///
-/// @param sides the two groups
 /// @param effect any but open
 /// @param oneWay applies only to what the left sends; never true for a reset, which ends a cable
 /// @param lasts how long, at least [#SHORTEST]; empty: until it is fixed
@@ -29,7 +28,6 @@ public record CutRequest(CutSides sides, Effect effect, boolean oneWay, Optional
 
     private static final Pattern TIME = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
-    /// Checks the ranges.
     public CutRequest {
         if (effect instanceof Effect.Open
                 || (effect.latency().isZero()

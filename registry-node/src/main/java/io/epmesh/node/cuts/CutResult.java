@@ -26,7 +26,7 @@ public record CutResult(WriteOutcome outcome, List<Remark> remarks) {
 
     /// What the order does not do yet.
     ///
-    /// @param one a side; or the cable's source, or the silent peer
+    /// @param one a side, the cable's source or the peer that did not answer, depending on the kind
     /// @param other the other side; or the cable's target, or empty
     public record Remark(Kind kind, String one, String other) {
         /// What a remark is about.
@@ -36,7 +36,7 @@ public record CutResult(WriteOutcome outcome, List<Remark> remarks) {
             /// A cable from an unknown source. It may be between the two sides, but the order does
             /// not apply to it.
             UNATTRIBUTED,
-            /// A peer did not say which cables it has.
+            /// A peer did not report its cables.
             SILENT
         }
     }

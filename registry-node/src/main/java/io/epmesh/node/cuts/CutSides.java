@@ -12,7 +12,6 @@ public record CutSides(List<NodePattern> left, List<NodePattern> right) {
     /// The most pairs in one command.
     public static final int LIMIT = 1_000;
 
-    /// Checks that no node is on both sides, and copies the lists.
     public CutSides {
         left = left.stream().distinct().toList();
         right = right.stream().distinct().toList();

@@ -12,12 +12,10 @@ public interface Cuts {
     /// Cuts or slows the cables between two groups of nodes, including future ones.
     ///
     /// @param request which nodes, and how
-    /// @return the outcome
     CompletionStage<CutResult> cut(CutRequest request);
 
     /// Opens the cables between two groups of nodes.
     ///
     /// @param sides the groups, which must cover whole cuts; empty: all that is cut or slowed
-    /// @return the outcome
     CompletionStage<CutResult> fix(Optional<CutSides> sides);
 }

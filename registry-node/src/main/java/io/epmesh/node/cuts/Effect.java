@@ -38,9 +38,6 @@ public sealed interface Effect extends Comparable<Effect> {
         /// The upper limit of both.
         public static final Duration LONGEST = Duration.ofSeconds(60);
 
-        /// Checks the ranges.
-        ///
-        /// @throws IllegalArgumentException naming the value and the expectation
         public Slow {
             Ranges.check("latency in ms", latency.toMillis(), 0, LONGEST.toMillis());
             Ranges.check("jitter in ms", jitter.toMillis(), 0, LONGEST.toMillis());

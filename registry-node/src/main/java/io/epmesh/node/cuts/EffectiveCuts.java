@@ -16,7 +16,6 @@ import java.util.function.Function;
 ///          of `globs` that matches it
 /// ```
 public final class EffectiveCuts {
-    /// No orders.
     public static final EffectiveCuts EMPTY = new EffectiveCuts(List.of());
 
     private final List<CutEntry> entries;
@@ -25,8 +24,6 @@ public final class EffectiveCuts {
     /// The distinct patterns that more than one node may match.
     private final List<NodePattern> globs;
 
-    /// Creates a table of orders.
-    ///
     /// @param entries at most one for each pair
     public EffectiveCuts(List<CutEntry> entries) {
         this.entries = entries.stream().sorted((a, b) -> a.pair().compareTo(b.pair())).toList();
@@ -56,7 +53,8 @@ public final class EffectiveCuts {
         return effect(from, to, _ -> List.of());
     }
 
-    /// The same, where an order for a whole host also applies to its nodes with other host parts.
+    /// Like [#effect(FullName, FullName)], but an order for a whole host also applies to its nodes
+    /// with other host parts.
     ///
     /// @param hostNames finds all names and addresses of a node's host
     public Effect effect(FullName from, FullName to, Function<FullName, List<String>> hostNames) {

@@ -46,13 +46,12 @@ public final class KnownCuts {
     /// Invariant: has exactly the dots of `byKey`.
     private final Map<Dot, Long> knownSince = new HashMap<>();
 
-    /// A time, by both clocks.
+    /// An instant on both the monotonic and the wall clock.
     ///
     /// @param nanos of a monotonic clock
     /// @param wallMillis since 1970
     public record Time(long nanos, long wallMillis) {}
 
-    /// Starts without orders.
     public KnownCuts() {}
 
     /// Reads the current values of some keys.

@@ -10,14 +10,10 @@ import java.util.Optional;
 /// replicated under one key of kind [#KIND], whose name is both patterns, separated by a space.
 ///
 /// Invariant: `low` does not sort after `high`, as texts.
-///
-/// @param low one side
-/// @param high the other side
 public record NodePair(NodePattern low, NodePattern high) implements Comparable<NodePair> {
     /// Kind of the keys of pairs.
     public static final int KIND = 4;
 
-    /// Checks the order, and that the key is not too long.
     public NodePair {
         if (low.compareTo(high) > 0) {
             throw new IllegalArgumentException("%s behind %s".formatted(low, high));

@@ -14,7 +14,8 @@ import org.pcollections.ConsPStack;
 import org.pcollections.PStack;
 
 /// Finds the nodes of this host that listen on one address only (`inet_dist_use_interface`). They
-/// register over loopback like all others, so only the kernel knows. Thread-safe.
+/// register over loopback like all others, so only the kernel's socket table shows the address.
+/// Thread-safe.
 public final class BoundAddresses {
     /// Reading the kernel's table takes milliseconds, so the nodes of this period share one read.
     private static final long BATCH_MILLIS = 100;
@@ -23,7 +24,7 @@ public final class BoundAddresses {
     private final LocalNodes nodes;
     private final NameLearner learner;
 
-    /// Invariant: a batch is scheduled if it is not empty.
+    /// Invariant: a batch is scheduled whenever this stack is not empty.
     private final AtomicReference<PStack<Registration>> waiting =
             new AtomicReference<>(ConsPStack.empty());
 
@@ -34,7 +35,8 @@ public final class BoundAddresses {
         this.learner = learner;
     }
 
-    /// Looks for the node's address soon. A bound node is then published and asked there.
+    /// Looks for the node's address soon. A bound node is then published and identified at that
+    /// address.
     public void find(Registration registration) {
         if (waiting.getAndUpdate(all -> all.plus(registration)).isEmpty()) {
             try {
@@ -58,8 +60,8 @@ public final class BoundAddresses {
         }
     }
 
-    /// Several nodes may share a port on different addresses. Then only their names tell them
-    /// apart.
+    /// Several nodes may share a port on different addresses. Then only their names distinguish
+    /// them.
     private void found(Registration registration, List<ListeningSockets.Listener> listeners) {
         List<InetAddress> bound =
                 listeners.stream()

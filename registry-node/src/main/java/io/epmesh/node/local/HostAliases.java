@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Loopback addresses that stand for hosts without an epmd. A node that resolves such a host asks
-/// this peer for the port, and the address tells which host it means. Thread-safe.
+/// this peer for the port, and the address identifies which host it means. Thread-safe.
 ///
 /// An alias is in 127.128.0.0/9. It comes from a hash of the name, so it is the same after a
 /// restart unless two names collide.
@@ -24,7 +24,6 @@ public final class HostAliases {
     private final AtomicReference<@Nullable Cache<InetAddress, String>> hosts =
             new AtomicReference<>();
 
-    /// Starts without aliases.
     public HostAliases() {}
 
     /// {@return the alias of a host}

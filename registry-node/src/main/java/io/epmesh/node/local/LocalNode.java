@@ -5,8 +5,7 @@ import java.util.Optional;
 
 /// A registered node of this host. Immutable.
 ///
-/// @param node full name
 /// @param assumed whether its host part is only assumed
-/// @param address its only one, if it is bound to that or has registered from another host
+/// @param address set only if the node is bound to one address or has registered from another host
 /// @param port distribution port, 0..65535
 public record LocalNode(FullName node, boolean assumed, Optional<String> address, int port) {}

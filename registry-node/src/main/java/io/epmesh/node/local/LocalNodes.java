@@ -105,12 +105,12 @@ public final class LocalNodes {
                                         PeerDescription.KEY, description.encode())));
     }
 
-    /// Notifies this listener, instead of any other, of all changes from now on.
+    /// Replaces the listener.
     public void setListener(Listener newListener) {
         listener = newListener;
     }
 
-    /// Changes what this peer says about itself.
+    /// Changes this peer's description.
     public void describe(UnaryOperator<PeerDescription> change) {
         state.updateAndGet(s -> s.described(change));
         listener.changed();
@@ -121,7 +121,6 @@ public final class LocalNodes {
         return state.get().entries().byKey();
     }
 
-    /// Adds a node.
     public Admission registered(Registration registration) {
         Optional<NodeRegistration> node = asRegistered(registration);
         if (node.isEmpty()) {
@@ -144,7 +143,7 @@ public final class LocalNodes {
         }
     }
 
-    /// Adds a node that is adopted, with what it has said about itself. The caller must [#announce]
+    /// Adds a node that is adopted, with its identity if that is known. The caller must [#announce]
     /// it later: at startup there is no listener yet.
     public void adopted(Registration registration, Optional<SelfDescription> said) {
         asRegistered(registration)
@@ -176,7 +175,7 @@ public final class LocalNodes {
                 : known.adopted(false);
     }
 
-    /// What a registered node has said about itself, if that includes its creation.
+    /// A registered node's verified identity; empty unless its creation is verified too.
     public Optional<SelfDescription> said(Registration registration) {
         String name = name(registration);
         Node node = state.get().nodes().get(NodeRegistration.key(name));
@@ -226,7 +225,8 @@ public final class LocalNodes {
         listener.changed();
     }
 
-    /// Records what a node said about itself. Returns whether it is still registered.
+    /// Records the host part and creation that a node reported. Returns whether it is still
+    /// registered.
     public boolean verified(
             Registration registration, String verifiedHost, Optional<Long> creation) {
         boolean registered = update(registration, node -> node.verified(verifiedHost, creation));
@@ -268,7 +268,7 @@ public final class LocalNodes {
         return state.get().holds(NodeRegistration.key(name(registration)), registration.id());
     }
 
-    /// The node at its registration. Its host part is assumed, unless the node sent it.
+    /// Converts an EPMD registration. Its host part is assumed, unless the node sent it.
     private Optional<NodeRegistration> asRegistered(Registration registration) {
         String name = name(registration);
         Optional<FullName> full =

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Learns the full names of this host's nodes. EPMD gets only the part before the `@`, so each node
 /// is asked in a distribution handshake after it registers, a few at a time. A node that does not
-/// answer is asked again, unless it logs each greeting. Owned by the thread of `scheduler`.
+/// answer is asked again, unless it logs every handshake. Owned by the thread of `scheduler`.
 public final class NameLearner {
     private static final List<Duration> RETRIES =
             List.of(
@@ -103,7 +103,7 @@ public final class NameLearner {
         next();
     }
 
-    /// Whether the mesh can carry it. Otherwise the assumed name is better than none.
+    /// Whether the mesh can carry the name. Otherwise the assumed name is better than none.
     private static boolean isNodeName(String full) {
         return FullName.read(full).isPresent();
     }

@@ -13,14 +13,14 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /// The addresses of all hosts with a peer: those that peers advertise, gossip on, or list among
-/// their host names. Silent peers count until they are dropped, because their nodes may still run.
+/// their host names. Dead peers count until they are reaped, because their nodes may still run.
 /// Peers that left do not count. Thread-safe.
 public final class PeerAddresses {
     private final Supplier<NameTable> table;
     private volatile Known known = new Known(HashTreePMap.empty(), Set.of());
 
-    /// @param from the map that `addresses` was made from. While new tables have the same map,
-    ///   because only nodes have changed, nothing is made again
+    /// @param from the map that `addresses` was made from. `addresses` is rebuilt only when a table
+    ///   has another map, not when only nodes change
     private record Known(PMap<PeerId, PeerDescription> from, Set<InetAddress> addresses) {}
 
     public PeerAddresses(Supplier<NameTable> table) {

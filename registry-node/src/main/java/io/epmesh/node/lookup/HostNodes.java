@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 ///
 /// @param registered without duplicates
 public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
-    /// How many nodes of a host decide about it, so that the cost of a name has a bound.
+    /// How many of a host's nodes are considered, which bounds the cost of resolving its name.
     public static final int SAMPLE = 32;
 
     public static final HostNodes NONE = new HostNodes(List.of(), List.of());
@@ -35,7 +35,7 @@ public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
         return registered.isEmpty() && mapped.isEmpty();
     }
 
-    /// Adds those of a host part that differs only in case.
+    /// Merges in the nodes of a host part that differs only in case.
     public HostNodes and(HostNodes other) {
         return new HostNodes(
                 Stream.concat(registered.stream(), other.registered.stream()).distinct().toList(),

@@ -155,8 +155,8 @@ public final class Resolver {
                         new ViaRelay(entry.node(), place, PortInfo.ofErlangNode(entry.port())));
     }
 
-    /// Of other hosts only members get an answer. It has the node's own port, and their `localhost`
-    /// is not this host.
+    /// Clients on other hosts get an answer only if they are members. It has the node's own port.
+    /// They get none for `localhost`, which is another host for them.
     private Resolution fullName(Question.Epmd question, NameTable table) {
         boolean fromHere = host.isOwn().test(question.remote());
         if (!fromHere && !host.isMember().test(question.remote())) {
@@ -295,8 +295,8 @@ public final class Resolver {
     /// Finds where a host name leads, for DNS and the hosts file. Of several hosts with one name,
     /// the one where its nodes run is chosen.
     ///
-    /// @param peers those that have the name
-    /// @param nodes those that have it as their host part
+    /// @param peers the peers that have the host name
+    /// @param nodes the nodes that have it as their host part
     public static Optional<HostRoute> resolveHost(
             List<PeerId> peers, HostNodes nodes, NameTable table) {
         List<HostNodes.Location> places = nodes.registered();

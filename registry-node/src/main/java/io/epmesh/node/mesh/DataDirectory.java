@@ -40,7 +40,8 @@ public record DataDirectory(
     /// Opens the directory for a mesh. If it cannot be read and written, logs an error and runs
     /// without it.
     ///
-    /// @throws Journal.NewerFormatException if a newer version was here: this one must not start
+    /// @throws Journal.NewerFormatException if a newer version wrote the directory: this peer must
+    ///   not start
     static DataDirectory open(Path directory, String mesh)
             throws InUseException, Journal.NewerFormatException {
         return open(directory, mesh, Optional.empty(), Level.ERROR);
@@ -165,7 +166,7 @@ public record DataDirectory(
                 return channel;
             }
         } catch (OverlappingFileLockException e) {
-            // this process holds it, which counts like any other
+            // this process holds the lock, so the directory is in use as well
         }
         channel.close();
         throw new InUseException(directory);

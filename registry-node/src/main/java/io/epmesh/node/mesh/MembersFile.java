@@ -39,7 +39,7 @@ final class MembersFile implements AutoCloseable {
     private List<String> written = List.of();
     private boolean hasWarned;
 
-    /// @param members the newest
+    /// @param members supplies the current members
     MembersFile(
             Path directory, Supplier<List<RememberedMember>> members, Consumer<Throwable> onBug) {
         this.file = directory.resolve(NAME);
@@ -54,7 +54,7 @@ final class MembersFile implements AutoCloseable {
         try (Stream<String> lines = Files.lines(file, ISO_8859_1)) {
             written = lines.limit(Limits.OWNERS).toList();
         } catch (NoSuchFileException _) {
-            // it has met nobody yet
+            // this peer has not met another one yet
         } catch (IOException | UncheckedIOException e) {
             LOG.log(Level.WARNING, "data-dir: cannot read {0}: {1}", file, e.toString());
         }

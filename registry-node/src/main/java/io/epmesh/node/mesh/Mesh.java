@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 /// [#status()] return stages that may complete on any thread, with a result that says what
 /// happened. A stage that fails reports a bug, or an [io.epmesh.gossip.UnavailableException].
 public interface Mesh {
-    /// Lists the names that this peer knows. Like the other lists it is read while it is iterated,
-    /// with each element as it is then, so that long lists take no memory.
+    /// Lists the names that this peer knows. Like the other lists, it reads each element from the
+    /// current table during iteration, so that long lists take no memory.
     ///
     /// @param scope the whole mesh, or this host alone
     /// @return entries sorted by full name, conflicting ones next to each other
@@ -27,8 +27,6 @@ public interface Mesh {
 
     /// The names that this peer answers, and their latest changes: what [#lookup] finds for a full
     /// name, except by static ports and by other names of a host.
-    ///
-    /// @return the newest
     NameHistory history();
 
     /// {@return the newest events that this peer has seen}
@@ -52,14 +50,14 @@ public interface Mesh {
     /// {@return the mappings of the mesh, sorted by full name}
     Iterator<MappingEntry> mappings();
 
-    /// {@return whether this peer has joined, and how far its hosts file is}
+    /// {@return whether this peer has joined, and whether its hosts file is up to date}
     ///
     /// @param host whose line in the file matters; empty: those of all peers
     Readiness readiness(Optional<String> host);
 
     /// Asks all peers for their digests.
     ///
-    /// @return the answer within about 1 s, with the silent peers listed
+    /// @return the answer within about 1 s, which lists the peers that did not reply
     CompletionStage<Status> status();
 
     /// Asks this peer's neighbours for their digests, over connections that are open anyway.
@@ -70,23 +68,19 @@ public interface Mesh {
     /// Adds a mapping, or replaces the one of that name. A request with neither host nor address
     /// gets the advertised address of the peer on the name's host, or else what that host resolves
     /// to now.
-    ///
-    /// @return the outcome
     CompletionStage<WriteOutcome> addMapping(MappingRequest request);
 
     /// Removes a mapping. If there is none, that is [WriteOutcome.Done] too.
     ///
     /// @param node a valid full node name
-    /// @return the outcome
     CompletionStage<WriteOutcome> removeMapping(String node);
 
-    /// Forgets a peer that is gone for good, with all of its registrations.
+    /// Forgets a peer that will not return, with all of its registrations.
     ///
     /// @param peer its id, a unique prefix of it, or one of its host names
-    /// @return the outcome
     CompletionStage<WriteOutcome> forget(String peer);
 
-    /// Tells the mesh that this peer leaves, withdraws its names and then stops the daemon.
+    /// Notifies the mesh that this peer leaves, withdraws its names and then stops the daemon.
     ///
     /// @return the outcome, before the daemon stops
     CompletionStage<WriteOutcome> leave();

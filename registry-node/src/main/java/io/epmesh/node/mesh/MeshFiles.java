@@ -19,7 +19,7 @@ import java.util.Optional;
 /// Keeps the data of different meshes apart in one data directory. The file `mesh` names the mesh
 /// whose files are in use; those of another mesh wait in `mesh-NAME` until the host returns to it.
 ///
-/// Only the name tells meshes apart, since a mesh may replace its key at any time. Each step of a
+/// Only the name identifies a mesh, since a mesh may replace its key at any time. Each step of a
 /// change is a rename, and the next start completes a change that a crash has interrupted.
 final class MeshFiles {
     static final String JOURNAL = "mappings.journal";
@@ -30,7 +30,7 @@ final class MeshFiles {
     /// The registrations are not among these files, since they belong to the host.
     private static final List<String> FILES = List.of(JOURNAL, "identity", "peers");
 
-    /// These are deleted instead: a peer writes them again from what the mesh says.
+    /// These are deleted instead: a peer writes them again from the mesh's state.
     private static final List<String> CACHES = List.of(MembersFile.NAME, Inetrc.HOSTS_FILE_NAME);
 
     private MeshFiles() {}

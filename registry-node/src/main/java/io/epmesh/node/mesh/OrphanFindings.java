@@ -28,7 +28,7 @@ final class OrphanFindings {
         UNREACHABLE
     }
 
-    /// Since when nodes are left out; `orphanedAt` for those that never had a finding.
+    /// When each node was left out of the verdict; `orphanedAt` for those that never had a finding.
     private final Map<Key, Long> leftOutAt = new HashMap<>();
 
     private final long orphanedAt;
@@ -46,7 +46,7 @@ final class OrphanFindings {
         return verdict.getOrDefault(node, Finding.GONE) == Finding.GONE;
     }
 
-    /// The current verdict with the nodes that have answered.
+    /// A witness's verdict: the current one plus the nodes that answered.
     static PMap<Key, Finding> ofWitness(PMap<Key, Finding> verdict, Map<Key, Probe> probes) {
         PMap<Key, Finding> next = verdict;
         for (Map.Entry<Key, Probe> probe : probes.entrySet()) {
@@ -60,7 +60,7 @@ final class OrphanFindings {
         return next;
     }
 
-    /// The verdict that follows the current one.
+    /// The verifier's next verdict.
     PMap<Key, Finding> ofVerifier(PMap<Key, Finding> verdict, Map<Key, Probe> probes, long now) {
         PMap<Key, Finding> next = ofWitness(verdict, probes);
         for (Map.Entry<Key, Probe> probe : probes.entrySet()) {

@@ -31,14 +31,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.pcollections.PMap;
 
-/// Verifies the nodes of orphaned owners, if that is this peer's task. Each node is asked who it
-/// is, soon after its owner was lost and every few seconds from then on. A verdict withdraws nodes
-/// that are not proven to be the registered ones, by the rules of [OrphanFindings]. Owned by the
-/// thread of `scheduler`.
+/// Verifies the nodes of orphaned owners, if this peer is their verifier or a witness. Each node is
+/// probed with a handshake soon after its owner is declared dead, and every few seconds from then
+/// on. A verdict withdraws nodes that are not proven to be the registered ones, by the rules of
+/// [OrphanFindings]. Owned by the thread of `scheduler`.
 public final class OrphanVerification {
     private static final long TICK_MILLIS = 1_000;
 
-    /// How often the nodes of one owner are asked.
+    /// How often the nodes of one owner are probed.
     private static final long PROBE_INTERVAL_NANOS = 3_000_000_000L;
 
     private static final int MAX_IN_FLIGHT = 64;
@@ -51,10 +51,11 @@ public final class OrphanVerification {
     private final Map<PeerId, Long> probedAt = new HashMap<>();
     private final Map<PeerId, OrphanFindings> findings = new HashMap<>();
 
-    /// The owners of the last round if none was orphaned: the same ones need no further look.
+    /// The owners at the last tick, if none was orphaned. Ticks skip their work while these are
+    /// unchanged.
     private Map<PeerId, OwnerView> healthy = Map.of();
 
-    /// Nodes of orphaned owners that log each greeting.
+    /// Nodes of orphaned owners that log every handshake. Later probes only connect to them.
     private final Map<PeerId, Set<Key>> noisyNodes = new ConcurrentHashMap<>();
 
     /// Owners that are being verified. Each round removes its own.
@@ -151,7 +152,7 @@ public final class OrphanVerification {
     }
 
     /// One round, on its own thread: [#MAX_IN_FLIGHT] nodes at a time, so as not to flood a host
-    /// with many.
+    /// that has many.
     private void verify(OwnerView owner, List<NodeRegistration> all, Rule rule) {
         try {
             Map<Key, Probe> probes = new HashMap<>();
@@ -177,7 +178,7 @@ public final class OrphanVerification {
                 judge.judge(owner, next);
             }
         } catch (RejectedExecutionException stopping) {
-            // the peer is stopping, and another one will ask
+            // the peer is stopping, and another one will verify
         } catch (RuntimeException bug) {
             onBug.accept(bug);
         } finally {
@@ -215,9 +216,9 @@ public final class OrphanVerification {
                 .toCompletableFuture();
     }
 
-    /// Proof is the same name and creation, as far as the node gave them before.
+    /// A node is proven if its name and creation match those that were verified earlier.
     ///
-    /// @return empty: the node was not asked
+    /// @return empty: the node was not probed
     static Optional<Probe> probe(NodeRegistration node, HandshakeResult result) {
         return switch (result) {
             case HandshakeResult.Identified(var full, var creation) -> {

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Set;
 
 /// Finds the orphans that this peer has replaced. A host that loses its data directory, as a
-/// container does, comes back under a new id. Its former self would stay for a day, and its nodes
-/// would conflict with themselves.
+/// container does, comes back under a new id. Its old id would stay for a day, and each of its
+/// nodes would conflict with its own old entry.
 ///
 /// An orphan with this peer's name and gossip address is a predecessor. If only one of the two is
 /// equal, it may be another host that is cut off. It then counts only if it started earlier and all
-/// its nodes were found gone, so that a mistake costs it no more than its id.
+/// its nodes were withdrawn, so that a mistake costs it no more than its id.
 final class Predecessors {
     private Predecessors() {}
 

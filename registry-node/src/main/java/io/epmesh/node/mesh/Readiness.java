@@ -4,11 +4,11 @@ import io.epmesh.gossip.discovery.JoinProblem;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// How far nodes can rely on what a peer tells them about the mesh.
+/// Whether a peer knows enough of the mesh for nodes to rely on its answers.
 ///
 /// @param joined whether the peer holds another one's state, or has nobody to wait for
 /// @param problems what keeps it from finding others
-/// @param hostsPending whether the hosts file may still lack the hosts that were asked for
+/// @param hostsPending whether the hosts file may still lack the hosts that were requested
 /// @param hostsOmitted how many hosts the file has no room for
 public record Readiness(
         boolean joined, List<JoinProblem> problems, boolean hostsPending, int hostsOmitted) {

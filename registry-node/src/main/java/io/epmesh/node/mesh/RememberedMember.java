@@ -11,13 +11,14 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What outlasts a restart of another peer. In the file `members` each is one line:
+/// What this peer remembers about another one across its own restarts. In the file `members` each
+/// is one line:
 ///
 /// ```
-/// id  incarnation  silent since, in seconds from 1970, or -  description in Base64
+/// id  incarnation  dead since, in seconds from 1970, or -  description in Base64
 /// ```
 ///
-/// @param deadSince empty while it is living
+/// @param deadSince empty while it is alive
 record RememberedMember(
         PeerId id, long incarnation, Optional<Instant> deadSince, PeerDescription description) {
     /// As long as gossip keeps a dead member.
@@ -55,7 +56,7 @@ record RememberedMember(
                 Base64.getEncoder().encodeToString(description.encode().toArray()));
     }
 
-    /// The same member, silent since `now` at the latest.
+    /// A copy that is dead since `now` at the latest.
     RememberedMember asDead(Instant now) {
         Instant since = deadSince.filter(now::isAfter).orElse(now);
         return new RememberedMember(id, incarnation, Optional.of(since), description);

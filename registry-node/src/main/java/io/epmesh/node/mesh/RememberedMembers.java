@@ -27,7 +27,7 @@ record RememberedMembers(
         PMap<PeerId, RememberedMember> present, PMap<PeerId, RememberedMember> absent) {
     static final RememberedMembers NONE = new RememberedMembers(TreePMap.empty(), TreePMap.empty());
 
-    /// For an empty table: all of these are absent.
+    /// Starts from an empty table, so all given members are absent.
     static RememberedMembers of(Collection<RememberedMember> members, Instant now) {
         PMap<PeerId, RememberedMember> absent = NONE.absent;
         for (RememberedMember member : members) {

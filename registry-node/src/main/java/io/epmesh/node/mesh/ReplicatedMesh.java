@@ -50,7 +50,7 @@ public final class ReplicatedMesh implements Mesh {
 
     private final ThisPeer self;
 
-    /// Access to what is published.
+    /// Read access to the state that [Replication] publishes.
     ///
     /// @param names the newest, see [Mesh#history]
     /// @param absent the peers that only an earlier run knew
@@ -254,7 +254,7 @@ public final class ReplicatedMesh implements Mesh {
                 description.map(PeerDescription::gossipAddress).orElse(""),
                 description.map(PeerDescription::version).orElse(""),
                 owner.stamp().incarnation(),
-                // All but the description; computed, since counting very many takes long.
+                // All entries but the description. Subtracting avoids a scan of very many entries.
                 owner.entries().size() - (owner.entries().containsKey(PeerDescription.KEY) ? 1 : 0),
                 isSelf ? Optional.of(Duration.ZERO) : gossip.get().silence(owner.id()),
                 isSelf);

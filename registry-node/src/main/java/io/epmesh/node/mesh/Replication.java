@@ -127,7 +127,7 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
         gossip = gossip();
     }
 
-    /// This host's nodes or this peer's description have changed.
+    /// Notifies gossip that this host's nodes or this peer's description have changed.
     public void ownChanged() {
         Gossip now = gossip;
         if (now != null) { // otherwise gossip reads them when it starts
@@ -173,7 +173,6 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
         return events;
     }
 
-    /// Access to what is published.
     public ReplicatedMesh.Published published() {
         return new ReplicatedMesh.Published(
                 () -> history, this::absentMembers, events::history, this::onChange);
@@ -310,7 +309,7 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
         }
     }
 
-    /// The part that waits for the disk.
+    /// Runs on its own thread, because the disk may hang.
     private void reopen(
             Gossip before, DataDirectory held, CompletableFuture<DataDirectory> reopened) {
         try {
@@ -351,7 +350,7 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
         }
     }
 
-    /// The temporary identity leaves, or the others would show it as a lost peer.
+    /// The temporary identity leaves, or the others would show it as a dead peer.
     private void replaceTemporary(DataDirectory next) {
         leaving = true;
         var _ = running().leave();
@@ -375,7 +374,7 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
         publish();
         nameListeners.forEach(Runnable::run); // even if this host has no names
         running().start();
-        running().ownChanged(); // the old gossip was told of changes in between
+        running().ownChanged(); // changes in between went to the old gossip
         if (closed) {
             close();
         }

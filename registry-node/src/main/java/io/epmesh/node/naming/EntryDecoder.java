@@ -18,9 +18,7 @@ import org.pcollections.PMap;
 
 /// Turns replicated values into entries, as one peer sees them.
 ///
-/// @param self the peer
-/// @param snapshot the values
-/// @param descriptions what the peers of the snapshot say about themselves
+/// @param descriptions the decoded descriptions of the snapshot's peers
 record EntryDecoder(PeerId self, Snapshot snapshot, PMap<PeerId, PeerDescription> descriptions) {
     /// The entry of a value; empty if it is missing, withdrawn, another host's `localhost`, or of a
     /// layout or name that this version does not know.

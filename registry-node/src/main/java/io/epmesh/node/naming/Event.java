@@ -58,7 +58,7 @@ public record Event(EventId id, Instant at, String kind, List<Field> fields) {
         NAMED(Level.DEBUG),
         /// A node has ended, or its peer has left.
         LOST(Level.DEBUG),
-        /// The node's peer is silent.
+        /// The node's peer is dead.
         ORPHANED(Level.DEBUG),
         /// An orphaned or withdrawn node is back with its peer.
         RETURNED(Level.DEBUG),
@@ -74,9 +74,9 @@ public record Event(EventId id, Instant at, String kind, List<Field> fields) {
         UNMAPPED(Level.INFO),
         /// Another peer is up: it is new, or has restarted.
         PEER_UP(Level.INFO),
-        /// A peer that kept running is heard again: a partition has healed.
+        /// A peer that kept running is reachable again: a partition has healed.
         PEER_MERGED(Level.INFO),
-        /// Another peer is silent.
+        /// Another peer was declared dead.
         PEER_ORPHANED(Level.INFO),
         /// Another peer has left or was forgotten.
         PEER_LEFT(Level.INFO),

@@ -36,15 +36,14 @@ public final class EventHistory {
 
     /// {@return an empty history}
     ///
-    /// @param run identifies it
+    /// @param run distinguishes this history from those of other starts
     public static EventHistory begin(int run) {
         return new EventHistory(new EventId(run, 0), TreePMap.empty());
     }
 
     /// {@return the history with one more change}
     ///
-    /// @param at when it was seen
-    /// @param drafts its events
+    /// @param at when this peer saw the change
     public EventHistory next(Instant at, List<Event.Draft> drafts) {
         TreePMap<Long, Event> kept = events;
         long number = last.number();
@@ -90,7 +89,7 @@ public final class EventHistory {
         return last;
     }
 
-    /// Reads the events after one, up to the last of this history, each when it is taken. Events
+    /// Iterates lazily over the events after `known`, up to the last one of this history. Events
     /// dropped by then are skipped.
     ///
     /// @param known as in [#after]

@@ -13,8 +13,6 @@ public record EventId(int run, long number) {
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{8})-([0-9]{1,18})");
 
     /// {@return the id in a [#toString] text; empty for other texts}
-    ///
-    /// @param text any
     public static Optional<EventId> parse(String text) {
         Matcher matcher = TEXT.matcher(text);
         return matcher.matches()

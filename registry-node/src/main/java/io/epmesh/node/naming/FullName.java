@@ -13,9 +13,6 @@ public record FullName(String name, String host) implements Comparable<FullName>
     /// Limit for the name part and the host part, as for Erlang's atoms.
     public static final int MAX_CODE_POINTS = 255;
 
-    /// Checks both parts.
-    ///
-    /// @throws IllegalArgumentException naming the part, its value and what is allowed
     public FullName {
         check("name part", name);
         check("host part", host);
@@ -24,7 +21,6 @@ public record FullName(String name, String host) implements Comparable<FullName>
     /// Parses a full node name.
     ///
     /// @param text `name@host`
-    /// @return the name
     /// @throws IllegalArgumentException naming the text and what is valid
     public static FullName parse(String text) {
         int at = text.indexOf('@');
@@ -38,7 +34,6 @@ public record FullName(String name, String host) implements Comparable<FullName>
 
     /// Parses a text that may not be a full node name.
     ///
-    /// @param text any
     /// @return the name; empty if it is not valid, so no node has it
     public static Optional<FullName> read(String text) {
         try {

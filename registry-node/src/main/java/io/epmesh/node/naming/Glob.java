@@ -7,7 +7,7 @@ public final class Glob {
     /// Maximum length in UTF-16 units: two parts of a name and a few stars.
     public static final int MAX_LENGTH = 1_024;
 
-    /// In no name.
+    /// A character that occurs in no name.
     private static final char NO_WILDCARD = 0;
 
     private final String text;
@@ -31,8 +31,6 @@ public final class Glob {
     }
 
     /// {@return whether a name matches}
-    ///
-    /// @param node the name
     public boolean matches(FullName node) {
         return matches(full ? node.toString() : node.name(), NO_WILDCARD);
     }

@@ -4,7 +4,6 @@ package io.epmesh.node.naming;
 final class Hosts {
     private Hosts() {}
 
-    /// Whether a host part means the local host on every host.
     static boolean isLoopback(String host) {
         return host.equals("localhost")
                 || host.startsWith("localhost.")

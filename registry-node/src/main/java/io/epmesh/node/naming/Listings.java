@@ -34,7 +34,7 @@ record Listings(
 
     /// The listings of the next snapshot.
     ///
-    /// @param names of the table's entries; shared, as they make up much of its size
+    /// @param names the table's own name objects, reused because names take much of its memory
     Listings next(
             EntryDecoder before, EntryDecoder after, Changes changes, PMap<Ref, FullName> names) {
         TreePSet<FullName> mappedNames = mappings;

@@ -24,10 +24,8 @@ public final class LiveIterator<K, T> implements Iterator<T> {
 
     private Iterator<T> atLast = Collections.emptyIterator();
 
-    /// Starts before the first element.
-    ///
     /// @param keys the newest keys
-    /// @param elements the newest elements of a key; none if it is gone
+    /// @param elements the newest elements of a key; none if it was removed
     public LiveIterator(Supplier<NavigableSet<K>> keys, Function<K, List<T>> elements) {
         this.keys = keys;
         this.elements = elements;

@@ -8,7 +8,6 @@ import java.util.Optional;
 
 /// One mapping: an entry that a person or program added.
 ///
-/// @param node full name
 /// @param host the host as it was given, if any
 /// @param address where the node is reached, as resolved by the adding peer
 /// @param port distribution port, 1..65535
@@ -27,9 +26,6 @@ public record MappingEntry(
         List<Rival> conflicts,
         boolean override) {
 
-    /// Checks the port.
-    ///
-    /// @throws IllegalArgumentException naming the value and its range
     public MappingEntry {
         Ranges.check("port", port, 1, 0xffff);
         conflicts = List.copyOf(conflicts);
@@ -73,9 +69,6 @@ public record MappingEntry(
     /// @param writer canonical host name of the peer where it was added; empty if no longer known
     /// @param when when it was added, by that peer's clock
     public record Rival(String address, int port, Optional<String> writer, Instant when) {
-        /// Checks the port.
-        ///
-        /// @throws IllegalArgumentException naming the value and its range
         public Rival {
             Ranges.check("port", port, 1, 0xffff);
         }

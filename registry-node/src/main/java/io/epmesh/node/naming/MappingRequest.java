@@ -6,7 +6,6 @@ import java.util.regex.Pattern;
 
 /// A mapping that a person or program wants to add.
 ///
-/// @param node full name
 /// @param host name or address where the node listens; empty: the host of the node's name
 /// @param address the IP address of that host, as in a backup; empty: the peer finds it
 /// @param port distribution port, 1..65535
@@ -19,9 +18,6 @@ public record MappingRequest(
         boolean override) {
     private static final Pattern SHORT_ADDRESS = Pattern.compile("[0-9]{1,10}(\\.[0-9]+){0,2}");
 
-    /// Checks the values.
-    ///
-    /// @throws IllegalArgumentException naming the value and what is allowed
     public MappingRequest {
         host = host.map(it -> new FullName("x", it).host()); // must be valid as a host part
         host.ifPresent(it -> refuseShortAddress("host", it));

@@ -31,10 +31,8 @@ public final class NameEvents {
     /// The events between two tables: peers first, then mappings, then nodes. The first table of a
     /// run only yields the peer's start and the nodes that it adopted.
     ///
-    /// @param before the older table
     /// @param after the table that [NameTable#next] made from it
-    /// @param changes from which it was made
-    /// @return the events
+    /// @param changes the difference between their snapshots
     public static List<Draft> between(NameTable before, NameTable after, Changes changes) {
         NameEvents events = new NameEvents(before, after);
         if (before.snapshot().owners().isEmpty()) {
@@ -89,7 +87,7 @@ public final class NameEvents {
                 drafts.add(ofPeer(sameRun ? Kind.PEER_MERGED : Kind.PEER_UP, id));
             }
             case ORPHANED -> {
-                // If only others reported it, this peer never heard it.
+                // No event for a peer that this one has never seen alive.
                 if (was != null && was.phase() == Phase.LIVING) {
                     drafts.add(ofPeer(Kind.PEER_ORPHANED, id));
                 }
@@ -143,8 +141,8 @@ public final class NameEvents {
         return MappingEntry.of(mapping).map(it -> 1 + it.conflicts().size()).orElse(0);
     }
 
-    /// Adds the events of registrations. An owner has each short name once, so one that returns
-    /// with another host part is the same.
+    /// Adds the events of registrations. Short names are unique per owner, so an entry with a new
+    /// host part is still the same registration.
     private void registrations() {
         Map<RegistrationId, NodeEntry> old = registrations(before);
         Map<RegistrationId, NodeEntry> now = registrations(after);
@@ -174,7 +172,7 @@ public final class NameEvents {
     }
 
     /// @param owner id of the peer
-    /// @param key of the registration, which stays when the node tells its host part
+    /// @param key of the registration, which does not change when the host part is verified
     private record RegistrationId(String owner, Key key) {}
 
     private static Key key(NameTable table, String owner, FullName node) {

@@ -39,15 +39,14 @@ public final class NameHistory {
 
     /// {@return a new history}
     ///
-    /// @param run identifies it
-    /// @param table its first table
+    /// @param run distinguishes this history from those of other starts
     public static NameHistory begin(long run, NameTable table) {
         return new NameHistory(table, new NameVersion(run, 0), TreePMap.empty(), 0);
     }
 
     /// {@return the history with one more table}
     ///
-    /// @param newer made by [NameTable#next] of this one's
+    /// @param newer derived from the current table by [NameTable#next]
     public NameHistory next(NameTable newer) {
         List<FullName> changed = newer.changed();
         if (changed.isEmpty()) {
@@ -75,7 +74,6 @@ public final class NameHistory {
 
     /// Whether the changes after a version are known.
     ///
-    /// @param older any
     /// @return whether [#changedBy] has all versions after it
     boolean remembers(NameVersion older) {
         return older.run() == version.run()

@@ -4,8 +4,8 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.node.naming.NodeEntry.HostIs;
 import java.util.Optional;
 
-/// Finds the current entry of a name. The table may lag behind what this host's own nodes were told
-/// when they registered, so their entries come from [Own]. Any thread.
+/// Finds the current entry of a name. A node of this host gets its registration confirmed before
+/// the table has it, so its entry comes from [Own]. Any thread.
 ///
 /// @param own the nodes that are registered on this host
 public record NameLookup(NameTable table, Own own) {
@@ -14,7 +14,6 @@ public record NameLookup(NameTable table, Own own) {
         /// {@return its entry as the table will have it; empty if it is not registered}
         ///
         /// @param name short name, or the full name of a namesake
-        /// @param self this peer
         Optional<NodeEntry> entry(String name, PeerId self);
     }
 
@@ -33,9 +32,6 @@ public record NameLookup(NameTable table, Own own) {
     }
 
     /// The entry for a short name on this host, as [NameTable#lookupHere].
-    ///
-    /// @param name short name
-    /// @return the entry
     public Optional<NodeEntry> here(String name) {
 
         Optional<NodeEntry> inTable = table.lookupHere(name);
@@ -44,7 +40,6 @@ public record NameLookup(NameTable table, Own own) {
 
     /// The node with a short name and an assumed host part, as [NameTable#lookupAssumed].
     ///
-    /// @param name short name
     /// @return the winner if there are several
     public Optional<NodeEntry> assumed(String name) {
 
@@ -54,7 +49,7 @@ public record NameLookup(NameTable table, Own own) {
                 : own(name, inTable).filter(entry -> entry.hostIs() == HostIs.ASSUMED);
     }
 
-    /// Takes the standing from the table.
+    /// Returns the entry of a local node, with the standing that the table gives it.
     private Optional<NodeEntry> own(String name, Optional<NodeEntry> inTable) {
         return own.entry(name, table.snapshot().self())
                 .map(entry ->

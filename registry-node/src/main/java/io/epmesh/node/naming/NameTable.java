@@ -32,11 +32,10 @@ import org.pcollections.TreePSet;
 public final class NameTable {
     private final EntryDecoder entries;
 
-    /// This peer's id as entries carry it. It is kept, since each lookup of a full name compares
-    /// it.
+    /// This peer's id as entries carry it. Cached, since each lookup of a full name compares it.
     private final Optional<String> selfId;
 
-    /// Invariant: the place and the full name of each entry of the table.
+    /// Invariant: maps the reference of each entry to its full name.
     private final PMap<Ref, FullName> names;
 
     /// Invariant: the same entries, ranked; no list is empty.
@@ -49,7 +48,7 @@ public final class NameTable {
     /// Names whose entries may differ from the previous table.
     private final Set<FullName> touched;
 
-    /// Those of them whose winner differs.
+    /// The touched names whose winner differs.
     private final List<FullName> changed;
 
     /// The part of the table that concerns this host.
@@ -89,9 +88,7 @@ public final class NameTable {
         this.changed = changed;
     }
 
-    /// {@return an empty table, to begin with}
-    ///
-    /// @param self this peer
+    /// {@return an empty table}
     public static NameTable empty(PeerId self) {
         Snapshot nothing = new Snapshot(self, HashTreePMap.empty(), HashTreePMap.empty());
         return new NameTable(
@@ -106,9 +103,7 @@ public final class NameTable {
 
     /// The table of the next snapshot.
     ///
-    /// @param newer the next snapshot
     /// @param changes how it differs from this table's
-    /// @return its table
     public NameTable next(Snapshot newer, Changes changes) {
         Set<PeerId> reloaded = new HashSet<>(changes.owners());
         changes.entries()
@@ -159,7 +154,7 @@ public final class NameTable {
                 differ);
     }
 
-    /// Whether it is a registration of this peer, or a mapping for one of this host's names.
+    /// Whether an entry is a registration of this peer, or a mapping for one of this host's names.
     private static boolean isHere(RankedEntry one, EntryDecoder now) {
         return one.ref().owner().isPresent()
                 ? one.ref().owner().get().equals(now.self())
@@ -198,7 +193,6 @@ public final class NameTable {
 
     /// The registration of a short name on any host, if its host part is only assumed.
     ///
-    /// @param name short name
     /// @return the winner if there are several
     public Optional<NodeEntry> lookupAssumed(String name) {
         Key key = NodeRegistration.key(name);
@@ -211,9 +205,6 @@ public final class NameTable {
 
     /// The entry for a short name on this host: its own node, whatever other peers have, otherwise
     /// a mapping for one of its names.
-    ///
-    /// @param name short name
-    /// @return the entry
     public Optional<NodeEntry> lookupHere(String name) {
         return entryAt(Ref.of(entries.self(), NodeRegistration.key(name)))
                 .map(RankedEntry::entry)
@@ -222,7 +213,6 @@ public final class NameTable {
 
     /// The mappings of a short name for this host's names.
     ///
-    /// @param name short name
     /// @return in the order of this host's names
     public List<NodeEntry> mappingsHere(String name) {
         return hostsHere().stream().flatMap(host -> mapping(name, host).stream()).toList();
@@ -243,7 +233,7 @@ public final class NameTable {
         return byName.getOrDefault(name, List.of()).stream().filter(one -> !one.shadowed());
     }
 
-    /// {@return the registrations with exactly this name, also one that a mapping hides}
+    /// {@return the registrations with exactly this name, also one that a mapping shadows}
     List<NodeEntry> registrations(FullName name) {
         return byName.getOrDefault(name, List.of()).stream()
                 .map(RankedEntry::entry)
@@ -331,15 +321,13 @@ public final class NameTable {
                 .orElse(List.of());
     }
 
-    /// {@return what all peers but those that left say about themselves; the same map as in the
-    /// previous table if nothing has changed}
+    /// {@return the descriptions of all peers that have not left; the same map as in the previous
+    /// table if nothing has changed}
     public PMap<PeerId, PeerDescription> descriptions() {
         return entries.descriptions();
     }
 
-    /// {@return what a peer says about itself, if known}
-    ///
-    /// @param peer any
+    /// {@return a peer's description, if known}
     public Optional<PeerDescription> description(PeerId peer) {
         return Optional.ofNullable(entries.descriptions().get(peer));
     }
@@ -378,8 +366,6 @@ public final class NameTable {
     }
 
     /// {@return whether a peer is alive}
-    ///
-    /// @param peer any
     public boolean isLiving(PeerId peer) {
         OwnerView owner = snapshot().owners().get(peer);
         return owner != null && owner.phase() == Phase.LIVING;
@@ -424,7 +410,7 @@ public final class NameTable {
         return after;
     }
 
-    /// All places whose entries may differ now.
+    /// The references whose entries may have changed.
     private Set<Ref> touched(EntryDecoder now, Changes changes, Set<PeerId> reloaded) {
         Set<Ref> touched = new HashSet<>();
         changes.entries()

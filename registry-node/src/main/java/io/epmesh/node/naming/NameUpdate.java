@@ -14,7 +14,7 @@ public record NameUpdate(
     public enum Kind {
         /// What has changed.
         CHANGES,
-        /// All names. Any others are gone.
+        /// All names. The client drops any others that it holds.
         SNAPSHOT
     }
 }

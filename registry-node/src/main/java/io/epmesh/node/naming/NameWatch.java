@@ -13,10 +13,10 @@ import java.util.function.Supplier;
 /// what the client knows. Each part is made from the newest history when the client takes it, so
 /// nothing is queued, and a slow client gets several changes of a name as one. One thread.
 public final class NameWatch {
-    /// Names in a part, which then easily fits into a frame.
+    /// Maximum names per part, so that a part easily fits into a frame.
     private static final int MAX_NAMES = 100;
 
-    /// Names examined for one part, so that the event loop serves others in between.
+    /// Maximum names scanned per part, so that the event loop serves others in between.
     private static final int MAX_SCANNED = 2_000;
 
     private final Supplier<NameHistory> newest;
@@ -37,7 +37,7 @@ public final class NameWatch {
 
     /// Creates a watch.
     ///
-    /// @param newest the newest history
+    /// @param newest supplies the current history
     /// @param glob which names; empty: all
     /// @param since what an earlier watch of the same names has sent
     public NameWatch(
@@ -47,9 +47,9 @@ public final class NameWatch {
         this.known = since;
     }
 
-    /// The next part, which the client then has.
+    /// Returns the next part, and records it as delivered.
     ///
-    /// @return empty if the client knows all, but never the first time
+    /// @return empty if the client is up to date; the first call always returns a part
     public Optional<NameUpdate> next() {
         NameHistory now = newest.get();
         if (inProgress.isEmpty() && !isFirst && known.equals(Optional.of(now.version()))) {

@@ -6,13 +6,10 @@ import java.util.OptionalLong;
 
 /// An immutable entry of the published snapshot: a name and its node.
 ///
-/// @param node full name
 /// @param hostIs how the host part is known
 /// @param address where the node is reached: an address literal, or a host name if no address is
 ///   known; never empty
 /// @param port distribution port, 0..65535; 0 takes no connections
-/// @param type normal or hidden
-/// @param source where the entry comes from
 /// @param state whether its owner is alive
 /// @param peer id of the peer that owns it, as in [PeerEntry#id()]; empty for mappings
 /// @param creation from the node itself or from its peer, 0..2^32-1; empty if unknown (mappings,
@@ -34,9 +31,6 @@ public record NodeEntry(
         Protocol protocol,
         Standing standing) {
 
-    /// Checks the ranges.
-    ///
-    /// @throws IllegalArgumentException naming the value and what is allowed
     public NodeEntry {
         Ranges.check("port", port, 0, 0xffff);
         creation.ifPresent(value -> Ranges.check("creation", value, 0, 0xffff_ffffL));
@@ -94,9 +88,9 @@ public record NodeEntry(
 
     /// Whether the owner of an entry is alive.
     public enum State {
-        /// It is.
+        /// The owner is alive.
         UP,
-        /// Its beats stopped. Lookups still return the entry, which is being verified.
+        /// The owner is dead. Lookups still return the entry, which is being verified.
         ORPHANED
     }
 
@@ -122,9 +116,6 @@ public record NodeEntry(
         /// Reported for nodes that nobody registered: versions 5 to 6, TCP.
         public static final Protocol UNREGISTERED = new Protocol(6, 5, 0);
 
-        /// Checks the ranges.
-        ///
-        /// @throws IllegalArgumentException naming the value and its range
         public Protocol {
             Ranges.check("highestVersion", highestVersion, 0, 0xffff);
             Ranges.check("lowestVersion", lowestVersion, 0, 0xffff);

@@ -14,7 +14,6 @@ import java.util.Optional;
 ///
 /// A text is a 16-bit length and UTF-8.
 ///
-/// @param node full name
 /// @param port 1..65535
 /// @param address where the node is reached, never empty
 /// @param host as it was given, if any
@@ -31,9 +30,6 @@ public record NodeMapping(
 
     private static final int OVERRIDE = 1;
 
-    /// Checks the port and the address.
-    ///
-    /// @throws IllegalArgumentException naming the value and what is allowed
     public NodeMapping {
         Ranges.check("port", port, 1, 0xffff);
         if (address.isEmpty()) {
@@ -58,8 +54,6 @@ public record NodeMapping(
     }
 
     /// {@return the key that all hosts share for a name} Older peers use it for `localhost` too.
-    ///
-    /// @param node full name
     public static Key key(FullName node) {
         return new Key(KIND, Bytes.utf8(node.toString()));
     }
@@ -85,9 +79,6 @@ public record NodeMapping(
     }
 
     /// {@return the mapping under a key, if it is one that this version can read}
-    ///
-    /// @param key its key
-    /// @param value its value
     public static Optional<NodeMapping> decode(Key key, Bytes value) {
         if (key.kind() != KIND) {
             return Optional.empty();

@@ -12,7 +12,6 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
     /// Parses a pattern.
     ///
     /// @param text a full name, a pattern with an `@`, or a host name: `h1` is `*@h1`
-    /// @return the pattern
     /// @throws IllegalArgumentException naming the text and what is valid
     public static NodePattern parse(String text) {
         FullName name = text.contains("@") ? FullName.parse(text) : new FullName("*", text);
@@ -20,8 +19,6 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
     }
 
     /// {@return the pattern with a node's full name as its text}
-    ///
-    /// @param node full name
     public static NodePattern of(FullName node) {
         return new NodePattern(Glob.parse(node.toString()));
     }
@@ -42,8 +39,6 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
     }
 
     /// {@return whether a node matches}
-    ///
-    /// @param node full name
     public boolean matches(FullName node) {
         return glob.matches(node);
     }
@@ -57,15 +52,12 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
 
     /// Whether all nodes that match another pattern match this one too.
     ///
-    /// @param other pattern
     /// @return false also if unknown
     public boolean covers(NodePattern other) {
         return glob.covers(other.glob);
     }
 
     /// {@return whether a node could match both patterns}
-    ///
-    /// @param other pattern
     public boolean overlaps(NodePattern other) {
         return intersect(name(), other.name()) && intersect(host(), other.host());
     }
@@ -78,8 +70,8 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
         return text.indexOf('*') < 0 && text.indexOf('?') < 0;
     }
 
-    /// Whether a text can match both. `row[j]` is the answer for the rest of the first from `i` and
-    /// that of the second from `j`.
+    /// Whether some text matches both patterns, by dynamic programming: `row[j]` is the answer for
+    /// the suffixes of `first` from `i` and of `second` from `j`.
     private static boolean intersect(String first, String second) {
         if (isPlain(first) && isPlain(second)) {
             return first.equals(second);

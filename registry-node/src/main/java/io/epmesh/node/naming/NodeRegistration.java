@@ -50,7 +50,6 @@ public record NodeRegistration(
     private static final int ADOPTED = 2;
     private static final int CREATION_VERIFIED = 4;
 
-    /// Checks the ranges.
     public NodeRegistration {
         Ranges.check("port", port, 0, 0xffff);
         Ranges.check("nodeType", nodeType, 0, 0xff);
@@ -101,10 +100,7 @@ public record NodeRegistration(
         return name.endsWith("@" + host) ? name.substring(0, name.indexOf('@')) : name;
     }
 
-    /// {@return a copy with what the node said about itself}
-    ///
-    /// @param verifiedHost its host part
-    /// @param verifiedCreation its creation
+    /// {@return a copy with the host part and creation that the node reported}
     public NodeRegistration verified(String verifiedHost, Optional<Long> verifiedCreation) {
         return new NodeRegistration(
                 name,
@@ -185,7 +181,6 @@ public record NodeRegistration(
         }
     }
 
-    /// {@return the value}
     public Bytes encode() {
         int flags =
                 (hostIs == HostIs.VERIFIED ? HOST_VERIFIED : 0)
@@ -207,9 +202,6 @@ public record NodeRegistration(
     }
 
     /// {@return the registration under a key, if it is one that this version can read}
-    ///
-    /// @param key its key
-    /// @param value its value
     public static Optional<NodeRegistration> decode(Key key, Bytes value) {
         if (key.kind() != KIND) {
             return Optional.empty();

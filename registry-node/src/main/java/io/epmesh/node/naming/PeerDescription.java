@@ -29,7 +29,6 @@ public record PeerDescription(
         int relayPort) {
     public static final Key KEY = Key.DESCRIPTION;
 
-    /// Checks that there is a host name and an address.
     public PeerDescription {
         hosts = List.copyOf(hosts);
         advertise = List.copyOf(advertise);

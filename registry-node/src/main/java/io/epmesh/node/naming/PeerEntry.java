@@ -31,9 +31,6 @@ public record PeerEntry(
         Optional<Duration> lastHeard,
         boolean self) {
 
-    /// Checks the id and the ranges.
-    ///
-    /// @throws IllegalArgumentException naming the value and what is allowed
     public PeerEntry {
         if (id.length() != 32 || !id.chars().allMatch(PeerEntry::isHexDigit)) {
             throw new IllegalArgumentException(
@@ -51,9 +48,9 @@ public record PeerEntry(
 
     /// Whether a peer is alive.
     public enum State {
-        /// Its beats arrive, directly or relayed.
+        /// It is alive, or only suspect.
         UP,
-        /// Its beats stopped. Crash, stop and partition look alike.
+        /// It was declared dead. Crash, stop and partition look alike.
         ORPHANED,
         /// It left or was forgotten.
         LEFT,

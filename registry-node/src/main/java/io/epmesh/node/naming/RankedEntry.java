@@ -39,7 +39,7 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
             return other instanceof Ref ref && owner.equals(ref.owner) && key.equals(ref.key);
         }
 
-        /// Written out, as in [PeerId].
+        /// Explicit for the same reason as in [PeerId].
         @Override
         public int hashCode() {
             return 31 * owner.hashCode() + key.hashCode();

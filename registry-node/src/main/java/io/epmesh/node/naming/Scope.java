@@ -1,6 +1,6 @@
 package io.epmesh.node.naming;
 
-/// Which names are meant.
+/// Selects the names of a listing.
 public enum Scope {
     /// All names.
     MESH,

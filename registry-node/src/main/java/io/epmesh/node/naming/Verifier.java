@@ -17,15 +17,11 @@ public final class Verifier {
     private Verifier() {}
 
     /// {@return the peer that verifies the nodes of `owner`}
-    ///
-    /// @param owner orphaned
     public static Optional<PeerId> of(PeerId owner, Snapshot snapshot) {
         return withWitnesses(owner, snapshot).stream().findFirst();
     }
 
     /// {@return the verifier, and then the peers that probe the nodes that it cannot reach}
-    ///
-    /// @param owner orphaned
     public static List<PeerId> withWitnesses(PeerId owner, Snapshot snapshot) {
         return snapshot.owners().values().stream()
                 .filter(view -> view.phase() == Phase.LIVING)
