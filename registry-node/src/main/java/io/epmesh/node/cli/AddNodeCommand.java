@@ -57,12 +57,12 @@ final class AddNodeCommand implements Command {
     }
 
     /// Says what limits the use of the mapping, if anything does.
-    private String remark(MeshClient client, FullName name) {
+    private String limitation(MeshClient client, FullName name) {
         try {
             Optional<NodeEntry> found = client.lookup(name.toString());
             if (found.isPresent() && found.get().source() == NodeEntry.Source.MAPPING) {
                 return new MappingReach(client.settings(), client.peers(), MappingReach::resolve)
-                        .remark(name, found.get().address())
+                        .limitation(name, found.get().address())
                         .map(sentence -> "\nnote: " + sentence)
                         .orElse("");
             }
@@ -83,7 +83,7 @@ final class AddNodeCommand implements Command {
     @Override
     public int run() throws IOException {
         FullName name = Arguments.node(node);
-        PeerLocation address = Arguments.endpoint(endpoint);
+        Endpoint address = Arguments.endpoint(endpoint);
         int port = address.port().orElseThrow();
         var _ =
                 Arguments.checked(() ->
@@ -91,7 +91,7 @@ final class AddNodeCommand implements Command {
         return peer.write(
                 client ->
                         "added %s at %s".formatted(name, endpoint)
-                                + remark(client, name)
+                                + limitation(client, name)
                                 + awaitHostsFile(client, name.host()),
                 client ->
                         override

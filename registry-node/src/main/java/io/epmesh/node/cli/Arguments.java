@@ -13,8 +13,8 @@ final class Arguments {
         return checked(() -> FullName.parse(text));
     }
 
-    static PeerLocation endpoint(String text) {
-        return PeerLocation.parsePort(text)
+    static Endpoint endpoint(String text) {
+        return Endpoint.parsePort(text)
                 .orElseThrow(() ->
                         new UsageException(
                                 "'%s' (expected: [HOST:]PORT, port 1..65535, IPv6 address in"

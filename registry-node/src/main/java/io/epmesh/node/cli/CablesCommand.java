@@ -25,7 +25,7 @@ final class CablesCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.ask(client -> {
+        return peer.query(client -> {
             CableList list = client.cables();
             switch (peer.format) {
                 case TABLE -> tables(list, peer.terminal().out());

@@ -20,7 +20,7 @@ final class ConfigShowCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.ask(client -> {
+        return peer.query(client -> {
             List<Setting> settings = client.settings();
             Table table = new Table("KEY", "VALUE", "ORIGIN");
             settings.forEach(s -> table.row(s.key(), s.value(), s.origin()));

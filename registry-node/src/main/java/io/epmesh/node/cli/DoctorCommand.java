@@ -5,9 +5,9 @@ import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.dns.DnsClient;
-import io.epmesh.node.doctor.Diagnosis;
-import io.epmesh.node.doctor.DiagnosisJson;
 import io.epmesh.node.doctor.Doctor;
+import io.epmesh.node.doctor.Finding;
+import io.epmesh.node.doctor.FindingJson;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.session.MeshClient;
@@ -39,15 +39,15 @@ final class DoctorCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        List<Diagnosis> findings = examine();
+        List<Finding> findings = findings();
         switch (peer.format) {
-            case JSON -> peer.json(out -> DiagnosisJson.write(out, findings));
+            case JSON -> peer.json(out -> FindingJson.write(out, findings));
             case TABLE -> findings.forEach(this::print);
         }
-        return findings.stream().allMatch(Diagnosis::isWell) ? ExitCode.OK : ExitCode.NO;
+        return findings.stream().allMatch(Finding::isOk) ? ExitCode.OK : ExitCode.NO;
     }
 
-    private List<Diagnosis> examine() {
+    private List<Finding> findings() {
         try {
             if (node == null) {
                 return host();
@@ -55,26 +55,27 @@ final class DoctorCommand implements Command {
             String name = node.replaceFirst("\\.$", "");
             return !name.contains("@") && DnsClient.isInMeshZone(name)
                     ? Doctor.discovery(name, peer.port())
-                    : node(Arguments.node(full(node)));
+                    : node(Arguments.node(fullName(node)));
         } catch (ConfigurationException e) {
             return Doctor.host(e);
         }
     }
 
-    private void print(Diagnosis finding) {
+    private void print(Finding finding) {
         peer.terminal()
                 .out()
                 .println(
                         Table.printable(
                                 "%-5s %s: %s"
-                                        .formatted(mark(finding), finding.step(), finding.text())));
+                                        .formatted(
+                                                label(finding), finding.step(), finding.text())));
         if (!finding.advice().isEmpty()) {
             peer.terminal().out().println("      -> " + Table.printable(finding.advice()));
         }
     }
 
     /// A short name belongs to this host, as in `lookup`.
-    private String full(String name) throws ConfigurationException {
+    private String fullName(String name) throws ConfigurationException {
         if (name.contains("@")) {
             return name;
         }
@@ -90,30 +91,30 @@ final class DoctorCommand implements Command {
         return name + "@" + HostFacts.read(peer.terminal().environment()).names().getFirst();
     }
 
-    private static String mark(Diagnosis finding) {
-        if (!finding.isWell()) {
+    private static String label(Finding finding) {
+        if (!finding.isOk()) {
             return "WRONG";
         }
         return finding.advice().isEmpty() ? "ok" : "note";
     }
 
-    private List<Diagnosis> node(FullName name) throws ConfigurationException {
+    private List<Finding> node(FullName name) throws ConfigurationException {
         return Doctor.node(name, peer.port());
     }
 
-    private List<Diagnosis> host() throws ConfigurationException {
+    private List<Finding> host() throws ConfigurationException {
         Sources own = peer.sources();
-        Optional<Sources> told = peer.sourcesOfPeer();
+        Optional<Sources> ofPeer = peer.sourcesOfPeer();
         HostFacts facts = HostFacts.read(peer.terminal().environment());
-        if (told.isEmpty()) {
+        if (ofPeer.isEmpty()) {
             Configuration next = Configuration.of(own, facts);
             return Doctor.host(next, next.settings());
         }
-        Configuration running = Configuration.of(told.get(), facts);
+        Configuration running = Configuration.of(ofPeer.get(), facts);
         try {
             return Doctor.host(running, Configuration.of(own, facts).settings());
         } catch (ConfigurationException e) {
-            List<Diagnosis> findings = new ArrayList<>(Doctor.host(e));
+            List<Finding> findings = new ArrayList<>(Doctor.host(e));
             findings.addAll(Doctor.host(running, List.of()));
             return findings;
         }

@@ -60,7 +60,7 @@ final class EnvCommand implements Command {
         }
         Inetrc inetrc = new Inetrc(dns.get(), configuration.dataDir());
         Map<String, String> variables = new LinkedHashMap<>();
-        variables.put(INETRC, file(inetrc.after(ownSettings()), configuration).toString());
+        variables.put(INETRC, file(inetrc.after(applicationSettings()), configuration).toString());
         checkAccess(configuration.dataDir());
         int port = peer.port();
         if (port != Configuration.EPMD_PORT) {
@@ -90,7 +90,7 @@ final class EnvCommand implements Command {
     }
 
     /// The settings that the application has anyway; usually none.
-    private String ownSettings() throws ConfigurationException {
+    private String applicationSettings() throws ConfigurationException {
         String named =
                 extended != null ? extended.toString() : environment().getOrDefault(INETRC, "");
         if (named.isEmpty()) {
@@ -127,7 +127,7 @@ final class EnvCommand implements Command {
         try {
             if (extended != null) {
                 path = extended;
-            } else if (isOfOlderPeer(path, text)) {
+            } else if (isWrittenByOlderPeer(path, text)) {
                 return path;
             } else if (!new ResolverFile(path).has(text)) {
                 path =
@@ -148,7 +148,7 @@ final class EnvCommand implements Command {
 
     /// An older peer keeps no hosts file, so only its own settings give nodes its host names. It
     /// has the same file after an upgrade.
-    private static boolean isOfOlderPeer(Path inetrc, String wanted) {
+    private static boolean isWrittenByOlderPeer(Path inetrc, String wanted) {
         return Inetrc.ownPart(wanted).isEmpty()
                 && Files.isReadable(inetrc)
                 && Files.notExists(inetrc.resolveSibling(Inetrc.HOSTS_FILE_NAME));

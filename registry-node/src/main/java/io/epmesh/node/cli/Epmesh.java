@@ -84,14 +84,14 @@ public final class Epmesh {
         boolean isGroup = commands.keySet().stream().anyMatch(it -> it.startsWith(first + " "));
         String group = isGroup ? first + " " : "";
         List<String> rest = isGroup ? words.subList(1, words.size()) : words;
-        if (isAsked(HELP, rest)) {
+        if (containsAny(HELP, rest)) {
             terminal.out().print(help(group));
             return ExitCode.OK;
         }
-        if (isAsked(VERSION, rest)) {
+        if (containsAny(VERSION, rest)) {
             return version();
         }
-        return usage(
+        return usageError(
                 rest.isEmpty()
                         ? "missing command"
                         : "unknown command '%s%s'".formatted(group, rest.getFirst()),
@@ -121,22 +121,22 @@ public final class Epmesh {
     private int run(Call call) throws Exception {
         String program = PROGRAM + " " + call.name();
         Usage usage = call.command().usage();
-        if (isAsked(HELP, call.words())) {
+        if (containsAny(HELP, call.words())) {
             terminal.out().print(usage.help(program));
             return ExitCode.OK;
         }
-        if (isAsked(VERSION, call.words())) {
+        if (containsAny(VERSION, call.words())) {
             return version();
         }
         try {
             usage.read(call.words());
             return call.command().run();
         } catch (UsageException e) {
-            return usage(String.valueOf(e.getMessage()), program);
+            return usageError(String.valueOf(e.getMessage()), program);
         }
     }
 
-    private static boolean isAsked(List<String> spellings, List<String> words) {
+    private static boolean containsAny(List<String> spellings, List<String> words) {
         return spellings.stream().anyMatch(words::contains);
     }
 
@@ -158,7 +158,8 @@ public final class Epmesh {
                     topic.commands().keySet().stream().filter(it -> it.startsWith(prefix)).toList();
             if (!names.isEmpty()) {
                 text.paragraph(topic.title() + ":");
-                names.forEach(name -> text.row(name, requireNonNull(usages.get(name)).meaning()));
+                names.forEach(
+                        name -> text.row(name, requireNonNull(usages.get(name)).description()));
                 if (!topic.note().isEmpty()) {
                     text.paragraph(topic.note());
                 }
@@ -221,7 +222,7 @@ public final class Epmesh {
     }
 
     /// Prints one sentence instead of the whole usage text.
-    private int usage(String sentence, String program) {
+    private int usageError(String sentence, String program) {
         terminal.error("%s; see '%s --help'".formatted(sentence, program));
         return ExitCode.USAGE;
     }

@@ -26,7 +26,7 @@ final class EventsCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.ask(client -> {
+        return peer.query(client -> {
             if (follow) {
                 client.events(this::print);
             } else {

@@ -13,7 +13,7 @@ final class HelpText {
                     + " --relay all' turns it on.";
 
     private static final int WIDTH = 80;
-    private static final int MOST_LEFT = 30;
+    private static final int MAX_LEFT_WIDTH = 30;
     private static final String MARGIN = "  ";
 
     private final List<Part> parts = new ArrayList<>();
@@ -47,7 +47,7 @@ final class HelpText {
 
     @Override
     public String toString() {
-        String indent = " ".repeat(Math.min(widest, MOST_LEFT) + 2 * MARGIN.length());
+        String indent = " ".repeat(Math.min(widest, MAX_LEFT_WIDTH) + 2 * MARGIN.length());
         StringBuilder text = new StringBuilder();
         for (Part part : parts) {
             text.append(

@@ -1,7 +1,7 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.node.cli.MappingFile.Detail;
-import io.epmesh.node.cli.MappingFile.Remark;
+import io.epmesh.node.cli.MappingFile.Diagnostic;
 import io.epmesh.node.cli.MappingFile.Row;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.MappingEntry;
@@ -29,27 +29,27 @@ final class ImportPlan {
         SKIPPED
     }
 
-    private final List<String> hostsHere = new ArrayList<>();
+    private final List<String> localHostNames = new ArrayList<>();
     private final Map<String, String> peerAddresses = new HashMap<>();
     private final Map<String, List<String>> resolved = new HashMap<>();
     private final Map<FullName, MappingEntry> existing = new HashMap<>();
     private final Map<FullName, Row> seen = new HashMap<>();
     private final Map<Action, List<Row>> rows = new EnumMap<>(Action.class);
-    private final List<Remark> mistakes = new ArrayList<>();
+    private final List<Diagnostic> errors = new ArrayList<>();
 
     ImportPlan(List<Row> file, List<PeerEntry> peers, List<MappingEntry> mappings) {
         for (PeerEntry peer : peers) {
             if (peer.self()) {
-                hostsHere.addAll(peer.hosts());
+                localHostNames.addAll(peer.hosts());
             }
             if (peer.state() == PeerEntry.State.UP) {
                 peer.hosts().forEach(it -> peerAddresses.put(it, peer.advertise().getFirst()));
             }
         }
         mappings.stream()
-                .filter(it -> countsHere(it.node(), it.writer()))
+                .filter(it -> appliesHere(it.node(), it.writer()))
                 .forEach(it -> existing.put(it.node(), it));
-        file.forEach(this::take);
+        file.forEach(this::addRow);
     }
 
     /// The rows with this action. Those to be written have an address.
@@ -57,17 +57,17 @@ final class ImportPlan {
         return rows.computeIfAbsent(action, _ -> new ArrayList<>());
     }
 
-    List<Remark> mistakes() {
-        return mistakes;
+    List<Diagnostic> errors() {
+        return errors;
     }
 
-    private boolean countsHere(FullName node, Optional<String> writer) {
-        return !node.isOfSpeaker() || writer.map(hostsHere::contains).orElse(true);
+    private boolean appliesHere(FullName node, Optional<String> writer) {
+        return !node.isOfSpeaker() || writer.map(localHostNames::contains).orElse(true);
     }
 
-    private void take(Row row) {
+    private void addRow(Row row) {
         FullName node = row.request().node();
-        if (!countsHere(node, row.writer())) {
+        if (!appliesHere(node, row.writer())) {
             rows(Action.SKIPPED).add(row);
             return;
         }
@@ -77,8 +77,8 @@ final class ImportPlan {
         } else if (!first.request().equals(row.request())) {
             String text =
                     "%s differs from line %s (expected: one mapping for a node)"
-                            .formatted(node, first.place());
-            mistakes.add(new Remark(row.place(), text));
+                            .formatted(node, first.position());
+            errors.add(new Diagnostic(row.position(), text));
         }
     }
 
@@ -97,14 +97,14 @@ final class ImportPlan {
             String text =
                     "host '%s' does not resolve here (expected: a known host, or ADDRESS:PORT)"
                             .formatted(host);
-            mistakes.add(new Remark(row.place(), text));
-        } else if (old != null && addresses.contains(old.address()) && agree(old, row)) {
+            errors.add(new Diagnostic(row.position(), text));
+        } else if (old != null && addresses.contains(old.address()) && isUnchanged(old, row)) {
             rows(Action.UNCHANGED).add(row);
         } else {
             rows(old == null ? Action.ADDED : Action.REPLACED)
                     .add(
                             new Row(
-                                    row.place(),
+                                    row.position(),
                                     request.at(addresses.getFirst()),
                                     row.writer(),
                                     row.detail()));
@@ -112,7 +112,7 @@ final class ImportPlan {
     }
 
     /// A mapping in conflict is written again, which settles it.
-    private static boolean agree(MappingEntry old, Row row) {
+    private static boolean isUnchanged(MappingEntry old, Row row) {
         MappingRequest request = row.request();
         return old.port() == request.port()
                 && old.conflicts().isEmpty()

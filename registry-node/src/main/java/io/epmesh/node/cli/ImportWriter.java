@@ -56,11 +56,12 @@ final class ImportWriter {
                     case WriteOutcome.Refused(String reason) ->
                             stop(
                                     ExitCode.NO,
-                                    "line %s: refused: %s".formatted(row.place(), reason));
+                                    "line %s: refused: %s".formatted(row.position(), reason));
                     case WriteOutcome.Unknown(String reason) ->
                             stop(
                                     ExitCode.NO_PEER,
-                                    "line %s: outcome unknown: %s".formatted(row.place(), reason));
+                                    "line %s: outcome unknown: %s"
+                                            .formatted(row.position(), reason));
                 }
             }
         } catch (ConfigurationException e) {

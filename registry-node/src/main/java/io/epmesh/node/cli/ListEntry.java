@@ -24,19 +24,23 @@ final class ListEntry {
     /// @throws IllegalArgumentException or [UsageException], naming the value and what is allowed
     static MappingRequest of(Map<Column, String> fields) {
         FullName node = node(fields.getOrDefault(Column.NODE, ""));
-        List<PeerLocation> places = new ArrayList<>();
+        List<Endpoint> endpoints = new ArrayList<>();
         Optional<String> port = Optional.ofNullable(fields.get(Column.PORT));
-        port.map(Arguments::endpoint).ifPresent(places::add);
+        port.map(Arguments::endpoint).ifPresent(endpoints::add);
         for (Column column : List.of(Column.HOST, Column.ADDRESS)) {
-            Optional.ofNullable(fields.get(column)).map(ListEntry::place).ifPresent(places::add);
+            Optional.ofNullable(fields.get(column))
+                    .map(ListEntry::endpoint)
+                    .ifPresent(endpoints::add);
         }
-        List<Integer> ports = places.stream().flatMap(it -> it.port().stream()).distinct().toList();
+        List<Integer> ports =
+                endpoints.stream().flatMap(it -> it.port().stream()).distinct().toList();
         if (ports.size() != 1) {
             throw new IllegalArgumentException(
                     "%s has %s (expected: one, as HOST:PORT or in a column port; IPv6 in brackets)"
                             .formatted(node, ports.isEmpty() ? "no port" : "the ports " + ports));
         }
-        List<String> hosts = places.stream().flatMap(it -> it.host().stream()).distinct().toList();
+        List<String> hosts =
+                endpoints.stream().flatMap(it -> it.host().stream()).distinct().toList();
         Optional<String> address =
                 hosts.size() < 2 ? Optional.empty() : Optional.of(address(hosts));
         return new MappingRequest(
@@ -58,11 +62,11 @@ final class ListEntry {
         return node;
     }
 
-    private static PeerLocation place(String text) {
+    private static Endpoint endpoint(String text) {
         if (BARE_IPV6.matcher(text).matches()) {
-            return new PeerLocation(Optional.of(text), Optional.empty());
+            return new Endpoint(Optional.of(text), Optional.empty());
         }
-        return PeerLocation.parseHost(text)
+        return Endpoint.parseHost(text)
                 .orElseThrow(() ->
                         new IllegalArgumentException(
                                 "host: '%.80s' (expected: HOST[:PORT], port 1..65535)"

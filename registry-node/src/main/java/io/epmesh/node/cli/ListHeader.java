@@ -58,7 +58,7 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
     }
 
     /// Why no row can be read with it.
-    Optional<String> flaw() {
+    Optional<String> error() {
         return columns.stream()
                 .filter(it -> !it.isIgnored() && count(it) > 1)
                 .findFirst()

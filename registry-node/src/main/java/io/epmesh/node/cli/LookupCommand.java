@@ -25,7 +25,7 @@ final class LookupCommand implements Command {
     public int run() throws IOException {
         // A short name is checked as if it had a host part.
         var _ = Arguments.node(node.contains("@") ? node : node + "@host");
-        return peer.ask(client -> {
+        return peer.query(client -> {
             Optional<NodeEntry> found = client.lookup(node);
             if (found.isEmpty()) {
                 peer.terminal().error("node %s not found".formatted(node));

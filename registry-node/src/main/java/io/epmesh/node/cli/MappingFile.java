@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 
 /// The mappings in a file, its mistakes, and the rows that are not mappings. The file is the JSON
 /// of `mappings --format json`, or a [MappingList].
-record MappingFile(List<Row> rows, List<Remark> mistakes, List<Remark> skipped) {
+record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> skipped) {
     /// A list may start with a bracket too, as in `[brokers]`.
     private static final Pattern JSON = Pattern.compile("\\s*+(\\{|\\[(?!\\s*+\\p{L}))");
 
@@ -30,9 +30,9 @@ record MappingFile(List<Row> rows, List<Remark> mistakes, List<Remark> skipped) 
             Set.of("node", "host", "given", "address", "port", "override", "writer");
     private static final Set<String> IGNORED = Set.of("name", "when", "conflicts");
 
-    /// @param place where it is in the file
+    /// @param position where it is in the file
     /// @param writer the host on which an exported mapping was added
-    record Row(String place, MappingRequest request, Optional<String> writer, Detail detail) {}
+    record Row(String position, MappingRequest request, Optional<String> writer, Detail detail) {}
 
     /// How much a row says about its mapping.
     enum Detail {
@@ -41,8 +41,8 @@ record MappingFile(List<Row> rows, List<Remark> mistakes, List<Remark> skipped) 
         ENDPOINT
     }
 
-    /// @param place `LINE`, or `LINE:COLUMN` in JSON, which may be one long line
-    record Remark(String place, String text) {}
+    /// @param position `LINE`, or `LINE:COLUMN` in JSON, which may be one long line
+    record Diagnostic(String position, String text) {}
 
     static MappingFile parse(String text) throws IOException {
         MappingFile file = new MappingFile(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -55,11 +55,11 @@ record MappingFile(List<Row> rows, List<Remark> mistakes, List<Remark> skipped) 
     }
 
     /// Reads one row, and records its mistake if it has one.
-    void attempt(String place, Runnable reading) {
+    void attempt(String position, Runnable reading) {
         try {
             reading.run();
         } catch (IllegalArgumentException | UsageException e) {
-            mistakes.add(new Remark(place, String.valueOf(e.getMessage())));
+            errors.add(new Diagnostic(position, String.valueOf(e.getMessage())));
         }
     }
 
@@ -82,9 +82,9 @@ record MappingFile(List<Row> rows, List<Remark> mistakes, List<Remark> skipped) 
         } catch (JsonProcessingException e) {
             // The parser's remarks in brackets are about itself.
             String reason = e.getOriginalMessage().replaceFirst("(?s) \\(.*", "");
-            mistakes.add(
-                    new Remark(
-                            place(
+            errors.add(
+                    new Diagnostic(
+                            position(
                                     Objects.requireNonNullElse(
                                             e.getLocation(), json.currentLocation())),
                             reason + " (expected: JSON as from 'epmesh mappings --format json')"));
@@ -93,7 +93,7 @@ record MappingFile(List<Row> rows, List<Remark> mistakes, List<Remark> skipped) 
 
     private void readObject(JsonParser json) throws IOException {
         expect(json, json.hasToken(JsonToken.START_OBJECT));
-        String start = place(json.currentTokenLocation());
+        String start = position(json.currentTokenLocation());
         Map<String, String> fields = new HashMap<>();
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
@@ -105,7 +105,7 @@ record MappingFile(List<Row> rows, List<Remark> mistakes, List<Remark> skipped) 
         attempt(start, () -> rows.add(ofFields(start, fields)));
     }
 
-    private static Row ofFields(String place, Map<String, String> fields) {
+    private static Row ofFields(String position, Map<String, String> fields) {
         for (String name : fields.keySet()) {
             if (!USED.contains(name)) {
                 throw new IllegalArgumentException(
@@ -125,7 +125,7 @@ record MappingFile(List<Row> rows, List<Remark> mistakes, List<Remark> skipped) 
                         "true|false",
                         "true or false");
         return new Row(
-                place,
+                position,
                 new MappingRequest(
                         node,
                         Optional.ofNullable(host),
@@ -150,7 +150,7 @@ record MappingFile(List<Row> rows, List<Remark> mistakes, List<Remark> skipped) 
         }
     }
 
-    private static String place(JsonLocation location) {
+    private static String position(JsonLocation location) {
         return location.getLineNr() + ":" + location.getColumnNr();
     }
 }

@@ -1,7 +1,7 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.node.cli.MappingFile.Detail;
-import io.epmesh.node.cli.MappingFile.Remark;
+import io.epmesh.node.cli.MappingFile.Diagnostic;
 import io.epmesh.node.cli.MappingFile.Row;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -51,20 +51,20 @@ final class MappingList {
                 String text =
                         "too long (expected: at most %d characters, one mapping a line)"
                                 .formatted(MAX_LINE_LENGTH);
-                file.mistakes().add(new Remark(Integer.toString(i + 1), text));
+                file.errors().add(new Diagnostic(Integer.toString(i + 1), text));
                 return;
             }
         }
         next = afterTitles();
         while (next < lines.size()) {
             String line = lines.get(next++);
-            String place = Integer.toString(next);
+            String position = Integer.toString(next);
             Optional<ListHeader> found = ListHeader.of(line, next);
             if (found.isPresent()) {
                 header = found.get();
-                header.flaw().ifPresent(it -> file.mistakes().add(new Remark(place, it)));
+                header.error().ifPresent(it -> file.errors().add(new Diagnostic(position, it)));
             } else if (!LAYOUT.matcher(line).matches()) {
-                file.attempt(place, () -> fields(line).ifPresent(it -> add(place, it)));
+                file.attempt(position, () -> fields(line).ifPresent(it -> add(position, it)));
             }
         }
     }
@@ -125,7 +125,7 @@ final class MappingList {
             return Optional.empty();
         }
         String text = String.join(" ", words);
-        if (!text.contains("@") && file.rows().isEmpty() && file.mistakes().isEmpty()) {
+        if (!text.contains("@") && file.rows().isEmpty() && file.errors().isEmpty()) {
             throw new IllegalArgumentException(
                     "'%.80s' (expected: %s, or a header with node and port, host or address)"
                             .formatted(text, FORM));
@@ -148,17 +148,18 @@ final class MappingList {
     }
 
     /// A mapping would outlive a registered node, and keep its port after a restart.
-    private void add(String place, Map<Column, String> fields) {
+    private void add(String position, Map<Column, String> fields) {
         String source = fields.getOrDefault(Column.SOURCE, "");
         if (NOT_MAPPINGS.contains(source)) {
             String text =
                     "skipped %s, which is %s and not a mapping: clear its source to import it"
                             .formatted(fields.getOrDefault(Column.NODE, "a node"), source);
-            file.skipped().add(new Remark(place, text));
+            file.skipped().add(new Diagnostic(position, text));
         } else {
-            boolean ofDashboard = source.equals("mapping") && !fields.containsKey(Column.OVERRIDE);
-            Detail detail = ofDashboard ? Detail.ENDPOINT : Detail.FULL;
-            file.rows().add(new Row(place, ListEntry.of(fields), Optional.empty(), detail));
+            boolean isFromDashboard =
+                    source.equals("mapping") && !fields.containsKey(Column.OVERRIDE);
+            Detail detail = isFromDashboard ? Detail.ENDPOINT : Detail.FULL;
+            file.rows().add(new Row(position, ListEntry.of(fields), Optional.empty(), detail));
         }
     }
 }

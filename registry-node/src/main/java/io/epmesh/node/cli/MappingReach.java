@@ -17,15 +17,17 @@ import java.util.function.Function;
 ///
 /// @param settings of this host's peer
 /// @param peers of the mesh
-/// @param system resolves a host part to an address literal, without the mesh
+/// @param systemResolver resolves a host part to an address literal, without the mesh
 record MappingReach(
-        List<Setting> settings, List<PeerEntry> peers, Function<String, Optional<String>> system) {
+        List<Setting> settings,
+        List<PeerEntry> peers,
+        Function<String, Optional<String>> systemResolver) {
     private static final String MODULE = "only nodes with -epmd_module epmesh_epmd can use it";
 
     /// One sentence; empty if all nodes can use it.
     ///
     /// @param address literal to which the mapping leads
-    Optional<String> remark(FullName node, String address) {
+    Optional<String> limitation(FullName node, String address) {
         String host = node.host();
         if (List.of(setting("mesh-host").split("[,\\s]+")).contains(host)) {
             return Optional.empty();
@@ -43,14 +45,15 @@ record MappingReach(
                 .isPresent()) {
             return Optional.empty();
         }
-        Optional<String> asked =
+        Optional<String> epmdAddress =
                 peer.flatMap(it -> it.advertise().stream().findFirst())
-                        .or(() -> system.apply(host));
-        if (asked.isPresent()) {
+                        .or(() -> systemResolver.apply(host));
+        if (epmdAddress.isPresent()) {
             return Optional.of(
-                    asked.get().equals(address)
+                    epmdAddress.get().equals(address)
                             ? "%s, unless an epmd at %s knows the node".formatted(MODULE, address)
-                            : "%s: for all others %s is %s".formatted(MODULE, host, asked.get()));
+                            : "%s: for all others %s is %s"
+                                    .formatted(MODULE, host, epmdAddress.get()));
         }
         return Optional.of(
                 setting("dns").equals("off")

@@ -22,7 +22,7 @@ final class MappingsCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.ask(client -> {
+        return peer.query(client -> {
             client.extendDeadline();
             List<MappingEntry> mappings = client.mappings();
             Table table =

@@ -2,7 +2,7 @@ package io.epmesh.node.cli;
 
 import io.epmesh.gossip.text.TextFile;
 import io.epmesh.node.cli.ImportPlan.Action;
-import io.epmesh.node.cli.MappingFile.Remark;
+import io.epmesh.node.cli.MappingFile.Diagnostic;
 import io.epmesh.node.cli.MappingFile.Row;
 import io.epmesh.node.http.MeshJson;
 import io.epmesh.node.naming.MappingRequest;
@@ -49,15 +49,13 @@ final class MappingsImportCommand implements Command {
     @Override
     public int run() throws IOException {
         MappingFile parsed = MappingFile.parse(read());
-        if (!parsed.mistakes().isEmpty()) {
-            return reject(parsed.mistakes());
+        if (!parsed.errors().isEmpty()) {
+            return reject(parsed.errors());
         }
-        return peer.ask(client -> {
+        return peer.query(client -> {
             client.extendDeadline();
             ImportPlan plan = new ImportPlan(parsed.rows(), client.peers(), client.mappings());
-            return plan.mistakes().isEmpty()
-                    ? carryOut(plan, parsed.skipped())
-                    : reject(plan.mistakes());
+            return plan.errors().isEmpty() ? apply(plan, parsed.skipped()) : reject(plan.errors());
         });
     }
 
@@ -77,21 +75,21 @@ final class MappingsImportCommand implements Command {
         }
     }
 
-    private int reject(List<Remark> mistakes) {
-        mistakes.forEach(it -> complain(it.place(), it.text()));
+    private int reject(List<Diagnostic> errors) {
+        errors.forEach(it -> report(it.position(), it.text()));
         peer.terminal().error("nothing was imported");
         return ExitCode.USAGE;
     }
 
-    private void complain(String place, String text) {
-        peer.terminal().error("%s:%s: %s".formatted(file, place, text));
+    private void report(String position, String text) {
+        peer.terminal().error("%s:%s: %s".formatted(file, position, text));
     }
 
-    private int carryOut(ImportPlan plan, List<Remark> notMappings) throws IOException {
-        notMappings.forEach(it -> complain(it.place(), it.text()));
+    private int apply(ImportPlan plan, List<Diagnostic> notMappings) throws IOException {
+        notMappings.forEach(it -> report(it.position(), it.text()));
         for (Row row : plan.rows(Action.SKIPPED)) {
-            complain(
-                    row.place(),
+            report(
+                    row.position(),
                     "skipped %s, which belongs to %s: import the file there too"
                             .formatted(row.request().node(), row.writer().orElseThrow()));
         }
@@ -109,14 +107,14 @@ final class MappingsImportCommand implements Command {
                 return failure.get().exitCode();
             }
         } else if (peer.format == Format.TABLE) {
-            plan.rows(Action.ADDED).forEach(row -> announce("add", row.request()));
-            plan.rows(Action.REPLACED).forEach(row -> announce("replace", row.request()));
+            plan.rows(Action.ADDED).forEach(row -> printDryRun("add", row.request()));
+            plan.rows(Action.REPLACED).forEach(row -> printDryRun("replace", row.request()));
         }
         summarize(plan, notMappings.size());
         return ExitCode.OK;
     }
 
-    private void announce(String verb, MappingRequest request) {
+    private void printDryRun(String verb, MappingRequest request) {
         String endpoint = NodeTable.endpoint(request.address().orElseThrow(), request.port());
         peer.terminal()
                 .out()

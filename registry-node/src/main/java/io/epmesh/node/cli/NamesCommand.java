@@ -35,7 +35,7 @@ final class NamesCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.ask(client -> {
+        return peer.query(client -> {
             List<NodeEntry> names = client.names(scope, Optional.ofNullable(match));
             peer.print(NodeTable.of(names), out -> MeshJson.names(out, names));
             return ExitCode.OK;

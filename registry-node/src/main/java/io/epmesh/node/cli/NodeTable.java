@@ -19,7 +19,7 @@ final class NodeTable {
                     endpoint(node.address(), node.port()),
                     lower(node.type()),
                     lower(node.source()),
-                    isWatched(node) ? lower(node.state()) : "",
+                    hasState(node) ? lower(node.state()) : "",
                     node.source() == NodeEntry.Source.STATIC
                             ? ""
                             : node.since().truncatedTo(ChronoUnit.SECONDS).toString(),
@@ -35,7 +35,7 @@ final class NodeTable {
     }
 
     /// No peer checks whether a node that is only mapped is up.
-    private static boolean isWatched(NodeEntry node) {
+    private static boolean hasState(NodeEntry node) {
         return switch (node.source()) {
             case LIVE, ADOPTED -> true;
             case MAPPING, STATIC -> false;

@@ -42,8 +42,8 @@ final class PeerOptions {
     }
 
     /// The usage of a command that asks a peer. The command adds its own options.
-    Usage usage(String meaning) {
-        return new Usage(meaning)
+    Usage usage(String description) {
+        return new Usage(description)
                 .option(
                         "--format",
                         "FORMAT",
@@ -71,13 +71,13 @@ final class PeerOptions {
     }
 
     /// Talks to the peer, or says in one sentence why it cannot.
-    int ask(Conversation conversation) throws IOException {
-        return converse(this::connect, conversation);
+    int query(SessionAction action) throws IOException {
+        return withSession(this::connect, action);
     }
 
-    private int converse(Opening opening, Conversation conversation) throws IOException {
-        try (MeshClient client = opening.open()) {
-            return conversation.hold(client);
+    private int withSession(Connector connector, SessionAction action) throws IOException {
+        try (MeshClient client = connector.open()) {
+            return action.run(client);
         } catch (ConfigurationException e) {
             terminal.error(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
@@ -104,7 +104,7 @@ final class PeerOptions {
     /// @param done what to print on success
     int write(Function<MeshClient, String> done, Function<MeshClient, WriteOutcome> write)
             throws IOException {
-        return converse(
+        return withSession(
                 this::connectToWrite,
                 client ->
                         switch (write.apply(client)) {
@@ -119,13 +119,13 @@ final class PeerOptions {
 
     /// Asks the peer to cut or fix, and prints the outcome.
     int order(String done, Function<MeshClient, CutResult> order) throws IOException {
-        return converse(
+        return withSession(
                 this::connectToWrite,
                 client -> {
                     CutResult result = order.apply(client);
                     return switch (result.outcome()) {
                         case WriteOutcome.Done _ -> {
-                            ordered(done, result.remarks());
+                            printOrderResult(done, result.remarks());
                             yield result.remarks().isEmpty() ? ExitCode.OK : ExitCode.NO;
                         }
                         case WriteOutcome.Refused(String reason) -> refused(reason);
@@ -134,7 +134,7 @@ final class PeerOptions {
                 });
     }
 
-    private void ordered(String done, List<Remark> remarks) throws IOException {
+    private void printOrderResult(String done, List<Remark> remarks) throws IOException {
         switch (format) {
             case JSON -> json(out -> CableJson.done(out, remarks));
             case TABLE -> {
@@ -170,11 +170,11 @@ final class PeerOptions {
                         .filter(it -> it.kind() == Remark.Kind.NO_CABLE)
                         .filter(it -> !targets.contains(it.one()) && !targets.contains(it.other()))
                         .limit(1)
-                        .map(PeerOptions::reconnect),
-                unknown.stream().limit(1).map(PeerOptions::attribute));
+                        .map(PeerOptions::reconnectAdvice),
+                unknown.stream().limit(1).map(PeerOptions::attributionAdvice));
     }
 
-    private static String attribute(Remark remark) {
+    private static String attributionAdvice(Remark remark) {
         return "Name %s as a side to include such connections."
                         .formatted(Table.printable(remark.one()))
                 + " A peer can tell nodes with TLS apart if each has its own user or systemd unit.";
@@ -182,7 +182,7 @@ final class PeerOptions {
 
     /// No command does this. Only the nodes can end their connection without harming others, and
     /// Mnesia treats any end as a partition, so the operator must decide.
-    private static String reconnect(Remark remark) {
+    private static String reconnectAdvice(Remark remark) {
         String one = Table.printable(remark.one());
         String other = Table.printable(remark.other());
         boolean isPair = !(one + other).matches(".*[*?].*");
@@ -253,21 +253,22 @@ final class PeerOptions {
 
     /// The EPMD port of this host's peer.
     int port() throws ConfigurationException {
-        return PeerLocation.ofPeer(sources(), Map.of()).port().orElseThrow();
+        return Endpoint.ofPeer(sources(), Map.of()).port().orElseThrow();
     }
 
     /// The configuration of this host's peer; empty if none is running.
     Optional<Sources> sourcesOfPeer() throws ConfigurationException {
-        Map<ConfigurationKey, String> told = new EnumMap<>(ConfigurationKey.class);
-        told.put(ConfigurationKey.DNS, "off"); // older peers have no such key
+        Map<ConfigurationKey, String> values = new EnumMap<>(ConfigurationKey.class);
+        values.put(ConfigurationKey.DNS, "off"); // older peers have no such key
         try (MeshClient client = MeshClient.connect(loopback(), port(), MeshClient.TIMEOUT)) {
             for (Setting setting : client.settings()) {
-                ConfigurationKey.of(setting.key()).ifPresent(key -> told.put(key, setting.value()));
+                ConfigurationKey.of(setting.key())
+                        .ifPresent(key -> values.put(key, setting.value()));
             }
         } catch (MeshClientException noPeer) {
             return Optional.empty();
         }
-        return Optional.of(Sources.read(told, Optional.empty(), Map.of()));
+        return Optional.of(Sources.read(values, Optional.empty(), Map.of()));
     }
 
     private static String token(Sources sources) throws ConfigurationException {
@@ -283,7 +284,7 @@ final class PeerOptions {
 
     private MeshClient connect(Sources sources, Duration timeout, String token)
             throws ConfigurationException, MeshClientException {
-        PeerLocation address = PeerLocation.ofPeer(sources, terminal.environment());
+        Endpoint address = Endpoint.ofPeer(sources, terminal.environment());
         return MeshClient.connect(
                 address.host().orElseGet(PeerOptions::loopback),
                 address.port().orElseThrow(),
@@ -303,14 +304,14 @@ final class PeerOptions {
         }
     }
 
-    private interface Opening {
+    private interface Connector {
         MeshClient open() throws ConfigurationException, MeshClientException;
     }
 
     /// Asks the peer, and writes the answer.
-    interface Conversation {
+    interface SessionAction {
         /// Returns the exit code.
-        int hold(MeshClient client) throws MeshClientException, IOException;
+        int run(MeshClient client) throws MeshClientException, IOException;
     }
 
     interface Json {

@@ -23,7 +23,7 @@ final class PeersCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.ask(client -> {
+        return peer.query(client -> {
             List<PeerEntry> peers = client.peers();
             Table table =
                     new Table(

@@ -13,7 +13,7 @@ final class SideOptions {
     private List<String> left = List.of();
     private List<String> right = List.of();
     private boolean oneWay;
-    private String lasts = CutRequest.USUAL;
+    private String duration = CutRequest.USUAL;
 
     Usage addTo(Usage usage) {
         return usage.operand(
@@ -29,7 +29,7 @@ final class SideOptions {
                         "--for",
                         "TIME",
                         "how long: 90s, 10m (default), 2h, 1d, or ever",
-                        text -> lasts = text);
+                        text -> duration = text);
     }
 
     static List<String> side(String text) {
@@ -43,7 +43,7 @@ final class SideOptions {
                         CutSides.parse(left, right),
                         effect.get(),
                         oneWay,
-                        CutRequest.lasts(lasts)));
+                        CutRequest.lasts(duration)));
     }
 
     /// The request as text for people.
@@ -54,6 +54,6 @@ final class SideOptions {
                 .formatted(
                         pairs,
                         pairs == 1 ? "pair" : "pairs",
-                        time.isPresent() ? " for " + lasts : " until fixed");
+                        time.isPresent() ? " for " + duration : " until fixed");
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a peer. Its options are the keys of the configuration.
 final class StartCommand implements Command {
-    private final String meaning;
+    private final String description;
     private final List<String> examples;
     private final Terminal terminal;
     private final Starter starter;
@@ -29,8 +29,8 @@ final class StartCommand implements Command {
     private boolean imports;
 
     private StartCommand(
-            String meaning, List<String> examples, Terminal terminal, Starter starter) {
-        this.meaning = meaning;
+            String description, List<String> examples, Terminal terminal, Starter starter) {
+        this.description = description;
         this.examples = examples;
         this.terminal = terminal;
         this.starter = starter;
@@ -73,7 +73,7 @@ final class StartCommand implements Command {
 
     @Override
     public Usage usage() {
-        Usage usage = new Usage(meaning);
+        Usage usage = new Usage(description);
         for (ConfigurationKey.Group group : ConfigurationKey.Group.values()) {
             usage.heading(group.title());
             Stream.of(ConfigurationKey.values())

@@ -28,7 +28,7 @@ final class StatusCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        return peer.ask(client -> {
+        return peer.query(client -> {
             Status status = client.status();
             boolean joined = client.readiness(Optional.empty()).map(Readiness::joined).orElse(true);
             List<PeerRef> orphaned = Status.orphaned(client.peers().iterator());
@@ -54,35 +54,36 @@ final class StatusCommand implements Command {
                 status.groups().stream().flatMap(group -> group.peers().stream()).toList();
         if (peers.stream().anyMatch(it -> it.told().isPresent())) {
             peer.terminal().out().println();
-            vitals(status.self(), peers).print(peer.terminal().out());
+            healthTable(status.self(), peers).print(peer.terminal().out());
             peer.terminal().out().println();
         }
         for (PeerRef each : peers) {
-            each.lags().forEach(lag -> say(each.name() + " " + text(lag)));
+            each.lags().forEach(lag -> printLine(each.name() + " " + text(lag)));
         }
-        status.joinProblems().forEach(problem -> say(problem.sentence()));
-        say(joined ? verdict(status, orphaned) : "not joined: no other peer has answered yet");
+        status.joinProblems().forEach(problem -> printLine(problem.sentence()));
+        printLine(
+                joined ? summary(status, orphaned) : "not joined: no other peer has answered yet");
     }
 
-    private static String verdict(Status status, List<PeerRef> orphaned) {
+    private static String summary(Status status, List<PeerRef> orphaned) {
         return (status.converged() ? "converged" : "not converged")
                 + text(status.divergence())
                 + (orphaned.isEmpty() ? "" : "; orphaned: " + names(orphaned));
     }
 
-    private static Table vitals(String self, List<PeerRef> peers) {
+    private static Table healthTable(String self, List<PeerRef> peers) {
         Table table = new Table("PEER", "UP", "ROUND-TRIP", "MEMORY", "CLOCK");
         for (PeerRef each : peers) {
-            boolean asked = each.id().equals(self);
+            boolean isSelf = each.id().equals(self);
             table.row(
                     each.name(),
                     each.told().map(it -> seconds(it.uptime())).orElse("?"),
-                    asked ? "" : each.told().map(it -> millis(it.roundTrip())).orElse("?"),
+                    isSelf ? "" : each.told().map(it -> millis(it.roundTrip())).orElse("?"),
                     each.told()
                             .filter(it -> it.residentBytes() > 0)
                             .map(it -> (it.residentBytes() >> 20) + " MiB")
                             .orElse("?"),
-                    asked ? "" : each.told().map(it -> signed(it.clockAhead())).orElse("?"));
+                    isSelf ? "" : each.told().map(it -> signed(it.clockAhead())).orElse("?"));
         }
         return table;
     }
@@ -131,7 +132,7 @@ final class StatusCommand implements Command {
         return "%+d ms".formatted(time.toMillis());
     }
 
-    private void say(String line) {
+    private void printLine(String line) {
         peer.terminal().out().println(Table.printable(line));
     }
 

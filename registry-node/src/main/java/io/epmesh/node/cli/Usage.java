@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 final class Usage {
     private static final String END_OF_OPTIONS = "--";
 
-    private final String meaning;
+    private final String description;
     private final Map<String, Option> options = new LinkedHashMap<>();
     private final List<Operand> operands = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
@@ -33,31 +33,36 @@ final class Usage {
     /// Whether an option has a value.
     private enum Value {
         NONE,
-        ONE,
-        MAYBE
+        REQUIRED,
+        OPTIONAL
     }
 
     private record Option(
-            List<String> names, String label, Value value, String meaning, Consumer<String> taker) {
-        String left() {
+            List<String> names,
+            String label,
+            Value value,
+            String description,
+            Consumer<String> consumer) {
+        String syntax() {
             String all = String.join(", ", names);
             return switch (value) {
                 case NONE -> all;
-                case ONE -> all + "=" + label;
-                case MAYBE -> all + "[=" + label + "]";
+                case REQUIRED -> all + "=" + label;
+                case OPTIONAL -> all + "[=" + label + "]";
             };
         }
     }
 
-    private record Operand(String label, boolean needed, String meaning, Consumer<String> taker) {}
+    private record Operand(
+            String label, boolean required, String description, Consumer<String> consumer) {}
 
-    /// @param meaning of the command, one sentence
-    Usage(String meaning) {
-        this.meaning = meaning;
+    /// @param description of the command, one sentence
+    Usage(String description) {
+        this.description = description;
     }
 
-    String meaning() {
-        return meaning;
+    String description() {
+        return description;
     }
 
     /// The options that were added, each with all of its spellings.
@@ -68,7 +73,7 @@ final class Usage {
     /// The label of an option's value; empty if it needs none.
     String label(String name) {
         Option option = options.get(name);
-        return option != null && option.value() == Value.ONE ? option.label() : "";
+        return option != null && option.value() == Value.REQUIRED ? option.label() : "";
     }
 
     /// The labels of the operands, in order.
@@ -80,35 +85,35 @@ final class Usage {
     ///
     /// @param name with its dashes
     /// @param label stands for the value in the help
-    Usage option(String name, String label, String meaning, Consumer<String> taker) {
-        options.put(name, new Option(List.of(name), label, Value.ONE, meaning, taker));
+    Usage option(String name, String label, String description, Consumer<String> consumer) {
+        options.put(name, new Option(List.of(name), label, Value.REQUIRED, description, consumer));
         return this;
     }
 
     /// Adds an option whose value may be left out, which means `true`.
-    Usage optional(String name, String label, String meaning, Consumer<String> taker) {
-        options.put(name, new Option(List.of(name), label, Value.MAYBE, meaning, taker));
+    Usage optional(String name, String label, String description, Consumer<String> consumer) {
+        options.put(name, new Option(List.of(name), label, Value.OPTIONAL, description, consumer));
         return this;
     }
 
     /// Adds an option without a value.
     ///
     /// @param names with their dashes; one or more spellings
-    Usage flag(List<String> names, String meaning, Runnable given) {
-        Option option = new Option(names, "", Value.NONE, meaning, _ -> given.run());
+    Usage flag(List<String> names, String description, Runnable given) {
+        Option option = new Option(names, "", Value.NONE, description, _ -> given.run());
         names.forEach(name -> options.put(name, option));
         return this;
     }
 
     /// Adds an operand, after those already added.
-    Usage operand(String label, String meaning, Consumer<String> taker) {
-        operands.add(new Operand(label, true, meaning, taker));
+    Usage operand(String label, String description, Consumer<String> consumer) {
+        operands.add(new Operand(label, true, description, consumer));
         return this;
     }
 
     /// Adds an operand that may be left out.
-    Usage optionalOperand(String label, String meaning, Consumer<String> taker) {
-        operands.add(new Operand(label, false, meaning, taker));
+    Usage optionalOperand(String label, String description, Consumer<String> consumer) {
+        operands.add(new Operand(label, false, description, consumer));
         return this;
     }
 
@@ -147,16 +152,16 @@ final class Usage {
                 ended = true;
             } else {
                 boolean next = i + 1 < words.size() && !words.get(i + 1).startsWith("--");
-                if (take(word, next ? List.of(words.get(i + 1)) : List.of(), given)) {
+                if (readOption(word, next ? List.of(words.get(i + 1)) : List.of(), given)) {
                     i++;
                 }
             }
         }
-        takeOperands(values);
+        readOperands(values);
     }
 
     /// Reads an option. Returns whether it used the next word.
-    private boolean take(String word, List<String> next, Set<String> given) {
+    private boolean readOption(String word, List<String> next, Set<String> given) {
         int equals = word.indexOf('=');
         String name = equals < 0 ? word : word.substring(0, equals);
         Option option = options.get(name);
@@ -175,30 +180,30 @@ final class Usage {
             if (option.value() == Value.NONE) {
                 throw new UsageException("%s (expected: %s alone)".formatted(word, name));
             }
-            option.taker().accept(word.substring(equals + 1));
+            option.consumer().accept(word.substring(equals + 1));
             return false;
         }
         return switch (option.value()) {
             case NONE -> {
-                option.taker().accept("");
+                option.consumer().accept("");
                 yield false;
             }
-            case MAYBE -> {
-                option.taker().accept(next.isEmpty() ? "true" : next.getFirst());
+            case OPTIONAL -> {
+                option.consumer().accept(next.isEmpty() ? "true" : next.getFirst());
                 yield !next.isEmpty();
             }
-            case ONE -> {
+            case REQUIRED -> {
                 if (next.isEmpty()) {
                     throw new UsageException(
                             "%s: no value (expected: %s)".formatted(name, option.label()));
                 }
-                option.taker().accept(next.getFirst());
+                option.consumer().accept(next.getFirst());
                 yield true;
             }
         };
     }
 
-    private void takeOperands(List<String> values) {
+    private void readOperands(List<String> values) {
         if (values.size() > operands.size()) {
             throw new UsageException(
                     "unexpected argument '%s'".formatted(values.get(operands.size())));
@@ -206,10 +211,10 @@ final class Usage {
         for (int i = 0; i < operands.size(); i++) {
             Operand operand = operands.get(i);
             if (i < values.size()) {
-                operand.taker().accept(values.get(i));
-            } else if (operand.needed()) {
+                operand.consumer().accept(values.get(i));
+            } else if (operand.required()) {
                 throw new UsageException(
-                        "missing %s: %s".formatted(operand.label(), operand.meaning()));
+                        "missing %s: %s".formatted(operand.label(), operand.description()));
             }
         }
     }
@@ -220,21 +225,21 @@ final class Usage {
     String help(String command) {
         StringBuilder line = new StringBuilder("Usage: ").append(command).append(" [OPTION]...");
         HelpText text = new HelpText();
-        text.line(meaning);
+        text.line(description);
         if (!operands.isEmpty() || !headings.containsKey(0)) {
             text.line("");
         }
         for (Operand operand : operands) {
-            line.append(operand.needed() ? " " : " [").append(operand.label());
-            line.append(operand.needed() ? "" : "]");
-            text.row(operand.label(), operand.meaning());
+            line.append(operand.required() ? " " : " [").append(operand.label());
+            line.append(operand.required() ? "" : "]");
+            text.row(operand.label(), operand.description());
         }
         List<Option> all = options.values().stream().distinct().toList();
         for (int i = 0; i < all.size(); i++) {
             if (headings.containsKey(i)) {
                 text.paragraph(headings.get(i) + ":");
             }
-            text.row(all.get(i).left(), all.get(i).meaning());
+            text.row(all.get(i).syntax(), all.get(i).description());
         }
         text.row("-h, --help", "show this help");
         text.row("-V, --version", "show the version");

@@ -18,7 +18,7 @@ final class WaitCommand implements Command {
     private String timeout = "60s";
 
     /// Why the last attempt failed; empty if the peer has joined.
-    private Optional<String> obstacle = Optional.empty();
+    private Optional<String> failure = Optional.empty();
 
     WaitCommand(Terminal terminal) {
         peer = new PeerOptions(terminal);
@@ -42,11 +42,11 @@ final class WaitCommand implements Command {
             peer.terminal().error(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
         }
-        if (obstacle.isPresent()) {
+        if (failure.isPresent()) {
             peer.terminal()
                     .error(
                             Table.printable(
-                                    "not joined after %s: %s".formatted(timeout, obstacle.get())));
+                                    "not joined after %s: %s".formatted(timeout, failure.get())));
             return ExitCode.NO;
         }
         peer.done("joined");
@@ -68,29 +68,29 @@ final class WaitCommand implements Command {
     private boolean isReady(Duration remaining) throws ConfigurationException {
         try (MeshClient client = peer.connect(remaining)) {
             Readiness readiness = readiness(client);
-            obstacle = readiness.joined() ? Optional.empty() : Optional.of(readiness.reason());
+            failure = readiness.joined() ? Optional.empty() : Optional.of(readiness.reason());
             return readiness.joined() && !readiness.hostsPending();
         } catch (MeshClientException e) {
-            obstacle = Optional.of(String.valueOf(e.getMessage()));
+            failure = Optional.of(String.valueOf(e.getMessage()));
             return false;
         }
     }
 
     /// An older peer does not know whether it has joined, so its list of peers has to do.
     private static Readiness readiness(MeshClient client) throws MeshClientException {
-        Optional<Readiness> told = client.readiness(Optional.empty());
-        if (told.isPresent()) {
-            return told.get();
+        Optional<Readiness> reported = client.readiness(Optional.empty());
+        if (reported.isPresent()) {
+            return reported.get();
         }
         List<PeerEntry> up =
                 client.peers().stream().filter(it -> it.state() == PeerEntry.State.UP).toList();
-        Set<String> itself = new HashSet<>(Set.of(Syntax.NONE));
-        up.forEach(it -> itself.addAll(it.hosts()));
+        Set<String> ownNames = new HashSet<>(Set.of(Syntax.NONE));
+        up.forEach(it -> ownNames.addAll(it.hosts()));
         boolean joined =
                 up.size() > 1
                         || client.settings().stream()
                                 .anyMatch(it ->
-                                        it.key().equals("join") && itself.contains(it.value()));
+                                        it.key().equals("join") && ownNames.contains(it.value()));
         return new Readiness(joined, List.of(), false, 0);
     }
 }

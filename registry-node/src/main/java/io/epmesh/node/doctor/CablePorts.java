@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Checks whether `cable-ports` has a port for each node of this host. Only other hosts can tell
-/// whether they reach these ports, with a [NodeExamination].
+/// whether they reach these ports, with a [NodeCheck].
 ///
 /// @param configuration of the peer
 /// @param network finds the registered nodes
 /// @param findings receives the results
-record CablePorts(Configuration configuration, Surroundings network, Diagnoses findings) {
+record CablePorts(Configuration configuration, Inspector inspector, Findings findings) {
     private static final String STEP = "cable-ports";
 
     /// The peer must be running.
@@ -28,12 +28,12 @@ record CablePorts(Configuration configuration, Surroundings network, Diagnoses f
         InetSocketAddress epmd =
                 new InetSocketAddress(
                         InetAddress.ofLiteral("127.0.0.1"), configuration.epmd().port());
-        if (network.names(epmd) instanceof EpmdResult.Listed(int _, List<NamedPort> nodes)) {
-            judge(range, nodes);
+        if (inspector.names(epmd) instanceof EpmdResult.Listed(int _, List<NamedPort> nodes)) {
+            check(range, nodes);
         }
     }
 
-    private void judge(PortRange range, List<NamedPort> nodes) {
+    private void check(PortRange range, List<NamedPort> nodes) {
         int size = range.last() - range.first() + 1;
         List<NamedPort> within =
                 nodes.stream()
@@ -61,7 +61,7 @@ record CablePorts(Configuration configuration, Surroundings network, Diagnoses f
                     "widen cable-ports, in the firewall too: other hosts cannot find nodes without"
                             + " a port");
         } else if (within.isEmpty()) {
-            findings.well(
+            findings.ok(
                     STEP,
                     "%d-%d has room for this host's nodes; run 'epmesh doctor NODE' on another host"
                                     .formatted(range.first(), range.last())

@@ -15,9 +15,9 @@ public final class Doctor {
     /// @param configuration of its peer
     /// @param next the settings that a start would use now
     /// @return the findings, in order
-    public static List<Diagnosis> host(Configuration configuration, List<Setting> next) {
-        try (SystemSurroundings network = new SystemSurroundings()) {
-            return new HostExamination(configuration, next, network).run();
+    public static List<Finding> host(Configuration configuration, List<Setting> next) {
+        try (SystemInspector inspector = new SystemInspector()) {
+            return new HostCheck(configuration, next, inspector).run();
         }
     }
 
@@ -25,9 +25,9 @@ public final class Doctor {
     ///
     /// @param reason what is wrong with it
     /// @return that alone
-    public static List<Diagnosis> host(ConfigurationException reason) {
+    public static List<Finding> host(ConfigurationException reason) {
         return List.of(
-                Diagnosis.wrong(
+                Finding.wrong(
                         "configuration",
                         String.valueOf(reason.getMessage()),
                         "correct it: no peer can start with this configuration"));
@@ -38,9 +38,9 @@ public final class Doctor {
     /// @param name without a final dot
     /// @param epmdPort of this host's peer, 1..65535
     /// @return the findings, in order
-    public static List<Diagnosis> discovery(String name, int epmdPort) {
-        try (SystemSurroundings network = new SystemSurroundings()) {
-            return new DiscoveryExamination(name, epmdPort, network).run();
+    public static List<Finding> discovery(String name, int epmdPort) {
+        try (SystemInspector inspector = new SystemInspector()) {
+            return new DiscoveryCheck(name, epmdPort, inspector).run();
         }
     }
 
@@ -49,9 +49,9 @@ public final class Doctor {
     /// @param node its full name
     /// @param epmdPort EPMD's port on all hosts, 1..65535
     /// @return the findings, in order
-    public static List<Diagnosis> node(FullName node, int epmdPort) {
-        try (SystemSurroundings network = new SystemSurroundings()) {
-            return new NodeExamination(node, epmdPort, network).run();
+    public static List<Finding> node(FullName node, int epmdPort) {
+        try (SystemInspector inspector = new SystemInspector()) {
+            return new NodeCheck(node, epmdPort, inspector).run();
         }
     }
 }

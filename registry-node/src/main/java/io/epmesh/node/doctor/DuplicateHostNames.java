@@ -13,7 +13,7 @@ final class DuplicateHostNames {
 
     /// Only main names count, since hosts may share others, such as a bridge's address. Peers at
     /// one address are on one host.
-    static void examine(List<PeerEntry> peers, Diagnoses findings) {
+    static void check(List<PeerEntry> peers, Findings findings) {
         Map<String, Set<String>> addresses = new TreeMap<>();
         for (PeerEntry peer : peers) {
             if (peer.state() == PeerEntry.State.UP && !peer.hosts().isEmpty()) {

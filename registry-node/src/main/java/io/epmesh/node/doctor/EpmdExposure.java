@@ -10,25 +10,25 @@ import java.util.List;
 /// @param epmd as the peer is configured
 /// @param bound addresses of the sockets; none if the system does not list them
 /// @param findings receives the results
-record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, Diagnoses findings) {
+record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, Findings findings) {
     void run(PortOccupant.Peer peer) {
         List<InetAddress> wanted = epmd.addresses();
         if (!wanted.isEmpty()
                 && bound.stream().anyMatch(it -> !it.isLoopbackAddress() && !wanted.contains(it))) {
-            findings.improvable(
+            findings.note(
                     "epmd-address",
                     "port %d is open on more addresses than %s"
                             .formatted(epmd.port(), peer.value("epmd-address")),
                     "the peer disconnects clients there; to close the port, set ListenStream with"
                             + " 'systemctl edit epmesh.socket'");
         } else if (isLoopback(bound.isEmpty() ? wanted : bound)) {
-            findings.well("epmd-allow", "the port listens on loopback only");
+            findings.ok("epmd-allow", "the port listens on loopback only");
             return;
         }
         if (!peer.value("epmd-allow").equals("any")) {
-            findings.well("epmd-allow", "only allowed hosts can list this host's nodes");
+            findings.ok("epmd-allow", "only allowed hosts can list this host's nodes");
         } else if (!isLoopback(wanted)) {
-            findings.improvable(
+            findings.note(
                     "epmd-allow",
                     "any host that can reach this one can list its nodes",
                     "epmd-allow = peers, once all hosts of the cluster have a peer; until then"

@@ -20,12 +20,12 @@ import java.util.Optional;
 final class HostFiles {
     private final Configuration configuration;
     private final Optional<String> running;
-    private final Diagnoses findings;
+    private final Findings findings;
 
     /// @param configuration of the peer
     /// @param running id of the peer, if it runs
     /// @param findings receives the results
-    HostFiles(Configuration configuration, Optional<String> running, Diagnoses findings) {
+    HostFiles(Configuration configuration, Optional<String> running, Findings findings) {
         this.configuration = configuration;
         this.running = running;
         this.findings = findings;
@@ -41,7 +41,7 @@ final class HostFiles {
     private void dataDirectory() {
         Path directory = configuration.dataDir();
         if (!Files.isDirectory(directory)) {
-            findings.improvable(
+            findings.note(
                     "data-dir",
                     directory + " does not exist yet",
                     "the first start creates it, if the peer's user has permission");
@@ -52,7 +52,7 @@ final class HostFiles {
                     "without it a restart loses names, and mappings are refused: chown it to the"
                             + " peer's user, or run this command as that user");
         } else {
-            findings.well("data-dir", directory + " can be written");
+            findings.ok("data-dir", directory + " can be written");
         }
     }
 
@@ -63,17 +63,17 @@ final class HostFiles {
                 "the peer runs without it, so a restart loses names, and mappings are refused:"
                         + " check its log, then make room or chown -R the directory to its user";
         try {
-            Optional<String> kept = Identity.storedPeer(directory).map(Object::toString);
-            if (kept.filter(peer::equals).isPresent()) {
-                findings.well("data-dir", "the peer uses " + directory);
-            } else if (kept.isEmpty() && isHidden(directory)) {
-                notExamined("data-dir", directory);
+            Optional<String> stored = Identity.storedPeer(directory).map(Object::toString);
+            if (stored.filter(peer::equals).isPresent()) {
+                findings.ok("data-dir", "the peer uses " + directory);
+            } else if (stored.isEmpty() && isUnreadable(directory)) {
+                notChecked("data-dir", directory);
             } else {
                 wrong("data-dir", "the peer does not use " + directory, advice);
             }
         } catch (IOException unreadable) {
-            if (isHidden(directory.resolve("identity"))) {
-                notExamined("data-dir", directory);
+            if (isUnreadable(directory.resolve("identity"))) {
+                notChecked("data-dir", directory);
             } else {
                 wrong("data-dir", String.valueOf(unreadable.getMessage()), advice);
             }
@@ -83,14 +83,14 @@ final class HostFiles {
     private void operatorFile() {
         Optional<Path> file = configuration.operatorFile();
         if (file.isEmpty()) {
-            findings.well("operator-file", "not configured");
+            findings.ok("operator-file", "not configured");
             return;
         }
         try {
             var _ = Operator.read(file.get());
-            well("operator-file", file.get(), "holds a token");
+            checkReadableByPeer("operator-file", file.get(), "holds a token");
         } catch (IOException e) {
-            wrongOrHidden(
+            reportReadFailure(
                     "operator-file", file.get(), e, "see 'Who may write' in docs/configuration.md");
         }
     }
@@ -98,9 +98,9 @@ final class HostFiles {
     private void key(Path file) {
         try {
             var _ = MeshKey.read(file);
-            well("key-file", file, "holds an identity");
+            checkReadableByPeer("key-file", file, "holds an identity");
         } catch (IOException e) {
-            wrongOrHidden(
+            reportReadFailure(
                     "key-file",
                     file,
                     e,
@@ -110,22 +110,24 @@ final class HostFiles {
     }
 
     /// Root can read files that the peer cannot.
-    private void well(String step, Path file, String text) throws IOException {
+    private void checkReadableByPeer(String step, Path file, String text) throws IOException {
         Optional<UserPrincipal> user = Optional.empty();
         if (running.isEmpty() && Files.isDirectory(configuration.dataDir())) {
             user = Optional.of(Files.getOwner(configuration.dataDir()));
         }
-        if (user.isPresent() && isRootsAlone(file) && !user.get().equals(Files.getOwner(file))) {
+        if (user.isPresent()
+                && isReadableOnlyByRoot(file)
+                && !user.get().equals(Files.getOwner(file))) {
             wrong(
                     step,
                     "%s cannot be read by %s, the owner of data-dir".formatted(file, user.get()),
                     "chgrp it to a group of that user, and chmod g+r");
         } else {
-            findings.well(step, file + " " + text);
+            findings.ok(step, file + " " + text);
         }
     }
 
-    private static boolean isRootsAlone(Path file) throws IOException {
+    private static boolean isReadableOnlyByRoot(Path file) throws IOException {
         PosixFileAttributeView view =
                 Files.getFileAttributeView(file, PosixFileAttributeView.class);
         if (view == null) {
@@ -137,9 +139,9 @@ final class HostFiles {
                 && !(hasGroup && !attributes.group().getName().equals("root"));
     }
 
-    private void wrongOrHidden(String step, Path file, IOException reason, String advice) {
-        if (running.isPresent() && isHidden(file)) {
-            notExamined(step, file);
+    private void reportReadFailure(String step, Path file, IOException reason, String advice) {
+        if (running.isPresent() && isUnreadable(file)) {
+            notChecked(step, file);
         } else {
             String text = String.valueOf(reason.getMessage());
             wrong(
@@ -150,12 +152,12 @@ final class HostFiles {
     }
 
     /// Whether there may be a file that this user cannot read.
-    private static boolean isHidden(Path file) {
+    private static boolean isUnreadable(Path file) {
         return !Files.isReadable(file) && !Files.notExists(file);
     }
 
-    private void notExamined(String step, Path file) {
-        findings.well(step, "not checked: this user cannot read %s".formatted(file));
+    private void notChecked(String step, Path file) {
+        findings.ok(step, "not checked: this user cannot read %s".formatted(file));
     }
 
     private void wrong(String step, String text, String advice) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// Resolves the host part of a node's name, as a node on this host would. Each method returns the
 /// address that the node would go on with.
-record HostLookup(String host, Surroundings network, Diagnoses findings) {
+record HostLookup(String host, Inspector inspector, Findings findings) {
     private static final String STEP = "host";
 
     /// A label that only a wildcard answers.
@@ -25,12 +25,13 @@ record HostLookup(String host, Surroundings network, Diagnoses findings) {
                     "%s lists nodes for inet_res, and is no host name".formatted(host),
                     "use the host part that 'epmesh names' shows");
         }
-        List<InetAddress> addresses = network.resolve(host);
+        List<InetAddress> addresses = inspector.resolve(host);
         if (addresses.isEmpty()) {
-            return byMesh(dns);
+            return resolveInMesh(dns);
         }
         boolean leadsToNode =
-                entry.filter(it -> !Collections.disjoint(network.resolve(it.address()), addresses))
+                entry.filter(it ->
+                                !Collections.disjoint(inspector.resolve(it.address()), addresses))
                         .isPresent();
         if (!leadsToNode && isWildcard(addresses)) {
             return wrong(
@@ -40,27 +41,27 @@ record HostLookup(String host, Surroundings network, Diagnoses findings) {
                             + " -epmd_module epmesh_epmd; 'epmesh env' leaves the system's answers"
                             + " alone");
         }
-        return well(addresses.getFirst());
+        return ok(addresses.getFirst());
     }
 
     Optional<InetAddress> ofMeshHost() {
-        List<InetAddress> addresses = network.resolve(host);
+        List<InetAddress> addresses = inspector.resolve(host);
         return addresses.isEmpty()
                 ? unknown(
                         "it is a mesh host: add the line '127.77.0.1 %s' to the hosts file"
                                 .formatted(host))
-                : well(addresses.getFirst());
+                : ok(addresses.getFirst());
     }
 
     private boolean isWildcard(List<InetAddress> addresses) {
         boolean isAddress = host.matches("[0-9.]+|.*:.*");
         String sibling = host.replaceFirst("^[^.]*", NO_SUCH_LABEL);
-        return !isAddress && !Collections.disjoint(network.resolve(sibling), addresses);
+        return !isAddress && !Collections.disjoint(inspector.resolve(sibling), addresses);
     }
 
-    private Optional<InetAddress> byMesh(Optional<InetSocketAddress> dns) {
+    private Optional<InetAddress> resolveInMesh(Optional<InetSocketAddress> dns) {
         Optional<InetAddress> found =
-                dns.flatMap(server -> network.resolveAt(server, host).stream().findFirst());
+                dns.flatMap(server -> inspector.resolveAt(server, host).stream().findFirst());
         if (found.isEmpty()) {
             return unknown(
                     "nodes with 'epmesh env' resolve it once it has a peer or a mapping"
@@ -68,7 +69,7 @@ record HostLookup(String host, Surroundings network, Diagnoses findings) {
                             + "; or add it to DNS or to the hosts file, or start the nodes with"
                             + " -epmd_module epmesh_epmd, which needs no DNS");
         }
-        findings.improvable(
+        findings.note(
                 STEP,
                 "only the mesh knows %s, as %s".formatted(host, found.get().getHostAddress()),
                 "ordinary nodes need 'epmesh env'"
@@ -79,8 +80,8 @@ record HostLookup(String host, Surroundings network, Diagnoses findings) {
         return found;
     }
 
-    private Optional<InetAddress> well(InetAddress address) {
-        findings.well(STEP, "%s is %s".formatted(host, address.getHostAddress()));
+    private Optional<InetAddress> ok(InetAddress address) {
+        findings.ok(STEP, "%s is %s".formatted(host, address.getHostAddress()));
         return Optional.of(address);
     }
 

@@ -39,7 +39,7 @@ record Namespaces(Path proc) {
                                     name(process)));
                 }
             }
-        } catch (IOException | DirectoryIteratorException notTold) {
+        } catch (IOException | DirectoryIteratorException unreadable) {
             return List.of();
         }
         nodes.sort(Comparator.comparingLong(Node::process));
@@ -57,7 +57,7 @@ record Namespaces(Path proc) {
     private static Optional<Path> network(Path process) {
         try {
             return Optional.of(Files.readSymbolicLink(process.resolve(NETWORK)));
-        } catch (IOException notTold) {
+        } catch (IOException unreadable) {
             return Optional.empty();
         }
     }
@@ -73,7 +73,7 @@ record Namespaces(Path proc) {
                     return arguments.get(i + 1);
                 }
             }
-        } catch (IOException notTold) {
+        } catch (IOException unreadable) {
             // it has ended
         }
         return "";

@@ -46,10 +46,10 @@ sealed interface PortOccupant {
     /// Answers as epmd, and may be a peer that is too busy for more.
     ///
     /// @param reason why that is not known, a sentence
-    record Unclear(String reason) implements PortOccupant {}
+    record Unidentified(String reason) implements PortOccupant {}
 
     /// A program that does not speak EPMD.
-    record Stranger() implements PortOccupant {}
+    record OtherProgram() implements PortOccupant {}
 
     /// Nothing answers.
     ///

@@ -16,12 +16,12 @@ record AllowedHosts(InetAddress configured) {
     private static final Pattern AUTHORITY =
             Pattern.compile("(?:\\[([0-9A-Fa-f:.]+)\\]|([A-Za-z0-9.-]+))(?::[0-9]{1,5})?");
 
-    private static final Pattern FOUR = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
+    private static final Pattern IPV4 = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
 
     private static final String HTTP = "http://";
 
     /// Returns what is wrong with the headers; empty if nothing is.
-    Optional<String> objection(HttpHeaders headers) {
+    Optional<String> violation(HttpHeaders headers) {
         List<String> hosts = headers.getAll(HttpHeaderNames.HOST);
         if (hosts.size() != 1 || !isAllowed(hosts.getFirst())) {
             return Optional.of(
@@ -41,9 +41,9 @@ record AllowedHosts(InetAddress configured) {
         if (!matcher.matches()) {
             return false;
         }
-        boolean six = matcher.group(1) != null;
-        String host = six ? matcher.group(1) : matcher.group(2);
-        if (!six && !FOUR.matcher(host).matches()) {
+        boolean isIpv6 = matcher.group(1) != null;
+        String host = isIpv6 ? matcher.group(1) : matcher.group(2);
+        if (!isIpv6 && !IPV4.matcher(host).matches()) {
             return host.equalsIgnoreCase("localhost");
         }
         try {

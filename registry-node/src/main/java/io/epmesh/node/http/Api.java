@@ -44,7 +44,8 @@ final class Api {
     }
 
     /// @param body of a POST or PUT; otherwise empty
-    CompletionStage<Reply> answer(HttpMethod method, String uri, HttpHeaders headers, String body) {
+    CompletionStage<Reply> respond(
+            HttpMethod method, String uri, HttpHeaders headers, String body) {
         try {
             QueryStringDecoder query = new QueryStringDecoder(uri);
             String path = query.path();
@@ -63,7 +64,7 @@ final class Api {
             if (method.equals(HttpMethod.GET)) {
                 return get(path, query.parameters());
             }
-            check(query.parameters());
+            checkQuery(query.parameters());
             return switch (method.name()) {
                 case "PUT" -> mappings.put(path, headers, body);
                 case "DELETE" -> mappings.delete(path, headers);
@@ -103,7 +104,7 @@ final class Api {
             default ->
                     CableOrders.isResource(path)
                             || MappingResource.isResource(path)
-                            || Page.has(path)
+                            || Dashboard.has(path)
                             || (path.startsWith(NODES) && path.length() > NODES.length());
         };
     }
@@ -111,11 +112,11 @@ final class Api {
     /// @throws IllegalArgumentException if the resource does not take this query
     private CompletionStage<Reply> get(String path, Map<String, List<String>> query) {
         if (path.equals("/api/v1/names")) {
-            check(query, "scope", "match");
+            checkQuery(query, "scope", "match");
         } else if (path.equals("/readyz")) {
-            check(query, "mesh");
+            checkQuery(query, "mesh");
         } else {
-            check(query);
+            checkQuery(query);
         }
         if (MappingResource.isResource(path)) {
             return done(mappings.get(path));
@@ -123,8 +124,8 @@ final class Api {
         return switch (path) {
             case "/livez" -> done(Reply.ok(out -> MeshJson.flag(out, "live", true)));
             case "/readyz" -> {
-                boolean needsMesh = one(query, "mesh").map(Api::isSet).orElse(false);
-                yield health.isReady().thenApply(answers -> ready(answers, needsMesh));
+                boolean needsMesh = parameter(query, "mesh").map(Api::isSet).orElse(false);
+                yield health.isReady().thenApply(isEpmdReady -> ready(isEpmdReady, needsMesh));
             }
             case "/metrics" ->
                     health.metrics()
@@ -151,13 +152,13 @@ final class Api {
                     done(
                             path.startsWith(NODES)
                                     ? node(path.substring(NODES.length()))
-                                    : Page.reply(path));
+                                    : Dashboard.reply(path));
         };
     }
 
     /// The port for monitoring serves this too, so the answer names no host.
-    private Reply ready(boolean answers, boolean needsMesh) {
-        boolean isReady = answers && (!needsMesh || mesh.readiness(Optional.empty()).joined());
+    private Reply ready(boolean isEpmdReady, boolean needsMesh) {
+        boolean isReady = isEpmdReady && (!needsMesh || mesh.readiness(Optional.empty()).joined());
         return Reply.of(
                 isReady ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 out -> MeshJson.flag(out, "ready", isReady));
@@ -180,8 +181,8 @@ final class Api {
     }
 
     private Reply names(Map<String, List<String>> query) {
-        Scope scope = one(query, "scope").map(Api::scope).orElse(Scope.MESH);
-        Optional<Glob> glob = one(query, "match").map(Glob::parse);
+        Scope scope = parameter(query, "scope").map(Api::scope).orElse(Scope.MESH);
+        Optional<Glob> glob = parameter(query, "match").map(Glob::parse);
         return Reply.list(
                 "names",
                 mesh.names(scope),
@@ -205,7 +206,7 @@ final class Api {
     }
 
     /// @throws IllegalArgumentException if the query has other keys, or one twice
-    static void check(Map<String, List<String>> query, String... keys) {
+    static void checkQuery(Map<String, List<String>> query, String... keys) {
         query.forEach((key, values) -> {
             if (!List.of(keys).contains(key)) {
                 throw new IllegalArgumentException(
@@ -222,7 +223,7 @@ final class Api {
         });
     }
 
-    private static Optional<String> one(Map<String, List<String>> query, String key) {
+    private static Optional<String> parameter(Map<String, List<String>> query, String key) {
         return query.getOrDefault(key, List.of()).stream().findFirst();
     }
 

@@ -39,14 +39,14 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     /// More pipelined requests than a client that waits for answers ever sends. One that sends more
     /// is disconnected.
-    private static final int MAX_WAITING = 16;
+    private static final int MAX_PIPELINED = 16;
 
     /// Time for a whole request, from the start of the connection or the end of the last answer.
     static final long REQUEST_SECONDS = 30;
 
     private final Api api;
     private final EventStreams streams;
-    private final Audience audience;
+    private final AccessPolicy policy;
     private final Queue<FullHttpRequest> waiting = new ArrayDeque<>();
     private boolean busy;
 
@@ -54,15 +54,15 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private @Nullable ScheduledFuture<?> deadline;
 
     /// Whether the client being answered knows chunked bodies.
-    private boolean knowsChunks;
+    private boolean supportsChunks;
 
     /// The long body that is being written.
-    private @Nullable LongBody body;
+    private @Nullable ChunkedBody body;
 
-    ApiHandler(Api api, EventStreams streams, Audience audience) {
+    ApiHandler(Api api, EventStreams streams, AccessPolicy policy) {
         this.api = api;
         this.streams = streams;
-        this.audience = audience;
+        this.policy = policy;
     }
 
     @Override
@@ -82,7 +82,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                                 TimeUnit.SECONDS);
     }
 
-    private void endDeadline() {
+    private void cancelDeadline() {
         if (deadline != null) {
             deadline.cancel(false);
             deadline = null;
@@ -91,8 +91,8 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
-        endDeadline();
-        if (waiting.size() >= MAX_WAITING) {
+        cancelDeadline();
+        if (waiting.size() >= MAX_PIPELINED) {
             ChannelFuture _ = ctx.close();
             return;
         }
@@ -102,7 +102,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        endDeadline();
+        cancelDeadline();
         waiting.forEach(FullHttpRequest::release);
         waiting.clear();
     }
@@ -112,30 +112,30 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         if (request != null) {
             busy = true;
             try {
-                answer(ctx, request);
+                respond(ctx, request);
             } finally {
                 request.release();
             }
         }
     }
 
-    private void answer(ChannelHandlerContext ctx, FullHttpRequest request) {
+    private void respond(ChannelHandlerContext ctx, FullHttpRequest request) {
         if (request.decoderResult().isFailure()) {
             reply(ctx, malformed(request.decoderResult().cause()), false);
             return;
         }
-        knowsChunks = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+        supportsChunks = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
         if (request.content().isReadable() && !Api.takesBody(request.method())) {
-            refuseBody(ctx, "none");
+            rejectBody(ctx, "none");
             return;
         }
         boolean keepAlive = HttpUtil.isKeepAlive(request);
         // Netty's codec omits the body of an answer to HEAD.
         HttpMethod method =
                 request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
-        Optional<Reply> refusal = audience.refusal(request);
-        if (refusal.isPresent()) {
-            reply(ctx, refusal.get(), keepAlive);
+        Optional<Reply> rejection = policy.rejection(request);
+        if (rejection.isPresent()) {
+            reply(ctx, rejection.get(), keepAlive);
             return;
         }
         if (isStream(request)) {
@@ -143,7 +143,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         String body = request.content().toString(StandardCharsets.UTF_8);
-        api.answer(method, request.uri(), request.headers(), body)
+        api.respond(method, request.uri(), request.headers(), body)
                 .whenComplete((reply, failure) ->
                         ctx.executor()
                                 .execute(() ->
@@ -159,17 +159,17 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     private void stream(ChannelHandlerContext ctx, FullHttpRequest request, boolean keepAlive) {
-        Optional<Reply> objection;
+        Optional<Reply> rejection;
         try {
-            objection = streams.begin(ctx, request.uri(), request.headers(), this);
+            rejection = streams.begin(ctx, request.uri(), request.headers(), this);
         } catch (IllegalArgumentException e) {
-            objection =
+            rejection =
                     Optional.of(
                             Reply.error(
                                     HttpResponseStatus.BAD_REQUEST,
                                     String.valueOf(e.getMessage())));
         }
-        objection.ifPresent(reply -> reply(ctx, reply, keepAlive));
+        rejection.ifPresent(reply -> reply(ctx, reply, keepAlive));
     }
 
     private static Reply malformed(Throwable cause) {
@@ -191,10 +191,10 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static Reply failed(Throwable failure) {
         return UnavailableException.reason(failure)
                 .map(reason -> Reply.error(HttpResponseStatus.SERVICE_UNAVAILABLE, reason))
-                .orElseGet(() -> bug(failure));
+                .orElseGet(() -> internalError(failure));
     }
 
-    private static Reply bug(@Nullable Throwable failure) {
+    private static Reply internalError(@Nullable Throwable failure) {
         LOG.log(Level.ERROR, "http: a request failed", failure);
         return Reply.error(
                 HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the peer's log");
@@ -212,12 +212,12 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             case Reply.Content.Parts(ByteBuf first, var rest) -> {
                 HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, reply.status());
                 // An HTTP 1.0 client does not know chunks: its body ends with the connection.
-                boolean lasts = keepAlive && knowsChunks;
-                HttpUtil.setTransferEncodingChunked(head, knowsChunks);
-                setHeaders(head, reply, lasts);
+                boolean staysOpen = keepAlive && supportsChunks;
+                HttpUtil.setTransferEncodingChunked(head, supportsChunks);
+                setHeaders(head, reply, staysOpen);
                 ChannelFuture _ = ctx.write(head);
                 ChannelFuture _ = ctx.writeAndFlush(new DefaultHttpContent(first));
-                body = new LongBody(ctx, rest, last -> written(ctx, last, lasts));
+                body = new ChunkedBody(ctx, rest, last -> written(ctx, last, staysOpen));
                 body.schedule();
             }
         }
@@ -259,7 +259,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         ctx.fireChannelWritabilityChanged();
     }
 
-    void refuseBody(ChannelHandlerContext ctx, String expected) {
+    void rejectBody(ChannelHandlerContext ctx, String expected) {
         reply(
                 ctx,
                 Reply.error(
@@ -274,7 +274,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             LOG.log(Level.DEBUG, "http: connection {0} failed: {1}", ctx.channel(), cause);
             ChannelFuture _ = ctx.close();
         } else {
-            reply(ctx, bug(cause), false);
+            reply(ctx, internalError(cause), false);
         }
     }
 }

@@ -35,8 +35,7 @@ record CableOrders(Cuts cuts) {
     }
 
     private static CutRequest cut(String text) {
-        OrderBody body =
-                OrderBody.parse(text, Set.of("left", "right", "oneWay", "treatment", "for"));
+        JsonBody body = JsonBody.parse(text, Set.of("left", "right", "oneWay", "treatment", "for"));
         String treatment = body.text("treatment", "stall");
         return request(
                 body,
@@ -51,9 +50,8 @@ record CableOrders(Cuts cuts) {
     }
 
     private static CutRequest slow(String text) {
-        OrderBody body =
-                OrderBody.parse(
-                        text, Set.of("left", "right", "oneWay", "latency", "jitter", "for"));
+        JsonBody body =
+                JsonBody.parse(text, Set.of("left", "right", "oneWay", "latency", "jitter", "for"));
         return request(
                 body,
                 new Effect.Slow(
@@ -61,7 +59,7 @@ record CableOrders(Cuts cuts) {
                         CutRequest.delay(body.text("jitter", "0ms"))));
     }
 
-    private static CutRequest request(OrderBody body, Effect effect) {
+    private static CutRequest request(JsonBody body, Effect effect) {
         return new CutRequest(
                 sides(body),
                 effect,
@@ -70,14 +68,14 @@ record CableOrders(Cuts cuts) {
     }
 
     private static Optional<CutSides> fix(String text) {
-        OrderBody body = OrderBody.parse(text, Set.of("left", "right", "all"));
+        JsonBody body = JsonBody.parse(text, Set.of("left", "right", "all"));
         if (body.flag("all") && (body.has("left") || body.has("right"))) {
             throw new IllegalArgumentException("left, right and all (expected: two sides, or all)");
         }
         return body.flag("all") ? Optional.empty() : Optional.of(sides(body));
     }
 
-    private static CutSides sides(OrderBody body) {
+    private static CutSides sides(JsonBody body) {
         return CutSides.parse(body.list("left"), body.list("right"));
     }
 

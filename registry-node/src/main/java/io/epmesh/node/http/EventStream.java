@@ -45,16 +45,16 @@ final class EventStream extends ChannelInboundHandlerAdapter {
     static final long HEARTBEAT_SECONDS = 15;
 
     /// Events in one write.
-    private static final int AT_ONCE = 200;
+    private static final int EVENTS_PER_WRITE = 200;
 
     private final Mesh mesh;
     private final ChangeNotifier notifier;
     private final Optional<NameWatch> names;
-    private Optional<EventId> known;
+    private Optional<EventId> lastSent;
     private Iterator<Event> events = Collections.emptyIterator();
 
     /// Always the same object, since the notifier knows it by its identity.
-    private Runnable tell = () -> {};
+    private Runnable listener = () -> {};
 
     private @Nullable ScheduledFuture<?> heartbeat;
 
@@ -67,7 +67,7 @@ final class EventStream extends ChannelInboundHandlerAdapter {
             Optional<NameWatch> names) {
         this.mesh = mesh;
         this.notifier = notifier;
-        this.known = since;
+        this.lastSent = since;
         this.names = names;
     }
 
@@ -88,19 +88,19 @@ final class EventStream extends ChannelInboundHandlerAdapter {
                                 HEARTBEAT_SECONDS,
                                 HEARTBEAT_SECONDS,
                                 TimeUnit.SECONDS);
-        tell = () -> tell(ctx);
-        notifier.add(tell, ctx.executor());
-        tell(ctx);
+        listener = () -> sendPending(ctx);
+        notifier.add(listener, ctx.executor());
+        sendPending(ctx);
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        notifier.remove(tell);
+        notifier.remove(listener);
         cancel(heartbeat);
     }
 
     /// Writes what is new while the socket takes it, in turns with other connections.
-    private void tell(ChannelHandlerContext ctx) {
+    private void sendPending(ChannelHandlerContext ctx) {
         if (!ctx.channel().isActive()) {
             return;
         }
@@ -109,19 +109,19 @@ final class EventStream extends ChannelInboundHandlerAdapter {
         }
         if (!events.hasNext()) {
             EventHistory now = mesh.events();
-            events = now.read(known, mesh::events);
-            known = Optional.of(now.last());
+            events = now.read(lastSent, mesh::events);
+            lastSent = Optional.of(now.last());
         }
         // After the events, so that names are never older than the events about them.
         Optional<NameUpdate> update = names.flatMap(NameWatch::next);
         if (events.hasNext() || update.isPresent()) {
-            write(ctx, out -> writeSome(out, update));
-            Turns.afterSockets(() -> tell(ctx), ctx.executor());
+            write(ctx, out -> writeBatch(out, update));
+            Turns.afterSockets(() -> sendPending(ctx), ctx.executor());
         }
     }
 
-    private void writeSome(OutputStream out, Optional<NameUpdate> update) throws IOException {
-        for (int i = 0; i < AT_ONCE && events.hasNext(); i++) {
+    private void writeBatch(OutputStream out, Optional<NameUpdate> update) throws IOException {
+        for (int i = 0; i < EVENTS_PER_WRITE && events.hasNext(); i++) {
             Event event = events.next();
             out.write(("id: " + event.id() + "\ndata: ").getBytes(UTF_8));
             EventJson.write(out, event);
@@ -150,7 +150,7 @@ final class EventStream extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {
-            ctx.executor().execute(() -> tell(ctx));
+            ctx.executor().execute(() -> sendPending(ctx));
         }
         ctx.fireChannelWritabilityChanged();
     }

@@ -19,10 +19,10 @@ final class EventStreams {
     static final String PATH = "/api/v1/events";
 
     /// Half of all connections, so that the others get answers.
-    static final int MAX = HttpInterface.MAX_CONNECTIONS / 2;
+    static final int MAX_STREAMS = HttpInterface.MAX_CONNECTIONS / 2;
 
     /// Events within this time are sent together.
-    static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long BATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Mesh mesh;
     private final ChangeNotifier notifier;
@@ -30,7 +30,7 @@ final class EventStreams {
 
     EventStreams(Mesh mesh) {
         this.mesh = mesh;
-        this.notifier = new ChangeNotifier(mesh, PAUSE_NANOS);
+        this.notifier = new ChangeNotifier(mesh, BATCH_NANOS);
     }
 
     /// Turns the connection of a request into a stream, in place of `handler`, or returns an error.
@@ -41,11 +41,11 @@ final class EventStreams {
         boolean names = withNames(new QueryStringDecoder(uri).parameters());
         Optional<EventId> since =
                 Optional.ofNullable(headers.get("Last-Event-ID")).map(EventStreams::id);
-        if (open >= MAX) {
+        if (open >= MAX_STREAMS) {
             return Optional.of(
                     Reply.error(
                             HttpResponseStatus.SERVICE_UNAVAILABLE,
-                            "too many event streams (limit: %d)".formatted(MAX)));
+                            "too many event streams (limit: %d)".formatted(MAX_STREAMS)));
         }
         open++;
         ctx.channel().closeFuture().addListener(_ -> open--);
@@ -66,7 +66,7 @@ final class EventStreams {
     }
 
     private static boolean withNames(Map<String, List<String>> query) {
-        Api.check(query, "names");
+        Api.checkQuery(query, "names");
         return switch (query.getOrDefault("names", List.of("false")).getFirst()) {
             case "true" -> true;
             case "false" -> false;

@@ -68,12 +68,12 @@ public final class HttpInterface implements AutoCloseable {
                 address,
                 mesh,
                 cuts,
-                new Audience.ThisHost(hosts, new WriteGuard(operator)),
+                new AccessPolicy.Local(hosts, new WriteGuard(operator)),
                 health);
     }
 
     static HttpInterface start(
-            InetSocketAddress address, Mesh mesh, Cuts cuts, Audience audience, Health health)
+            InetSocketAddress address, Mesh mesh, Cuts cuts, AccessPolicy policy, Health health)
             throws IOException {
         // Without the family, Java would open 0.0.0.0 for IPv6 too.
         SocketProtocolFamily family =
@@ -85,12 +85,12 @@ public final class HttpInterface implements AutoCloseable {
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(
                         1,
-                        Thread.ofPlatform().name(audience.key()).daemon().factory(),
+                        Thread.ofPlatform().name(policy.key()).daemon().factory(),
                         NioIoHandler.newFactory());
         ChannelGroup accepted = new DefaultChannelGroup(group.next(), true);
         Connections connections =
                 new Connections(
-                        accepted, new Api(mesh, cuts, health), new EventStreams(mesh), audience);
+                        accepted, new Api(mesh, cuts, health), new EventStreams(mesh), policy);
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(group)
@@ -105,7 +105,7 @@ public final class HttpInterface implements AutoCloseable {
             throw new IOException(
                     "%s: cannot listen on %s:%d: %s (expected: a free port, or %1$s = off)"
                             .formatted(
-                                    audience.key(),
+                                    policy.key(),
                                     address.getAddress().getHostAddress(),
                                     address.getPort(),
                                     bound.cause() == null ? "?" : bound.cause().getMessage()),
@@ -136,25 +136,26 @@ public final class HttpInterface implements AutoCloseable {
         private final ChannelGroup accepted;
         private final Api api;
         private final EventStreams streams;
-        private final Audience audience;
+        private final AccessPolicy policy;
 
-        Connections(ChannelGroup accepted, Api api, EventStreams streams, Audience audience) {
+        Connections(ChannelGroup accepted, Api api, EventStreams streams, AccessPolicy policy) {
             this.accepted = accepted;
             this.api = api;
             this.streams = streams;
-            this.audience = audience;
+            this.policy = policy;
         }
 
         @Override
         protected void initChannel(Channel channel) {
-            long ofSource =
-                    accepted.stream().filter(other -> haveOneSource(channel, other)).count();
-            if (accepted.size() >= MAX_CONNECTIONS || ofSource >= audience.share()) {
+            long fromSameAddress =
+                    accepted.stream().filter(other -> haveSameAddress(channel, other)).count();
+            if (accepted.size() >= MAX_CONNECTIONS
+                    || fromSameAddress >= policy.maxConnectionsPerAddress()) {
                 ChannelFuture _ = channel.close();
                 return;
             }
             accepted.add(channel);
-            ApiHandler handler = new ApiHandler(api, streams, audience);
+            ApiHandler handler = new ApiHandler(api, streams, policy);
             channel.pipeline()
                     .addLast(new Patience())
                     .addLast(
@@ -165,7 +166,7 @@ public final class HttpInterface implements AutoCloseable {
                     .addLast(new BoundedBody(handler), handler);
         }
 
-        private static boolean haveOneSource(Channel one, Channel other) {
+        private static boolean haveSameAddress(Channel one, Channel other) {
             return one.remoteAddress() instanceof InetSocketAddress first
                     && other.remoteAddress() instanceof InetSocketAddress second
                     && first.getAddress().equals(second.getAddress());
@@ -183,10 +184,10 @@ public final class HttpInterface implements AutoCloseable {
 
         @Override
         protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
-            boolean mayHaveOne =
+            boolean takesBody =
                     oversized instanceof HttpRequest request && Api.takesBody(request.method());
-            handler.refuseBody(
-                    ctx, mayHaveOne ? "at most %d bytes".formatted(MAX_BODY_BYTES) : "none");
+            handler.rejectBody(
+                    ctx, takesBody ? "at most %d bytes".formatted(MAX_BODY_BYTES) : "none");
         }
     }
 }

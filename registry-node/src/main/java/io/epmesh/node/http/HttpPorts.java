@@ -36,7 +36,7 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
                             configuration.metrics().get(),
                             mesh,
                             cuts,
-                            new Audience.Monitors(),
+                            new AccessPolicy.Monitoring(),
                             health);
             System.getLogger(HttpPorts.class.getName())
                     .log(Level.INFO, "metrics are on port " + metrics.address().getPort());

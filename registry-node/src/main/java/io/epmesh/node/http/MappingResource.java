@@ -29,7 +29,7 @@ final class MappingResource {
     private final Mesh mesh;
 
     /// For each name that is being written: completes when its newest write has ended.
-    private final Map<FullName, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
+    private final Map<FullName, CompletableFuture<Void>> lastWrites = new ConcurrentHashMap<>();
 
     MappingResource(Mesh mesh) {
         this.mesh = mesh;
@@ -53,7 +53,7 @@ final class MappingResource {
 
     /// @throws IllegalArgumentException if the name, a condition or the body is not valid
     CompletionStage<Reply> put(String path, HttpHeaders headers, String text) {
-        OrderBody body = OrderBody.parse(text, Set.of("host", "port", "override"));
+        JsonBody body = JsonBody.parse(text, Set.of("host", "port", "override"));
         Optional<String> host =
                 body.has("host") ? Optional.of(body.text("host", "")) : Optional.empty();
         MappingRequest request =
@@ -63,32 +63,32 @@ final class MappingResource {
                         Optional.empty(),
                         body.port("port"),
                         body.flag("override"));
-        return inTurn(request.node(), Precondition.of(headers), () -> mesh.addMapping(request));
+        return enqueue(request.node(), Precondition.of(headers), () -> mesh.addMapping(request));
     }
 
     /// @throws IllegalArgumentException if the name or a condition is not valid
     CompletionStage<Reply> delete(String path, HttpHeaders headers) {
         FullName node = node(path);
-        return inTurn(node, Precondition.of(headers), () -> mesh.removeMapping(node.toString()));
+        return enqueue(node, Precondition.of(headers), () -> mesh.removeMapping(node.toString()));
     }
 
     /// Waits for earlier writes of the name, so that none comes between a check and its write.
-    private CompletionStage<Reply> inTurn(
+    private CompletionStage<Reply> enqueue(
             FullName node, Precondition condition, Supplier<CompletionStage<WriteOutcome>> write) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        return Objects.requireNonNullElse(newest.put(node, ended), IDLE)
-                .thenComposeAsync(_ -> checked(node, condition, write), WRITER)
+        return Objects.requireNonNullElse(lastWrites.put(node, ended), IDLE)
+                .thenComposeAsync(_ -> writeIfAllowed(node, condition, write), WRITER)
                 .whenComplete((_, _) -> {
-                    newest.remove(node, ended);
+                    lastWrites.remove(node, ended);
                     ended.complete(null);
                 });
     }
 
-    private CompletionStage<Reply> checked(
+    private CompletionStage<Reply> writeIfAllowed(
             FullName node, Precondition condition, Supplier<CompletionStage<WriteOutcome>> write) {
-        Optional<String> objection = condition.objection(find(node).isPresent());
-        if (objection.isPresent()) {
-            String text = "the mapping of %s %s".formatted(node, objection.get());
+        Optional<String> violation = condition.violation(find(node).isPresent());
+        if (violation.isPresent()) {
+            String text = "the mapping of %s %s".formatted(node, violation.get());
             return CompletableFuture.completedStage(
                     Reply.error(HttpResponseStatus.PRECONDITION_FAILED, text));
         }

@@ -7,9 +7,9 @@ import java.util.Optional;
 /// What a write expects of its resource (RFC 9110, section 13.1). No resource has an entity tag, so
 /// `*` is the only value.
 ///
-/// @param needsOne whether the request has `If-Match`
-/// @param needsNone whether it has `If-None-Match`
-record Precondition(boolean needsOne, boolean needsNone) {
+/// @param mustExist whether the request has `If-Match`
+/// @param mustNotExist whether it has `If-None-Match`
+record Precondition(boolean mustExist, boolean mustNotExist) {
     /// @throws IllegalArgumentException if a header has another value
     static Precondition of(HttpHeaders headers) {
         return new Precondition(has(headers, "If-Match"), has(headers, "If-None-Match"));
@@ -26,11 +26,11 @@ record Precondition(boolean needsOne, boolean needsNone) {
     }
 
     /// Says why the write must not happen; empty if it may.
-    Optional<String> objection(boolean exists) {
-        if (exists && needsNone) {
+    Optional<String> violation(boolean exists) {
+        if (exists && mustNotExist) {
             return Optional.of("exists (expected by If-None-Match: it does not)");
         }
-        if (!exists && needsOne) {
+        if (!exists && mustExist) {
             return Optional.of("does not exist (expected by If-Match: it does)");
         }
         return Optional.empty();

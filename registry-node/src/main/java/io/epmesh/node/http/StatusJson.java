@@ -27,9 +27,9 @@ public final class StatusJson {
             json.writeStringField("self", status.self());
             json.writeBooleanField("converged", status.converged());
             MeshJson.array(json, "groups", status.groups(), StatusJson::group);
-            MeshJson.array(json, "silent", status.silent(), StatusJson::silent);
+            MeshJson.array(json, "silent", status.silent(), StatusJson::peerRef);
             divergence(json, status.divergence());
-            MeshJson.array(json, "orphaned", orphaned, StatusJson::silent);
+            MeshJson.array(json, "orphaned", orphaned, StatusJson::peerRef);
             json.writeBooleanField("joined", joined);
             MeshJson.array(json, "joinProblems", status.joinProblems(), StatusJson::problem);
             json.writeEndObject();
@@ -51,7 +51,7 @@ public final class StatusJson {
         json.writeEndObject();
     }
 
-    private static void silent(JsonGenerator json, Status.PeerRef peer) throws IOException {
+    private static void peerRef(JsonGenerator json, Status.PeerRef peer) throws IOException {
         json.writeStartObject();
         json.writeStringField("id", peer.id());
         json.writeStringField("host", peer.host());

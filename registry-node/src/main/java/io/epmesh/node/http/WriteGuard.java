@@ -15,14 +15,14 @@ record WriteGuard(Operator operator) {
     private static final String BEARER = "Bearer ";
 
     /// Returns what is wrong with the headers of a request that writes; empty if nothing is.
-    Optional<String> objection(HttpHeaders headers) {
+    Optional<String> violation(HttpHeaders headers) {
         if (!headers.getAll(HEADER).equals(List.of("1"))) {
             return Optional.of("a request other than GET needs the header X-Epmesh: 1");
         }
-        List<String> shown = headers.getAll(HttpHeaderNames.AUTHORIZATION);
+        List<String> credentials = headers.getAll(HttpHeaderNames.AUTHORIZATION);
         String token =
-                shown.size() == 1 && shown.getFirst().startsWith(BEARER)
-                        ? shown.getFirst().substring(BEARER.length())
+                credentials.size() == 1 && credentials.getFirst().startsWith(BEARER)
+                        ? credentials.getFirst().substring(BEARER.length())
                         : "";
         return operator.admits(token)
                 ? Optional.empty()

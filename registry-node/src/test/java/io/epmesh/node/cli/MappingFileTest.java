@@ -19,7 +19,7 @@ class MappingFileTest {
 
     private static List<MappingRequest> read(String text) throws IOException {
         MappingFile file = MappingFile.parse(text);
-        assertThat(file.mistakes()).isEmpty();
+        assertThat(file.errors()).isEmpty();
         return file.rows().stream().map(Row::request).toList();
     }
 
@@ -110,8 +110,8 @@ class MappingFileTest {
                     """)
     void parse_whatIsAmbiguous_isRefusedWithItsCause(String lines, String cause)
             throws IOException {
-        assertThat(MappingFile.parse(lines.replace('~', '\n')).mistakes())
-                .map(it -> it.place() + ": " + it.text())
+        assertThat(MappingFile.parse(lines.replace('~', '\n')).errors())
+                .map(it -> it.position() + ": " + it.text())
                 .singleElement()
                 .asString()
                 .contains(cause);
@@ -119,7 +119,7 @@ class MappingFileTest {
 
     @Test
     void parse_hugeLine_isRefusedBeforeItIsSplit() throws IOException {
-        assertThat(MappingFile.parse("node,port\napp@db1,1" + ",".repeat(100_000)).mistakes())
+        assertThat(MappingFile.parse("node,port\napp@db1,1" + ",".repeat(100_000)).errors())
                 .singleElement()
                 .asString()
                 .contains("too long");

@@ -43,7 +43,7 @@ class MappingReachTest {
         "x@h3, 10.0.0.3, lose the connection when it ends"
     })
     void remark_saysWhoCanUseIt(String node, String address, String expected) {
-        assertThat(reach.remark(FullName.parse(node), address).orElse("all nodes"))
+        assertThat(reach.limitation(FullName.parse(node), address).orElse("all nodes"))
                 .contains(expected);
     }
 }

@@ -8,18 +8,18 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DuplicateHostNamesTest {
-    private final Diagnoses findings = new Diagnoses();
+    private final Findings findings = new Findings();
 
     @Test
     void examine_twoHostsOfOneName_isWrong() {
-        DuplicateHostNames.examine(
+        DuplicateHostNames.check(
                 List.of(h1("192.0.2.1", PeerEntry.State.UP), h1("192.0.2.9", PeerEntry.State.UP)),
                 findings);
 
         assertThat(findings.all())
                 .singleElement()
-                .matches(it -> !it.isWell())
-                .extracting(Diagnosis::text)
+                .matches(it -> !it.isOk())
+                .extracting(Finding::text)
                 .asString()
                 .startsWith("2 hosts are named h1 (192.0.2.1, 192.0.2.9)");
     }
@@ -28,7 +28,7 @@ class DuplicateHostNamesTest {
     void examine_peersOfOneHostAndTheirPredecessor_findsNothing() {
         PeerEntry up = h1("192.0.2.1", PeerEntry.State.UP);
 
-        DuplicateHostNames.examine(
+        DuplicateHostNames.check(
                 List.of(up, up, h1("192.0.2.9", PeerEntry.State.ORPHANED)), findings);
 
         assertThat(findings.all()).isEmpty();

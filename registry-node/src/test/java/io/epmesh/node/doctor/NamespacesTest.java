@@ -74,11 +74,11 @@ class NamespacesTest {
         }
     }
 
-    private void process(String id, String command, String network, String... arguments)
+    private void process(String id, String command, String inspector, String... arguments)
             throws IOException {
         Path process = proc.resolve(id);
         Files.createDirectories(process.resolve("ns"));
-        Files.createSymbolicLink(process.resolve("ns/net"), Path.of(network));
+        Files.createSymbolicLink(process.resolve("ns/net"), Path.of(inspector));
         Files.writeString(process.resolve("comm"), command + "\n");
         Files.writeString(process.resolve("cmdline"), String.join("\0", List.of(arguments)) + "\0");
     }

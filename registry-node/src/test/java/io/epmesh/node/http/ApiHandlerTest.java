@@ -33,7 +33,7 @@ class ApiHandlerTest {
                         new ApiHandler(
                                 new Api(mesh, mesh, new FakeHealth(new AtomicBoolean(true))),
                                 new EventStreams(mesh),
-                                new Audience.ThisHost(
+                                new AccessPolicy.Local(
                                         new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),
                                         new WriteGuard(Operator.ANY_USER))));
     }

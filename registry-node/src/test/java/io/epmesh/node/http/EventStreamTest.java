@@ -147,7 +147,8 @@ class EventStreamTest {
 
     @Test
     void streams_beyondTheirNumber_areRefused() {
-        List<EmbeddedChannel> others = Stream.generate(this::open).limit(EventStreams.MAX).toList();
+        List<EmbeddedChannel> others =
+                Stream.generate(this::open).limit(EventStreams.MAX_STREAMS).toList();
         others.forEach(other -> request(other, "/api/v1/events", ""));
         request("/api/v1/events", "");
         assertThat(read()).startsWith("HTTP/1.1 503").contains("event streams (limit: 32)");
@@ -163,7 +164,7 @@ class EventStreamTest {
                 new ApiHandler(
                         new Api(mesh, mesh, new FakeHealth(new AtomicBoolean(true))),
                         streams,
-                        new Audience.ThisHost(
+                        new AccessPolicy.Local(
                                 new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),
                                 new WriteGuard(Operator.ANY_USER)));
         opened.pipeline()

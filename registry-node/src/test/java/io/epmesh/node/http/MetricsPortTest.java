@@ -29,7 +29,7 @@ class MetricsPortTest {
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port),
                 mesh,
                 mesh,
-                new Audience.Monitors(),
+                new AccessPolicy.Monitoring(),
                 new FakeHealth(new AtomicBoolean(true)));
     }
 

@@ -7,11 +7,11 @@ import java.io.OutputStream;
 import java.util.List;
 
 /// Writes an examination as JSON.
-public final class DiagnosisJson {
+public final class FindingJson {
     private static final JsonFactory FACTORY =
             JsonFactory.builder().build().disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
 
-    private DiagnosisJson() {}
+    private FindingJson() {}
 
     /// Writes `{"findings":[{"step","well","text","advice"}]}`. `advice` is absent if there is
     /// nothing to do.
@@ -19,14 +19,14 @@ public final class DiagnosisJson {
     /// @param out left open
     /// @param findings in order
     /// @throws IOException if the stream does
-    public static void write(OutputStream out, List<Diagnosis> findings) throws IOException {
+    public static void write(OutputStream out, List<Finding> findings) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
             json.writeStartObject();
             json.writeArrayFieldStart("findings");
-            for (Diagnosis finding : findings) {
+            for (Finding finding : findings) {
                 json.writeStartObject();
                 json.writeStringField("step", finding.step());
-                json.writeBooleanField("well", finding.isWell());
+                json.writeBooleanField("well", finding.isOk());
                 json.writeStringField("text", finding.text());
                 if (!finding.advice().isEmpty()) {
                     json.writeStringField("advice", finding.advice());

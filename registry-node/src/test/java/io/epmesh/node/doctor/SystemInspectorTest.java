@@ -10,7 +10,7 @@ import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
-import io.epmesh.node.doctor.Surroundings.KeyCheck;
+import io.epmesh.node.doctor.Inspector.KeyResult;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.naming.PeerEntry;
 import java.io.IOException;
@@ -25,16 +25,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class SystemSurroundingsTest {
+class SystemInspectorTest {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
     @TempDir private Path directory;
 
-    private final SystemSurroundings network = new SystemSurroundings();
+    private final SystemInspector inspector = new SystemInspector();
 
     @AfterEach
     void close() {
-        network.close();
+        inspector.close();
     }
 
     @Test
@@ -50,12 +50,12 @@ class SystemSurroundingsTest {
                                                         new NodeName("a"),
                                                         PortInfo.ofErlangNode(9_100)))
                                 .connection()) {
-            Await.until("a is shown", () -> network.isKnown(peer.epmdPort(), "a@h1"));
-            assertThat(network.isKnown(peer.epmdPort(), "a")).isTrue();
-            assertThat(network.isKnown(peer.epmdPort(), "b")).isFalse();
-            assertThat(network.isKnown(peer.epmdPort(), "no name")).isFalse();
-            assertThat(network.lookup(peer.epmdPort(), "a@h1")).isPresent();
-            assertThat(network.atPort(peer.epmdPort()))
+            Await.until("a is shown", () -> inspector.isKnown(peer.epmdPort(), "a@h1"));
+            assertThat(inspector.isKnown(peer.epmdPort(), "a")).isTrue();
+            assertThat(inspector.isKnown(peer.epmdPort(), "b")).isFalse();
+            assertThat(inspector.isKnown(peer.epmdPort(), "no name")).isFalse();
+            assertThat(inspector.lookup(peer.epmdPort(), "a@h1")).isPresent();
+            assertThat(inspector.atPort(peer.epmdPort()))
                     .isInstanceOfSatisfying(
                             PortOccupant.Peer.class,
                             it -> {
@@ -63,11 +63,11 @@ class SystemSurroundingsTest {
                                 assertThat(it.value("host-name")).isEqualTo("h1");
                             });
             InetSocketAddress epmd = new InetSocketAddress(LOOPBACK, peer.epmdPort());
-            assertThat(network.names(epmd))
+            assertThat(inspector.names(epmd))
                     .isInstanceOfSatisfying(
                             EpmdResult.Listed.class, it -> assertThat(it.names()).hasSize(1));
-            assertThat(network.port(epmd, "a")).isInstanceOf(EpmdResult.Found.class);
-            assertThat(network.port(epmd, "b")).isInstanceOf(EpmdResult.NotFound.class);
+            assertThat(inspector.port(epmd, "a")).isInstanceOf(EpmdResult.Found.class);
+            assertThat(inspector.port(epmd, "b")).isInstanceOf(EpmdResult.NotFound.class);
         }
     }
 
@@ -75,22 +75,23 @@ class SystemSurroundingsTest {
     void portOfNobody_isNothing() throws Exception {
         int port = freePort();
         InetSocketAddress address = new InetSocketAddress(LOOPBACK, port);
-        assertThat(network.atPort(port)).isInstanceOf(PortOccupant.Nothing.class);
-        assertThat(network.connect(address)).hasValueSatisfying(it -> assertThat(it).isNotBlank());
-        assertThat(network.ask(address)).isInstanceOf(HandshakeResult.Refused.class);
-        assertThat(network.lookup(port, "a@h1")).isEmpty();
-        assertThat(network.isKnown(port, "a")).isFalse();
+        assertThat(inspector.atPort(port)).isInstanceOf(PortOccupant.Nothing.class);
+        assertThat(inspector.connect(address))
+                .hasValueSatisfying(it -> assertThat(it).isNotBlank());
+        assertThat(inspector.identify(address)).isInstanceOf(HandshakeResult.Refused.class);
+        assertThat(inspector.lookup(port, "a@h1")).isEmpty();
+        assertThat(inspector.isKnown(port, "a")).isFalse();
     }
 
     @Test
-    void portOfSomethingElse_isAStranger() throws Exception {
+    void portOfSomethingElse_isAnotherProgram() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 50, LOOPBACK)) {
             Thread.ofVirtual().name("stranger").start(() -> closeAll(server));
             InetSocketAddress address = new InetSocketAddress(LOOPBACK, server.getLocalPort());
-            assertThat(network.atPort(server.getLocalPort()))
-                    .isInstanceOf(PortOccupant.Stranger.class);
-            assertThat(network.connect(address)).isEmpty();
-            assertThat(network.ask(address)).isInstanceOf(HandshakeResult.Accepts.class);
+            assertThat(inspector.atPort(server.getLocalPort()))
+                    .isInstanceOf(PortOccupant.OtherProgram.class);
+            assertThat(inspector.connect(address)).isEmpty();
+            assertThat(inspector.identify(address)).isInstanceOf(HandshakeResult.Accepts.class);
         }
     }
 
@@ -112,27 +113,33 @@ class SystemSurroundingsTest {
                                 "127.0.0.1"))) {
             InetSocketAddress gossip = gossip(peer);
             // Asks again if a busy machine answers too late.
-            Await.until("same", () -> network.greet(gossip, Optional.of(key)) == KeyCheck.SAME);
-            Await.until("other", () -> network.greet(gossip, Optional.of(other)) == KeyCheck.OTHER);
-            Await.until("none", () -> network.greet(gossip, Optional.empty()) == KeyCheck.OTHER);
+            Await.until(
+                    "same", () -> inspector.checkKey(gossip, Optional.of(key)) == KeyResult.SAME);
+            Await.until(
+                    "other",
+                    () -> inspector.checkKey(gossip, Optional.of(other)) == KeyResult.OTHER);
+            Await.until(
+                    "none", () -> inspector.checkKey(gossip, Optional.empty()) == KeyResult.OTHER);
         }
-        assertThat(network.greet(new InetSocketAddress(LOOPBACK, freePort()), Optional.of(key)))
-                .isEqualTo(KeyCheck.UNREACHABLE);
+        assertThat(
+                        inspector.checkKey(
+                                new InetSocketAddress(LOOPBACK, freePort()), Optional.of(key)))
+                .isEqualTo(KeyResult.UNREACHABLE);
         try (ServerSocket server = new ServerSocket(0, 50, LOOPBACK)) {
             Thread.ofVirtual().name("stranger").start(() -> closeAll(server));
             InetSocketAddress stranger = new InetSocketAddress(LOOPBACK, server.getLocalPort());
-            assertThat(network.greet(stranger, Optional.of(key))).isEqualTo(KeyCheck.SILENT);
-            assertThat(network.greet(stranger, Optional.empty())).isEqualTo(KeyCheck.SILENT);
+            assertThat(inspector.checkKey(stranger, Optional.of(key))).isEqualTo(KeyResult.SILENT);
+            assertThat(inspector.checkKey(stranger, Optional.empty())).isEqualTo(KeyResult.SILENT);
         }
     }
 
     @Test
     void addresses_areToldApart() {
-        assertThat(network.resolve("192.0.2.1"))
+        assertThat(inspector.resolve("192.0.2.1"))
                 .containsExactly(InetAddress.ofLiteral("192.0.2.1"));
-        assertThat(network.resolve("localhost")).anyMatch(InetAddress::isLoopbackAddress);
-        assertThat(network.isOwn(LOOPBACK)).isTrue();
-        assertThat(network.isOwn(InetAddress.ofLiteral("192.0.2.1"))).isFalse();
+        assertThat(inspector.resolve("localhost")).anyMatch(InetAddress::isLoopbackAddress);
+        assertThat(inspector.isOwn(LOOPBACK)).isTrue();
+        assertThat(inspector.isOwn(InetAddress.ofLiteral("192.0.2.1"))).isFalse();
     }
 
     /// Waits for the real port: the first one reported may be the configured 0.
@@ -141,7 +148,7 @@ class SystemSurroundingsTest {
         Await.until(
                 "the gossip port is bound",
                 () -> {
-                    if (network.atPort(peer.epmdPort()) instanceof PortOccupant.Peer told) {
+                    if (inspector.atPort(peer.epmdPort()) instanceof PortOccupant.Peer told) {
                         String address = told.peers().getFirst().gossipAddress();
                         int port =
                                 Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));

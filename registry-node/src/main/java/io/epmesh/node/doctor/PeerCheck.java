@@ -3,7 +3,7 @@ package io.epmesh.node.doctor;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.node.config.Configuration;
-import io.epmesh.node.doctor.Surroundings.KeyCheck;
+import io.epmesh.node.doctor.Inspector.KeyResult;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.mesh.Status.PeerRef;
 import io.epmesh.node.mesh.Status.Told;
@@ -17,19 +17,19 @@ import java.util.List;
 import java.util.Optional;
 
 /// Examines how this host's peer gets on with the others. For one thread.
-final class PeerExamination {
+final class PeerCheck {
     /// Clocks that follow a time server are much closer.
-    private static final Duration SKEW = Duration.ofSeconds(1);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
     private final Configuration configuration;
-    private final Surroundings network;
-    private final Diagnoses findings;
+    private final Inspector inspector;
+    private final Findings findings;
 
     /// @param configuration of the peer
     /// @param findings receives the results
-    PeerExamination(Configuration configuration, Surroundings network, Diagnoses findings) {
+    PeerCheck(Configuration configuration, Inspector inspector, Findings findings) {
         this.configuration = configuration;
-        this.network = network;
+        this.inspector = inspector;
         this.findings = findings;
     }
 
@@ -51,16 +51,16 @@ final class PeerExamination {
 
     private void seed(String host, int port, Optional<Path> key) {
         String step = "join " + host;
-        List<InetAddress> addresses = network.resolve(host);
+        List<InetAddress> addresses = inspector.resolve(host);
         if (addresses.isEmpty()) {
             wrong(step, "'%s' does not resolve".formatted(host), "correct join, or DNS");
             return;
         }
         InetSocketAddress gossip = new InetSocketAddress(addresses.getFirst(), port);
-        KeyCheck answer = network.greet(gossip, key);
-        if (key.isEmpty() && answer != KeyCheck.UNREACHABLE) {
-            if (answer == KeyCheck.SILENT) {
-                well(step, "is reachable");
+        KeyResult answer = inspector.checkKey(gossip, key);
+        if (key.isEmpty() && answer != KeyResult.UNREACHABLE) {
+            if (answer == KeyResult.SILENT) {
+                ok(step, "is reachable");
             } else {
                 wrong(
                         step,
@@ -70,7 +70,7 @@ final class PeerExamination {
             return;
         }
         switch (answer) {
-            case SAME -> well(step, "has the same key");
+            case SAME -> ok(step, "has the same key");
             case OTHER ->
                     wrong(
                             step,
@@ -104,12 +104,12 @@ final class PeerExamination {
                         .filter(each -> !each.self() && each.state() != PeerEntry.State.LEFT)
                         .toList();
         joinProblems(peer.status());
-        others.forEach(this::reach);
-        DuplicateHostNames.examine(peer.peers(), findings);
+        others.forEach(this::checkReachable);
+        DuplicateHostNames.check(peer.peers(), findings);
         peer.peers().stream()
                 .filter(PeerEntry::self)
-                .forEach(
-                        self -> told(self, others.stream().anyMatch(PeerExamination::isElsewhere)));
+                .forEach(self ->
+                        checkAdvertised(self, others.stream().anyMatch(PeerCheck::isRemote)));
         if (others.isEmpty()) {
             alone();
         } else {
@@ -121,7 +121,7 @@ final class PeerExamination {
     /// Adds what the peer has seen itself, unless [#seeds] has found a fault of the same target.
     private void joinProblems(Status status) {
         List<String> faulty =
-                findings.all().stream().filter(it -> !it.isWell()).map(Diagnosis::step).toList();
+                findings.all().stream().filter(it -> !it.isOk()).map(Finding::step).toList();
         for (JoinProblem problem : status.joinProblems()) {
             String step = "join " + problem.target();
             if (!faulty.contains(step)) {
@@ -130,13 +130,13 @@ final class PeerExamination {
         }
         for (JoinTarget target : configuration.gossip().join()) {
             String step = "join " + target.label();
-            if (findings.all().stream().map(Diagnosis::step).noneMatch(step::equals)) {
-                well(step, "the peer reports no problem");
+            if (findings.all().stream().map(Finding::step).noneMatch(step::equals)) {
+                ok(step, "the peer reports no problem");
             }
         }
     }
 
-    private void reach(PeerEntry other) {
+    private void checkReachable(PeerEntry other) {
         String host = other.hosts().isEmpty() ? other.id() : other.hosts().getFirst();
         String step = "peer " + host;
         if (other.state() == PeerEntry.State.QUARANTINED) {
@@ -147,21 +147,21 @@ final class PeerExamination {
             return;
         }
         Optional<InetSocketAddress> gossip = literal(other.gossipAddress());
-        Optional<String> refusal = gossip.flatMap(network::connect);
+        Optional<String> failure = gossip.flatMap(inspector::connect);
         if (gossip.isEmpty()) {
             wrong(step, "advertises no usable address", "correct gossip-advertise there");
-        } else if (refusal.isPresent() && other.state() == PeerEntry.State.UP) {
-            findings.improvable(
+        } else if (failure.isPresent() && other.state() == PeerEntry.State.UP) {
+            findings.note(
                     step,
                     "is up, but %s cannot be reached from here: %s"
-                            .formatted(other.gossipAddress(), refusal.get()),
+                            .formatted(other.gossipAddress(), failure.get()),
                     "gossip takes the connections that it opens, or goes through other peers; for"
                             + " a direct way open its gossip port, or correct gossip-advertise");
-        } else if (refusal.isPresent()) {
+        } else if (failure.isPresent()) {
             wrong(
                     step,
                     "%s cannot be reached from here: %s"
-                            .formatted(other.gossipAddress(), refusal.get()),
+                            .formatted(other.gossipAddress(), failure.get()),
                     "if it is running, open its gossip port to this host, or correct"
                             + " gossip-advertise there; if it is gone for good: 'epmesh forget %s'"
                                     .formatted(other.id().substring(0, 8)));
@@ -172,13 +172,13 @@ final class PeerExamination {
                     "run 'epmesh doctor' there to see whether it can reach this host's gossip port;"
                             + " if it can, the peer hangs: check its log");
         } else {
-            well(step, "is up, and reachable at " + other.gossipAddress());
+            ok(step, "is up, and reachable at " + other.gossipAddress());
         }
     }
 
     /// Checks the addresses that others have for this host.
-    private void told(PeerEntry self, boolean isFarReaching) {
-        if (isFarReaching && self.advertise().stream().allMatch(PeerExamination::isLoopback)) {
+    private void checkAdvertised(PeerEntry self, boolean hasRemotePeers) {
+        if (hasRemotePeers && self.advertise().stream().allMatch(PeerCheck::isLoopback)) {
             wrong(
                     "advertise",
                     "this host advertises a loopback address for its nodes",
@@ -187,21 +187,21 @@ final class PeerExamination {
         for (String address : self.advertise()) {
             address(address)
                     .map(it -> new InetSocketAddress(it, self.epmdPort()))
-                    .ifPresent(it -> told("advertise", "this host's nodes", it));
+                    .ifPresent(it -> checkAdvertised("advertise", "this host's nodes", it));
         }
         literal(self.gossipAddress())
-                .ifPresent(it -> told("gossip-advertise", "this host's peer", it));
+                .ifPresent(it -> checkAdvertised("gossip-advertise", "this host's peer", it));
     }
 
     /// Behind NAT, the address of another host may be the right one.
-    private void told(String step, String who, InetSocketAddress at) {
-        Optional<String> refusal =
-                network.isOwn(at.getAddress()) ? Optional.empty() : network.connect(at);
-        refusal.ifPresent(reason ->
+    private void checkAdvertised(String step, String subject, InetSocketAddress at) {
+        Optional<String> failure =
+                inspector.isOwn(at.getAddress()) ? Optional.empty() : inspector.connect(at);
+        failure.ifPresent(reason ->
                 wrong(
                         step,
                         "%s, advertised for %s, is not an address of this host, and"
-                                        .formatted(at.getAddress().getHostAddress(), who)
+                                        .formatted(at.getAddress().getHostAddress(), subject)
                                 + " port %d there does not answer: %s"
                                         .formatted(at.getPort(), reason),
                         "correct %s, or ignore this if it is an outer address that cannot be"
@@ -214,9 +214,8 @@ final class PeerExamination {
                 configuration.gossip().join().stream()
                         .anyMatch(target ->
                                 switch (target) {
-                                    case JoinTarget.Peer(String host, int _) -> isElsewhere(host);
-                                    case JoinTarget.DnsName(String name, int _) ->
-                                            isElsewhere(name);
+                                    case JoinTarget.Peer(String host, int _) -> isRemote(host);
+                                    case JoinTarget.DnsName(String name, int _) -> isRemote(name);
                                     case JoinTarget.Service _,
                                             JoinTarget.Directory _,
                                             JoinTarget.Database _,
@@ -231,15 +230,15 @@ final class PeerExamination {
                             + " mesh-name and key-file are the same on all hosts, and that this"
                             + " host's gossip port is open to them");
         } else {
-            well("peers", "this is the only peer, and join names no other host");
+            ok("peers", "this is the only peer, and join names no other host");
         }
     }
 
-    private boolean isElsewhere(String host) {
-        return network.resolve(host).stream().noneMatch(network::isOwn);
+    private boolean isRemote(String host) {
+        return inspector.resolve(host).stream().noneMatch(inspector::isOwn);
     }
 
-    private static boolean isElsewhere(PeerEntry peer) {
+    private static boolean isRemote(PeerEntry peer) {
         return peer.advertise().stream().anyMatch(address -> !isLoopback(address));
     }
 
@@ -270,7 +269,7 @@ final class PeerExamination {
 
     private void convergence(Status status) {
         if (status.converged()) {
-            well("agreement", "all peers that are up agree");
+            ok("agreement", "all peers that are up agree");
         } else {
             wrong(
                     "agreement",
@@ -286,12 +285,12 @@ final class PeerExamination {
                         .flatMap(group -> group.peers().stream())
                         .filter(it -> !it.id().equals(status.self()) && it.told().isPresent())
                         .toList();
-        boolean well = true;
+        boolean ok = true;
         for (PeerRef other : others) {
             Told told = other.told().orElseThrow();
-            Duration sure = told.clockAhead().abs().minus(told.roundTrip().dividedBy(2));
-            if (sure.compareTo(SKEW) > 0) {
-                well = false;
+            Duration minSkew = told.clockAhead().abs().minus(told.roundTrip().dividedBy(2));
+            if (minSkew.compareTo(MAX_CLOCK_SKEW) > 0) {
+                ok = false;
                 wrong(
                         "clock of " + other.name(),
                         "is %d ms %s that of this host, give or take %d ms"
@@ -303,15 +302,16 @@ final class PeerExamination {
                                 + " node, the later clock wins, and cuts may end early or late");
             }
         }
-        if (well && !others.isEmpty()) {
-            well(
+        if (ok && !others.isEmpty()) {
+            ok(
                     "clocks",
-                    "all known clocks are within %s s of this one".formatted(SKEW.toSeconds()));
+                    "all known clocks are within %s s of this one"
+                            .formatted(MAX_CLOCK_SKEW.toSeconds()));
         }
     }
 
-    private void well(String step, String text) {
-        findings.well(step, text);
+    private void ok(String step, String text) {
+        findings.ok(step, text);
     }
 
     private void wrong(String step, String text, String advice) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class PageTest {
+class DashboardTest {
     private static final Path WEB = Path.of("src/main/web");
 
     /// Calls that turn text into markup.
@@ -27,8 +27,8 @@ class PageTest {
         for (Path file : files()) {
             String name = file.getFileName().toString();
             String path = name.equals("index.html") ? "/" : "/" + name;
-            assertThat(Page.has(path)).as(path).isTrue();
-            Reply reply = Page.reply(path);
+            assertThat(Dashboard.has(path)).as(path).isTrue();
+            Reply reply = Dashboard.reply(path);
             assertThat(((Reply.Content.Whole) reply.content()).bytes().toString(UTF_8))
                     .isEqualTo(Files.readString(file));
             assertThat(policy(reply))

@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
 ///
 /// @param host name or address literal, if given
 /// @param port 1..65535, if given
-record PeerLocation(Optional<String> host, Optional<Integer> port) {
+record Endpoint(Optional<String> host, Optional<Integer> port) {
     private static final Pattern HOST_PORT =
             Pattern.compile("(?:\\[([0-9A-Fa-f:.%]+)\\]|([^\\s:\\[\\]@]+))(?::([0-9]{1,5}))?");
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
     /// Reads `[HOST:]PORT`.
-    static Optional<PeerLocation> parsePort(String text) {
+    static Optional<Endpoint> parsePort(String text) {
         if (PORT.matcher(text).matches()) {
             return checked(Optional.empty(), text);
         }
@@ -28,22 +28,22 @@ record PeerLocation(Optional<String> host, Optional<Integer> port) {
     }
 
     /// Reads `HOST[:PORT]`.
-    static Optional<PeerLocation> parseHost(String text) {
+    static Optional<Endpoint> parseHost(String text) {
         Matcher matcher = HOST_PORT.matcher(text);
         if (!matcher.matches()) {
             return Optional.empty();
         }
         String host = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
         return matcher.group(3) == null
-                ? Optional.of(new PeerLocation(Optional.of(host), Optional.empty()))
+                ? Optional.of(new Endpoint(Optional.of(host), Optional.empty()))
                 : checked(Optional.of(host), matcher.group(3));
     }
 
     /// Finds the peer to ask: `EPMESH_PEER`, or loopback at `epmd-port`.
-    static PeerLocation ofPeer(Sources sources, Map<String, String> environment)
+    static Endpoint ofPeer(Sources sources, Map<String, String> environment)
             throws ConfigurationException {
         String text = environment.get("EPMESH_PEER");
-        Optional<PeerLocation> given = Optional.empty();
+        Optional<Endpoint> given = Optional.empty();
         if (text != null) {
             given = parseHost(text);
             if (given.isEmpty()) {
@@ -51,7 +51,7 @@ record PeerLocation(Optional<String> host, Optional<Integer> port) {
                         "EPMESH_PEER: '%s' (expected: HOST[:PORT], port 1..65535)".formatted(text));
             }
         }
-        Optional<Integer> port = given.flatMap(PeerLocation::port);
+        Optional<Integer> port = given.flatMap(Endpoint::port);
         if (port.isEmpty()) {
             int configured =
                     sources.value(
@@ -63,12 +63,12 @@ record PeerLocation(Optional<String> host, Optional<Integer> port) {
             }
             port = Optional.of(configured);
         }
-        return new PeerLocation(given.flatMap(PeerLocation::host), port);
+        return new Endpoint(given.flatMap(Endpoint::host), port);
     }
 
-    private static Optional<PeerLocation> checked(Optional<String> host, String port) {
+    private static Optional<Endpoint> checked(Optional<String> host, String port) {
         return Optional.of(Integer.valueOf(port))
                 .filter(number -> number >= 1 && number <= 0xffff)
-                .map(number -> new PeerLocation(host, Optional.of(number)));
+                .map(number -> new Endpoint(host, Optional.of(number)));
     }
 }

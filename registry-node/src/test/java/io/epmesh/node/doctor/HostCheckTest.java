@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class HostExaminationTest {
+class HostCheckTest {
     private static final InetAddress OWN = InetAddress.ofLiteral("192.0.2.1");
 
     /// The ids of peers, without their last two digits.
@@ -42,7 +42,7 @@ class HostExaminationTest {
 
     @TempDir private Path directory;
 
-    private final FakeSurroundings network = new FakeSurroundings();
+    private final FakeInspector inspector = new FakeInspector();
     private final Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
     private final List<Setting> next = new ArrayList<>();
 
@@ -52,16 +52,16 @@ class HostExaminationTest {
         flags.put(ConfigurationKey.DATA_DIR, directory.toString());
         Files.writeString(
                 directory.resolve("identity"), "peer = %s\nincarnation = 1\n".formatted(ID + "01"));
-        network.hosts.put("h1", OWN);
-        network.own.add(OWN);
-        network.atPort = peer(self("192.0.2.1"), "peers", true);
+        inspector.hosts.put("h1", OWN);
+        inspector.own.add(OWN);
+        inspector.atPort = peer(self("192.0.2.1"), "peers", true);
     }
 
     @Test
     void run_allIsWell_saysSo() throws Exception {
         assertThat(wrong()).isEmpty();
         assertThat(findings())
-                .extracting(Diagnosis::step)
+                .extracting(Finding::step)
                 .containsExactly(
                         "host name",
                         "data-dir",
@@ -78,7 +78,7 @@ class HostExaminationTest {
         assertThat(wrong()).isEmpty();
         next.add(new Setting("gossip-port", "4380", "file /etc/epmesh.conf:2"));
         assertThat(wrong())
-                .extracting(Diagnosis::text)
+                .extracting(Finding::text)
                 .containsExactly(
                         "gossip-port is '4380' in file /etc/epmesh.conf:2, but '4370' in the"
                                 + " running peer");
@@ -86,7 +86,7 @@ class HostExaminationTest {
 
     @Test
     void run_cEpmdHasThePort_advisesTakeover() throws Exception {
-        network.atPort = new PortOccupant.Epmd(3);
+        inspector.atPort = new PortOccupant.Epmd(3);
         assertThat(wrong())
                 .singleElement()
                 .satisfies(it -> {
@@ -99,63 +99,63 @@ class HostExaminationTest {
     /// A busy peer must not look like a C epmd, which users are told to take over.
     @Test
     void run_peerThatIsTooBusy_isWrong() throws Exception {
-        network.atPort = new PortOccupant.Unclear("timed out");
+        inspector.atPort = new PortOccupant.Unidentified("timed out");
         assertThat(wrong())
-                .extracting(Diagnosis::text)
+                .extracting(Finding::text)
                 .containsExactly("port 4369 answers EPMD requests, but no others: timed out");
     }
 
     @Test
     void run_portOfAnother_orOfNobody_isWrong() throws Exception {
-        network.atPort = new PortOccupant.Stranger();
+        inspector.atPort = new PortOccupant.OtherProgram();
         assertThat(wrong())
-                .extracting(Diagnosis::text)
+                .extracting(Finding::text)
                 .containsExactly("port 4369 accepts connections, but does not answer like epmd");
-        assertThat(wrong()).extracting(Diagnosis::advice).asString().contains("status epmesh");
-        network.atPort = new PortOccupant.Nothing("Connection refused");
+        assertThat(wrong()).extracting(Finding::advice).asString().contains("status epmesh");
+        inspector.atPort = new PortOccupant.Nothing("Connection refused");
         assertThat(wrong())
-                .extracting(Diagnosis::text)
+                .extracting(Finding::text)
                 .containsExactly("nothing answers on port 4369: Connection refused");
     }
 
     @Test
     void run_hostNameUnknownOrElsewhere_isWrong() throws Exception {
-        network.hosts.put("h1", InetAddress.ofLiteral("192.0.2.9"));
+        inspector.hosts.put("h1", InetAddress.ofLiteral("192.0.2.9"));
         assertThat(wrong())
-                .extracting(Diagnosis::text)
+                .extracting(Finding::text)
                 .containsExactly("'h1' is 192.0.2.9, which is not an address of this host");
-        network.hosts.clear();
+        inspector.hosts.clear();
         assertThat(wrong()).as("Erlang knows its own host").isEmpty();
-        network.open.add(FakeSurroundings.at("192.0.2.2", 4370));
-        network.atPort =
+        inspector.open.add(FakeInspector.at("192.0.2.2", 4370));
+        inspector.atPort =
                 peer(
                         List.of(
                                 entry("h1", "192.0.2.1", PeerEntry.State.UP, true),
                                 entry("h2", "192.0.2.2", PeerEntry.State.UP, false)),
                         "peers",
                         true);
-        assertThat(wrong()).extracting(Diagnosis::text).containsExactly("'h1' does not resolve");
+        assertThat(wrong()).extracting(Finding::text).containsExactly("'h1' does not resolve");
     }
 
     @Test
     void run_gossipPortOfAnother_isWrong() throws Exception {
-        network.holders.put(4370, "java (pid 17)");
+        inspector.holders.put(4370, "java (pid 17)");
         assertThat(wrong())
-                .extracting(Diagnosis::text)
+                .extracting(Finding::text)
                 .containsExactly(
                         "java (pid 17) is using port 4370, so this peer cannot join a mesh");
         flags.put(ConfigurationKey.EPMD_PORT, "4370");
         assertThat(wrong())
-                .extracting(Diagnosis::text)
+                .extracting(Finding::text)
                 .containsExactly(
                         "gossip-port and epmd-port are both 4370, so this peer cannot join a mesh");
     }
 
     @Test
     void run_dataDirectoryMissing_isNoFaultBeforeTheFirstStart() throws Exception {
-        network.atPort = new PortOccupant.Nothing("Connection refused");
+        inspector.atPort = new PortOccupant.Nothing("Connection refused");
         flags.put(ConfigurationKey.DATA_DIR, directory.resolve("none").toString());
-        assertThat(wrong()).extracting(Diagnosis::step).containsExactly("epmd port");
+        assertThat(wrong()).extracting(Finding::step).containsExactly("epmd port");
         assertThat(advice())
                 .singleElement()
                 .satisfies(it -> assertThat(it.text()).endsWith("none does not exist yet"));
@@ -169,9 +169,9 @@ class HostExaminationTest {
                 .singleElement()
                 .satisfies(it -> assertThat(it.text()).startsWith("the peer does not use "));
         Files.writeString(directory.resolve("identity"), "nonsense");
-        assertThat(wrong()).extracting(Diagnosis::step).containsExactly("data-dir");
+        assertThat(wrong()).extracting(Finding::step).containsExactly("data-dir");
         Files.delete(directory.resolve("identity"));
-        assertThat(wrong()).extracting(Diagnosis::step).containsExactly("data-dir");
+        assertThat(wrong()).extracting(Finding::step).containsExactly("data-dir");
     }
 
     @Test
@@ -193,13 +193,13 @@ class HostExaminationTest {
         MeshKey.create(file);
         flags.put(ConfigurationKey.KEY_FILE, file.toString());
         flags.put(ConfigurationKey.JOIN, "h2,h3:5,h4,h5,dns:h6");
-        network.hosts.put("h2", InetAddress.ofLiteral("192.0.2.2"));
-        network.hosts.put("h3", InetAddress.ofLiteral("192.0.2.3"));
-        network.hosts.put("h4", InetAddress.ofLiteral("192.0.2.4"));
-        network.keys.put(FakeSurroundings.at("192.0.2.2", 4370), Surroundings.KeyCheck.SAME);
-        network.hosts.put("h6", InetAddress.ofLiteral("192.0.2.6"));
-        network.keys.put(FakeSurroundings.at("192.0.2.3", 5), Surroundings.KeyCheck.OTHER);
-        network.keys.put(FakeSurroundings.at("192.0.2.6", 4370), Surroundings.KeyCheck.SILENT);
+        inspector.hosts.put("h2", InetAddress.ofLiteral("192.0.2.2"));
+        inspector.hosts.put("h3", InetAddress.ofLiteral("192.0.2.3"));
+        inspector.hosts.put("h4", InetAddress.ofLiteral("192.0.2.4"));
+        inspector.keys.put(FakeInspector.at("192.0.2.2", 4370), Inspector.KeyResult.SAME);
+        inspector.hosts.put("h6", InetAddress.ofLiteral("192.0.2.6"));
+        inspector.keys.put(FakeInspector.at("192.0.2.3", 5), Inspector.KeyResult.OTHER);
+        inspector.keys.put(FakeInspector.at("192.0.2.6", 4370), Inspector.KeyResult.SILENT);
 
         assertThat(wrong())
                 .extracting(it -> it.step() + ": " + it.text())
@@ -217,19 +217,19 @@ class HostExaminationTest {
         flags.put(ConfigurationKey.INSECURE_GOSSIP, "true");
         flags.put(ConfigurationKey.GOSSIP_ADDRESS, "192.0.2.1");
         flags.put(ConfigurationKey.JOIN, "h1,h2,h3,h4");
-        network.hosts.put("h2", InetAddress.ofLiteral("192.0.2.2"));
-        network.hosts.put("h3", InetAddress.ofLiteral("192.0.2.3"));
-        network.open.add(FakeSurroundings.at("192.0.2.1", 4370));
-        network.open.add(FakeSurroundings.at("192.0.2.2", 4370));
-        network.hosts.put("h4", InetAddress.ofLiteral("192.0.2.4"));
-        network.keys.put(FakeSurroundings.at("192.0.2.4", 4370), Surroundings.KeyCheck.OTHER);
+        inspector.hosts.put("h2", InetAddress.ofLiteral("192.0.2.2"));
+        inspector.hosts.put("h3", InetAddress.ofLiteral("192.0.2.3"));
+        inspector.open.add(FakeInspector.at("192.0.2.1", 4370));
+        inspector.open.add(FakeInspector.at("192.0.2.2", 4370));
+        inspector.hosts.put("h4", InetAddress.ofLiteral("192.0.2.4"));
+        inspector.keys.put(FakeInspector.at("192.0.2.4", 4370), Inspector.KeyResult.OTHER);
         assertThat(wrong())
                 .extracting(it -> it.step() + ": " + it.text())
                 .containsExactly(
                         "join h3: port 4370 of 192.0.2.3 cannot be reached",
                         "join h4: has a key-file, but this host has none",
                         "peers: no other peer found, although join is set");
-        assertThat(advice()).extracting(Diagnosis::step).containsExactly("insecure-gossip");
+        assertThat(advice()).extracting(Finding::step).containsExactly("insecure-gossip");
     }
 
     /// The first host of a mesh in which all hosts have the same configuration.
@@ -237,10 +237,10 @@ class HostExaminationTest {
     void run_joinOfItselfAlone_isWell() throws Exception {
         flags.put(ConfigurationKey.JOIN, "h1");
         flags.put(ConfigurationKey.GOSSIP_ADDRESS, "127.0.0.1");
-        network.open.add(FakeSurroundings.at("192.0.2.1", 4370));
+        inspector.open.add(FakeInspector.at("192.0.2.1", 4370));
         assertThat(wrong()).isEmpty();
         flags.put(ConfigurationKey.JOIN, "multicast");
-        assertThat(wrong()).extracting(Diagnosis::step).containsExactly("peers");
+        assertThat(wrong()).extracting(Finding::step).containsExactly("peers");
     }
 
     /// Happens if root creates the key on a host whose peer runs as its own user.
@@ -250,23 +250,23 @@ class HostExaminationTest {
         Path file = directory.resolve("mesh.pem");
         MeshKey.create(file);
         assumeTrue(Files.getOwner(file).getName().equals("root"), "skipped: needs root");
-        network.atPort = new PortOccupant.Nothing("Connection refused");
+        inspector.atPort = new PortOccupant.Nothing("Connection refused");
         flags.put(ConfigurationKey.KEY_FILE, file.toString());
-        assertThat(wrong()).extracting(Diagnosis::step).containsExactly("epmd port");
+        assertThat(wrong()).extracting(Finding::step).containsExactly("epmd port");
         UserPrincipal user =
                 file.getFileSystem()
                         .getUserPrincipalLookupService()
                         .lookupPrincipalByName("nobody");
         Files.setOwner(directory, user);
-        assertThat(wrong()).extracting(Diagnosis::step).containsExactly("key-file", "epmd port");
+        assertThat(wrong()).extracting(Finding::step).containsExactly("key-file", "epmd port");
         Files.setOwner(file, user);
-        assertThat(wrong()).extracting(Diagnosis::step).containsExactly("epmd port");
+        assertThat(wrong()).extracting(Finding::step).containsExactly("epmd port");
     }
 
     @Test
     void run_noNativeTls_isSaidWhereThereIsAKey() throws Exception {
-        network.withoutNativeTls = Optional.of("musl");
-        assertThat(findings()).extracting(Diagnosis::step).doesNotContain("encryption");
+        inspector.withoutNativeTls = Optional.of("musl");
+        assertThat(findings()).extracting(Finding::step).doesNotContain("encryption");
         Path file = directory.resolve("mesh.pem");
         MeshKey.create(file);
         flags.put(ConfigurationKey.KEY_FILE, file.toString());
@@ -280,12 +280,12 @@ class HostExaminationTest {
     @Test
     void run_keyFileMissing_isWrong() throws Exception {
         flags.put(ConfigurationKey.KEY_FILE, directory.resolve("none").toString());
-        assertThat(wrong()).extracting(Diagnosis::step).containsExactly("key-file");
+        assertThat(wrong()).extracting(Finding::step).containsExactly("key-file");
     }
 
     @Test
     void run_openToTheWorld_advisesPeers() throws Exception {
-        network.atPort = peer(self("192.0.2.1"), "any", true);
+        inspector.atPort = peer(self("192.0.2.1"), "any", true);
         assertThat(wrong()).as("a fresh installation").isEmpty();
         assertThat(advice())
                 .singleElement()
@@ -294,9 +294,9 @@ class HostExaminationTest {
 
     @Test
     void run_otherPeers_areReached() throws Exception {
-        network.open.add(FakeSurroundings.at("192.0.2.2", 4370));
-        network.open.add(FakeSurroundings.at("192.0.2.4", 4370));
-        network.atPort =
+        inspector.open.add(FakeInspector.at("192.0.2.2", 4370));
+        inspector.open.add(FakeInspector.at("192.0.2.4", 4370));
+        inspector.atPort =
                 peer(
                         List.of(
                                 entry("h1", "192.0.2.1", PeerEntry.State.UP, true),
@@ -315,68 +315,68 @@ class HostExaminationTest {
 
     @Test
     void run_othersAreToldLoopback_isWrong() throws Exception {
-        network.own.add(InetAddress.ofLiteral("127.0.0.1"));
-        network.open.add(FakeSurroundings.at("192.0.2.2", 4370));
-        network.atPort =
+        inspector.own.add(InetAddress.ofLiteral("127.0.0.1"));
+        inspector.open.add(FakeInspector.at("192.0.2.2", 4370));
+        inspector.atPort =
                 peer(
                         List.of(
                                 entry("h1", "127.0.0.1", PeerEntry.State.UP, true),
                                 entry("h2", "192.0.2.2", PeerEntry.State.UP, false)),
                         "peers",
                         true);
-        assertThat(wrong()).extracting(Diagnosis::step).containsExactly("advertise");
+        assertThat(wrong()).extracting(Finding::step).containsExactly("advertise");
     }
 
     /// Behind NAT the address may be right. Then it can usually be reached from inside, too.
     @Test
     void run_othersAreToldAnAddressOfNobody_isWrong() throws Exception {
-        network.atPort = peer(self("192.0.2.8"), "peers", true);
+        inspector.atPort = peer(self("192.0.2.8"), "peers", true);
         assertThat(wrong())
-                .extracting(Diagnosis::step)
+                .extracting(Finding::step)
                 .containsExactly("advertise", "gossip-advertise");
-        network.open.add(FakeSurroundings.at("192.0.2.8", 4369));
-        network.open.add(FakeSurroundings.at("192.0.2.8", 4370));
+        inspector.open.add(FakeInspector.at("192.0.2.8", 4369));
+        inspector.open.add(FakeInspector.at("192.0.2.8", 4370));
         assertThat(wrong()).isEmpty();
     }
 
     @Test
     void run_notConverged_isWrong() throws Exception {
-        network.open.add(FakeSurroundings.at("192.0.2.2", 4370));
-        network.atPort =
+        inspector.open.add(FakeInspector.at("192.0.2.2", 4370));
+        inspector.atPort =
                 peer(
                         List.of(
                                 entry("h1", "192.0.2.1", PeerEntry.State.UP, true),
                                 entry("h2", "192.0.2.2", PeerEntry.State.UP, false)),
                         "peers",
                         false);
-        assertThat(wrong()).extracting(Diagnosis::step).containsExactly("agreement");
+        assertThat(wrong()).extracting(Finding::step).containsExactly("agreement");
     }
 
     @Test
     void run_clockThatIsSurelyOff_isWrong() throws Exception {
-        network.atPort = clocks(Duration.ofMillis(-2_500), Duration.ofMillis(30));
+        inspector.atPort = clocks(Duration.ofMillis(-2_500), Duration.ofMillis(30));
         assertThat(wrong())
                 .extracting(it -> it.step() + ": " + it.text())
                 .containsExactly(
                         "clock of h2: is 2500 ms behind that of this host, give or take 16 ms");
-        network.atPort = clocks(Duration.ofMillis(1_100), Duration.ofMillis(30));
-        assertThat(wrong()).extracting(Diagnosis::step).containsExactly("clock of h2");
+        inspector.atPort = clocks(Duration.ofMillis(1_100), Duration.ofMillis(30));
+        assertThat(wrong()).extracting(Finding::step).containsExactly("clock of h2");
     }
 
     @Test
     void run_clockWithinWhatTheRoundTripCanTell_isWell() throws Exception {
-        network.atPort = clocks(Duration.ofMillis(1_100), Duration.ofMillis(300));
+        inspector.atPort = clocks(Duration.ofMillis(1_100), Duration.ofMillis(300));
         assertThat(wrong()).isEmpty();
-        assertThat(findings()).extracting(Diagnosis::step).contains("clocks");
+        assertThat(findings()).extracting(Finding::step).contains("clocks");
     }
 
     @Test
     void run_nodesOfOtherNetworksThatNobodyKnows_areNamed() throws Exception {
-        network.elsewhere.add(new Namespaces.Node(17, "known"));
-        network.nodes.put("known@c1", Samples.LIVE);
+        inspector.elsewhere.add(new Namespaces.Node(17, "known"));
+        inspector.nodes.put("known@c1", Samples.LIVE);
         assertThat(wrong()).isEmpty();
-        network.elsewhere.add(new Namespaces.Node(18, "b@c2"));
-        network.elsewhere.add(new Namespaces.Node(19, ""));
+        inspector.elsewhere.add(new Namespaces.Node(18, "b@c2"));
+        inspector.elsewhere.add(new Namespaces.Node(19, ""));
         assertThat(wrong()).as("they may belong to another mesh").isEmpty();
         assertThat(advice())
                 .filteredOn(it -> it.step().equals("networks"))
@@ -391,17 +391,17 @@ class HostExaminationTest {
         flags.put(ConfigurationKey.RELAY, "all");
         flags.put(ConfigurationKey.CABLE_PORTS, "29000-29001");
         List<NamedPort> nodes = new ArrayList<>(List.of(node("a", 9100), node("b", 9101)));
-        network.names.put(FakeSurroundings.at("127.0.0.1", 4369), nodes);
+        inspector.names.put(FakeInspector.at("127.0.0.1", 4369), nodes);
         assertThat(wrong()).isEmpty();
-        assertThat(findings()).extracting(Diagnosis::step).contains("cable-ports");
+        assertThat(findings()).extracting(Finding::step).contains("cable-ports");
         nodes.add(node("c", 9102));
         assertThat(wrong())
-                .extracting(Diagnosis::text)
+                .extracting(Finding::text)
                 .containsExactly(
                         "29000-29001 has only 2 of the 3 ports that this host's nodes need");
         nodes.set(2, node("c", 29_001));
         assertThat(wrong())
-                .extracting(Diagnosis::text)
+                .extracting(Finding::text)
                 .containsExactly(
                         "nodes on this host listen on the relay's ports: c at 29001",
                         "29000-29001 has only 1 of the 3 ports that this host's nodes need");
@@ -420,7 +420,7 @@ class HostExaminationTest {
                                 new Status.PeerRef("00", "h1"),
                                 new Status.PeerRef("01", "h2", Optional.of(told), List.of()),
                                 new Status.PeerRef("02", "h3")));
-        network.open.add(FakeSurroundings.at("192.0.2.2", 4370));
+        inspector.open.add(FakeInspector.at("192.0.2.2", 4370));
         return peer(
                 List.of(
                         entry("h1", "192.0.2.1", PeerEntry.State.UP, true),
@@ -429,17 +429,17 @@ class HostExaminationTest {
                 new Status("00", true, List.of(group), List.of(), DivergenceTimes.Summary.NONE));
     }
 
-    private List<Diagnosis> advice() throws Exception {
-        return findings().stream().filter(it -> it.isWell() && !it.advice().isEmpty()).toList();
+    private List<Finding> advice() throws Exception {
+        return findings().stream().filter(it -> it.isOk() && !it.advice().isEmpty()).toList();
     }
 
-    private List<Diagnosis> wrong() throws Exception {
-        return findings().stream().filter(it -> !it.isWell()).toList();
+    private List<Finding> wrong() throws Exception {
+        return findings().stream().filter(it -> !it.isOk()).toList();
     }
 
     @Test
     void run_peerThatTellsNoAddress_isLookedAtAllTheSame() throws Exception {
-        network.atPort =
+        inspector.atPort =
                 peer(
                         List.of(
                                 entry("h1", "192.0.2.1", PeerEntry.State.UP, true),
@@ -453,11 +453,11 @@ class HostExaminationTest {
                         "agreement: all peers that are up agree");
     }
 
-    private List<Diagnosis> findings() throws Exception {
+    private List<Finding> findings() throws Exception {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
-        return new HostExamination(configuration, next, network).run();
+        return new HostCheck(configuration, next, inspector).run();
     }
 
     private static List<PeerEntry> self(String address) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// The JSON object in the body of a write: strings, lists of strings, numbers and flags by name.
-final class OrderBody {
+final class JsonBody {
     private static final JsonFactory FACTORY = JsonFactory.builder().build();
 
     private final Map<String, List<String>> lists = new HashMap<>();
@@ -20,14 +20,14 @@ final class OrderBody {
     private final Map<String, Boolean> flags = new HashMap<>();
     private final Map<String, Number> numbers = new HashMap<>();
 
-    private OrderBody() {}
+    private JsonBody() {}
 
     /// Reads a body.
     ///
     /// @param fields those that it may have
     /// @throws IllegalArgumentException if it is not such an object, with what is expected
-    static OrderBody parse(String body, Set<String> fields) {
-        OrderBody read = new OrderBody();
+    static JsonBody parse(String body, Set<String> fields) {
+        JsonBody read = new JsonBody();
         try (JsonParser json = FACTORY.createParser(body)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw new IllegalArgumentException("body (expected: a JSON object)");
@@ -101,19 +101,19 @@ final class OrderBody {
                 || numbers.containsKey(field);
     }
 
-    String text(String field, String otherwise) {
-        return value(field, otherwise, texts, "a string");
+    String text(String field, String defaultValue) {
+        return value(field, defaultValue, texts, "a string");
     }
 
     boolean flag(String field) {
         return value(field, false, flags, "true or false");
     }
 
-    private <T> T value(String field, T otherwise, Map<String, T> values, String expected) {
+    private <T> T value(String field, T defaultValue, Map<String, T> values, String expected) {
         T value = values.get(field);
         if (value == null && has(field)) {
             throw new IllegalArgumentException("%s (expected: %s)".formatted(field, expected));
         }
-        return value == null ? otherwise : value;
+        return value == null ? defaultValue : value;
     }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 /// The files of the dashboard, which are part of the program. Only files named here are served.
 /// They tell the browser to load nothing from elsewhere and run nothing inline, since names of
 /// nodes come from strangers.
-final class Page {
+final class Dashboard {
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
                     + " connect-src 'self'; base-uri 'none'; form-action 'none';"
@@ -45,7 +45,7 @@ final class Page {
                     Map.entry("/events.js", SCRIPT),
                     Map.entry("/node.js", SCRIPT));
 
-    private Page() {}
+    private Dashboard() {}
 
     static boolean has(String path) {
         return TYPES.containsKey(path);
@@ -66,7 +66,7 @@ final class Page {
 
     private static byte[] read(String path) {
         String file = "web" + (path.equals("/") ? "/index.html" : path);
-        try (InputStream in = Page.class.getResourceAsStream(file)) {
+        try (InputStream in = Dashboard.class.getResourceAsStream(file)) {
             if (in == null) {
                 throw new IllegalStateException(file + " is not among the resources");
             }

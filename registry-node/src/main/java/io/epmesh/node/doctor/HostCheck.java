@@ -13,34 +13,34 @@ import java.util.stream.Collectors;
 
 /// Examines this host: its peer's configuration, whether the peer runs, and how it reaches the
 /// others. For one thread.
-final class HostExamination {
+final class HostCheck {
     private final Configuration configuration;
     private final List<Setting> next;
-    private final Surroundings network;
-    private final Diagnoses findings = new Diagnoses();
+    private final Inspector inspector;
+    private final Findings findings = new Findings();
 
     /// @param configuration of the peer
     /// @param next the settings that a start would use now
-    HostExamination(Configuration configuration, List<Setting> next, Surroundings network) {
+    HostCheck(Configuration configuration, List<Setting> next, Inspector inspector) {
         this.configuration = configuration;
         this.next = List.copyOf(next);
-        this.network = network;
+        this.inspector = inspector;
     }
 
-    List<Diagnosis> run() {
-        PortOccupant answer = network.atPort(configuration.epmd().port());
-        PeerExamination company = new PeerExamination(configuration, network, findings);
+    List<Finding> run() {
+        PortOccupant occupant = inspector.atPort(configuration.epmd().port());
+        PeerCheck peerCheck = new PeerCheck(configuration, inspector, findings);
         settings();
-        names(answer);
-        new HostFiles(configuration, id(answer), findings).run();
-        company.seeds();
-        epmdPort(answer);
+        names(occupant);
+        new HostFiles(configuration, id(occupant), findings).run();
+        peerCheck.seeds();
+        epmdPort(occupant);
         gossipPort();
-        if (answer instanceof PortOccupant.Peer peer) {
+        if (occupant instanceof PortOccupant.Peer peer) {
             exposure(peer);
-            new CablePorts(configuration, network, findings).run();
+            new CablePorts(configuration, inspector, findings).run();
             relay();
-            company.run(peer);
+            peerCheck.run(peer);
             hostsFile();
             namespaces();
         }
@@ -49,11 +49,11 @@ final class HostExamination {
 
     /// Finds a configuration that changed after the peer started, or a peer started without it.
     private void settings() {
-        Map<String, String> told =
+        Map<String, String> running =
                 configuration.settings().stream()
                         .collect(Collectors.toMap(Setting::key, Setting::value));
         for (Setting setting : next) {
-            String now = told.getOrDefault(setting.key(), setting.value());
+            String now = running.getOrDefault(setting.key(), setting.value());
             if (!setting.origin().equals("default") && !setting.value().equals(now)) {
                 wrong(
                         "configuration",
@@ -66,30 +66,30 @@ final class HostExamination {
         }
     }
 
-    private static Optional<String> id(PortOccupant answer) {
-        return answer instanceof PortOccupant.Peer peer
+    private static Optional<String> id(PortOccupant occupant) {
+        return occupant instanceof PortOccupant.Peer peer
                 ? peer.peers().stream().filter(PeerEntry::self).findFirst().map(PeerEntry::id)
                 : Optional.empty();
     }
 
-    private void epmdPort(PortOccupant answer) {
+    private void epmdPort(PortOccupant occupant) {
         String step = "epmd port";
         int port = configuration.epmd().port();
-        switch (answer) {
-            case PortOccupant.Peer _ -> well(step, "a peer answers on port " + port);
+        switch (occupant) {
+            case PortOccupant.Peer _ -> ok(step, "a peer answers on port " + port);
             case PortOccupant.Epmd(int names) ->
                     wrong(
                             step,
                             "a C epmd is using port %d, with %d registered".formatted(port, names),
                             "start the peer with 'epmesh takeover', which keeps the names; if"
                                     + " systemd has an epmd.socket, stop that first");
-            case PortOccupant.Unclear(String reason) ->
+            case PortOccupant.Unidentified(String reason) ->
                     wrong(
                             step,
                             "port %d answers EPMD requests, but no others: %s"
                                     .formatted(port, reason),
                             "the peer there is very busy, or hangs: try again, and check its log");
-            case PortOccupant.Stranger() ->
+            case PortOccupant.OtherProgram() ->
                     wrong(
                             step,
                             "port %d accepts connections, but does not answer like epmd"
@@ -107,11 +107,11 @@ final class HostExamination {
     }
 
     /// Stock nodes on other hosts use the host part of a name to reach this one.
-    private void names(PortOccupant answer) {
+    private void names(PortOccupant occupant) {
         String host = configuration.host().names().getFirst();
-        List<InetAddress> addresses = network.resolve(host);
-        if (addresses.isEmpty() && !hasOthers(answer)) {
-            well(
+        List<InetAddress> addresses = inspector.resolve(host);
+        if (addresses.isEmpty() && !hasOtherPeers(occupant)) {
+            ok(
                     "host name",
                     "'%s' does not resolve, but nodes on a single host do not need it"
                             .formatted(host));
@@ -121,7 +121,7 @@ final class HostExamination {
                     "'%s' does not resolve".formatted(host),
                     "start the nodes with 'epmesh env', add it to DNS or to the hosts file on all"
                             + " hosts, or set host-name to the name that the nodes use");
-        } else if (addresses.stream().noneMatch(network::isOwn)) {
+        } else if (addresses.stream().noneMatch(inspector::isOwn)) {
             wrong(
                     "host name",
                     "'%s' is %s, which is not an address of this host"
@@ -129,12 +129,12 @@ final class HostExamination {
                     "correct DNS or the hosts file; behind NAT, set advertise to the outer address"
                             + " and ignore this");
         } else {
-            well("host name", "'%s' is this host".formatted(host));
+            ok("host name", "'%s' is this host".formatted(host));
         }
     }
 
-    private static boolean hasOthers(PortOccupant answer) {
-        return answer instanceof PortOccupant.Peer peer
+    private static boolean hasOtherPeers(PortOccupant occupant) {
+        return occupant instanceof PortOccupant.Peer peer
                 && peer.peers().stream().anyMatch(each -> !each.self());
     }
 
@@ -142,7 +142,7 @@ final class HostExamination {
     private void gossipPort() {
         int port = configuration.gossip().port();
         int epmd = configuration.epmd().port();
-        Optional<String> other = network.otherHolder(port, epmd);
+        Optional<String> other = inspector.otherListener(port, epmd);
         if (port != 0 && port == epmd) {
             wrong(
                     "gossip-port",
@@ -160,11 +160,14 @@ final class HostExamination {
     }
 
     private void exposure(PortOccupant.Peer peer) {
-        new EpmdExposure(configuration.epmd(), network.bound(configuration.epmd().port()), findings)
+        new EpmdExposure(
+                        configuration.epmd(),
+                        inspector.bound(configuration.epmd().port()),
+                        findings)
                 .run(peer);
         Configuration.Gossip gossip = configuration.gossip();
         if (gossip.keyFile().isEmpty() && !gossip.address().isLoopbackAddress()) {
-            findings.improvable(
+            findings.note(
                     "insecure-gossip",
                     "any host that can reach port %d can read and change the names of the mesh"
                             .formatted(gossip.port()),
@@ -172,9 +175,10 @@ final class HostExamination {
                             + " key-file");
         }
         if (gossip.keyFile().isPresent()) {
-            network.withoutNativeTls()
+            inspector
+                    .withoutNativeTls()
                     .ifPresent(reason ->
-                            well(
+                            ok(
                                     "encryption",
                                     "by Java, which is slower and needs more memory, since the"
                                             + " library for 64-bit Linux with glibc did not load: "
@@ -185,12 +189,12 @@ final class HostExamination {
     /// Mapped hosts without an epmd are reached through the peer even if the relay is off.
     private void relay() {
         OptionalLong cables =
-                network.cables(
+                inspector.cables(
                         configuration.epmd().port(), configuration.host().names().getFirst());
         if (!configuration.relay().isOn() && cables.orElse(0) == 0) {
             return;
         }
-        findings.improvable(
+        findings.note(
                 "relay",
                 "connections between nodes that end if this peer stops: "
                         + (cables.isPresent() ? cables.getAsLong() : "it did not say how many"),
@@ -200,11 +204,12 @@ final class HostExamination {
 
     private void hostsFile() {
         int omitted =
-                network.readiness(configuration.epmd().port())
+                inspector
+                        .readiness(configuration.epmd().port())
                         .map(Readiness::hostsOmitted)
                         .orElse(0);
         if (omitted > 0) {
-            findings.improvable(
+            findings.note(
                     "hosts file",
                     "is full, so nodes with 'epmesh env' may not resolve %d of the mesh's hosts"
                             .formatted(omitted),
@@ -215,12 +220,13 @@ final class HostExamination {
 
     /// A node with its own network does not find the peer on its loopback.
     private void namespaces() {
-        List<Namespaces.Node> elsewhere = network.nodesElsewhere();
+        List<Namespaces.Node> elsewhere = inspector.nodesElsewhere();
         List<String> unknown =
                 elsewhere.stream()
                         .filter(it ->
                                 it.name().isEmpty()
-                                        || !network.isKnown(configuration.epmd().port(), it.name()))
+                                        || !inspector.isKnown(
+                                                configuration.epmd().port(), it.name()))
                         .map(it ->
                                 (it.name().isEmpty() ? "without a name" : it.name())
                                         + " (process "
@@ -228,7 +234,7 @@ final class HostExamination {
                                         + ")")
                         .toList();
         if (!unknown.isEmpty()) {
-            findings.improvable(
+            findings.note(
                     "networks",
                     "nodes on this host run in a network of their own, as containers do, and no"
                             + " peer knows them: "
@@ -239,12 +245,12 @@ final class HostExamination {
                             + " register here: set register-allow to its network, and EPMESH_PEER"
                             + " to an address of this host");
         } else if (!elsewhere.isEmpty()) {
-            well("networks", "nodes that run in a network of their own are known");
+            ok("networks", "nodes that run in a network of their own are known");
         }
     }
 
-    private void well(String step, String text) {
-        findings.well(step, text);
+    private void ok(String step, String text) {
+        findings.ok(step, text);
     }
 
     private void wrong(String step, String text, String advice) {

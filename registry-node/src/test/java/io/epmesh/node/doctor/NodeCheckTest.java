@@ -26,29 +26,29 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class NodeExaminationTest {
-    private static final InetSocketAddress EPMD = FakeSurroundings.at("192.0.2.2", 4369);
-    private static final InetSocketAddress PORT = FakeSurroundings.at("192.0.2.2", 9100);
+class NodeCheckTest {
+    private static final InetSocketAddress EPMD = FakeInspector.at("192.0.2.2", 4369);
+    private static final InetSocketAddress PORT = FakeInspector.at("192.0.2.2", 9100);
 
-    private final FakeSurroundings network = new FakeSurroundings();
+    private final FakeInspector inspector = new FakeInspector();
 
     @BeforeEach
     void aNodeThatIsReached() {
-        network.atPort =
+        inspector.atPort =
                 new PortOccupant.Peer(
                         List.of(),
                         List.of(),
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
-        network.nodes.put("b@h2", entry(9100, NodeEntry.State.UP));
-        network.hosts.put("h2", EPMD.getAddress());
-        network.hosts.put("192.0.2.2", EPMD.getAddress());
-        network.ports.put(EPMD, found(9100));
-        network.greetings.put(PORT, new HandshakeResult.Identified("b@h2", OptionalLong.of(1)));
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP));
+        inspector.hosts.put("h2", EPMD.getAddress());
+        inspector.hosts.put("192.0.2.2", EPMD.getAddress());
+        inspector.ports.put(EPMD, found(9100));
+        inspector.handshakes.put(PORT, new HandshakeResult.Identified("b@h2", OptionalLong.of(1)));
     }
 
     @Test
     void run_allIsWell_saysSo() {
-        assertThat(findings()).allMatch(Diagnosis::isWell);
+        assertThat(findings()).allMatch(Finding::isOk);
         assertThat(findings())
                 .extracting(it -> it.step() + ": " + it.text())
                 .containsExactly(
@@ -61,49 +61,49 @@ class NodeExaminationTest {
 
     @Test
     void run_noPeerHere_goesOnByEpmd() {
-        network.atPort = new PortOccupant.Nothing("Connection refused");
+        inspector.atPort = new PortOccupant.Nothing("Connection refused");
         assertThat(wrong()).containsExactly("mesh: no peer answers on port 4369 of this host");
-        assertThat(findings()).last().extracting(Diagnosis::step).isEqualTo("port by epmd");
+        assertThat(findings()).last().extracting(Finding::step).isEqualTo("port by epmd");
     }
 
     @Test
     void run_notRunning_listsOtherNodesOfItsHost() {
-        network.nodes.clear();
-        network.ports.put(EPMD, new EpmdResult.NotFound());
-        network.names.put(
+        inspector.nodes.clear();
+        inspector.ports.put(EPMD, new EpmdResult.NotFound());
+        inspector.names.put(
                 EPMD, List.of(new NamedPort(new io.epmesh.epmd.NodeName("rabbit"), 25672)));
         assertThat(wrong())
                 .containsExactly(
                         "mesh: no peer knows b@h2",
                         "epmd: node 'b' is not running on h2; other nodes there: rabbit");
-        network.names.clear();
+        inspector.names.clear();
         assertThat(wrong()).last().asString().endsWith("other nodes there: none");
     }
 
     @Test
     void run_orphaned_isSaid() {
-        network.nodes.put("b@h2", entry(9100, NodeEntry.State.ORPHANED));
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.ORPHANED));
         assertThat(wrong())
                 .containsExactly("mesh: b@h2 is known, but the peer of its host is silent");
     }
 
     @Test
     void run_hostUnknown_isSaid() {
-        network.hosts.remove("h2");
+        inspector.hosts.remove("h2");
         assertThat(wrong()).containsExactly("host: 'h2' does not resolve on this host");
     }
 
     @Test
     void run_epmdClosedOrHidden_isSaid() {
-        network.ports.clear();
+        inspector.ports.clear();
         assertThat(wrong()).containsExactly("epmd: port 4369 of h2: Connection refused");
-        network.ports.put(EPMD, new EpmdResult.Ignored());
+        inspector.ports.put(EPMD, new EpmdResult.Ignored());
         assertThat(wrong()).containsExactly("epmd: the epmd of h2 does not answer this host");
     }
 
     @Test
     void run_distributionPortClosed_isSaid() {
-        network.greetings.clear();
+        inspector.handshakes.clear();
         assertThat(wrong())
                 .containsExactly("distribution port: port 9100 of 192.0.2.2: Connection refused");
     }
@@ -112,17 +112,17 @@ class NodeExaminationTest {
     @Test
     void run_closedThoughRegisteredHere_saysThatItsNetworkIsAnother() {
         PeerEntry self = self();
-        network.atPort =
+        inspector.atPort =
                 new PortOccupant.Peer(
                         List.of(),
                         List.of(self),
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
-        network.greetings.clear();
-        assertThat(findings()).last().extracting(Diagnosis::advice).asString().contains("open the");
-        network.nodes.put("b@h2", entry(9100, NodeEntry.State.UP, Optional.of(self.id())));
+        inspector.handshakes.clear();
+        assertThat(findings()).last().extracting(Finding::advice).asString().contains("open the");
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP, Optional.of(self.id())));
         assertThat(findings())
                 .last()
-                .extracting(Diagnosis::advice)
+                .extracting(Finding::advice)
                 .asString()
                 .contains("in another network");
     }
@@ -144,31 +144,32 @@ class NodeExaminationTest {
 
     @Test
     void run_anotherNodeThere_isSaid() {
-        network.greetings.put(PORT, new HandshakeResult.Identified("c@h2", OptionalLong.empty()));
+        inspector.handshakes.put(
+                PORT, new HandshakeResult.Identified("c@h2", OptionalLong.empty()));
         assertThat(wrong()).containsExactly("distribution port: the node on port 9100 is c@h2");
-        network.greetings.put(
+        inspector.handshakes.put(
                 PORT, new HandshakeResult.Identified("b@h2.example", OptionalLong.empty()));
-        assertThat(findings()).last().extracting(Diagnosis::advice).asString().contains("-sname");
+        assertThat(findings()).last().extracting(Finding::advice).asString().contains("-sname");
     }
 
     @Test
     void run_tls_isWell() {
-        network.greetings.put(PORT, new HandshakeResult.Encrypted());
-        assertThat(findings()).allMatch(Diagnosis::isWell);
+        inspector.handshakes.put(PORT, new HandshakeResult.Encrypted());
+        assertThat(findings()).allMatch(Finding::isOk);
         assertThat(findings()).last().asString().contains("inet_tls");
     }
 
     @Test
     void run_choosyNode_isWell() {
-        network.greetings.put(PORT, new HandshakeResult.NotAllowed());
-        assertThat(findings()).allMatch(Diagnosis::isWell);
+        inspector.handshakes.put(PORT, new HandshakeResult.NotAllowed());
+        assertThat(findings()).allMatch(Finding::isOk);
         assertThat(findings()).last().asString().contains("net_kernel:allow/1");
     }
 
     /// It is still registered, because its connection is open, but the node does not run.
     @Test
     void run_stoppedNode_isWrong() {
-        network.greetings.put(PORT, new HandshakeResult.Accepts());
+        inspector.handshakes.put(PORT, new HandshakeResult.Accepts());
         assertThat(wrong())
                 .containsExactly(
                         "distribution port: port 9100 accepts connections, but does not answer like"
@@ -177,10 +178,10 @@ class NodeExaminationTest {
 
     @Test
     void run_mappingToAClosedPort_advisesToCorrectIt() {
-        network.nodes.put(
+        inspector.nodes.put(
                 "b@h2",
                 entry(NodeEntry.Source.MAPPING, NodeEntry.Type.NORMAL, NodeEntry.Protocol.MODERN));
-        network.greetings.clear();
+        inspector.handshakes.clear();
         assertThat(findings())
                 .filteredOn(it -> it.step().equals("distribution port"))
                 .singleElement()
@@ -189,7 +190,7 @@ class NodeExaminationTest {
 
     @Test
     void run_severalEntries_isWrong() {
-        network.nodes.put("b@h2", entry(9100, NodeEntry.State.UP).as(NodeEntry.Standing.WINNER));
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP).as(NodeEntry.Standing.WINNER));
         assertThat(wrong())
                 .containsExactly(
                         "conflict: several entries have that name; lookups return this one");
@@ -197,7 +198,7 @@ class NodeExaminationTest {
 
     @Test
     void run_hiddenOrOld_isTold() {
-        network.nodes.put(
+        inspector.nodes.put(
                 "b@h2",
                 entry(
                         NodeEntry.Source.LIVE,
@@ -205,7 +206,7 @@ class NodeExaminationTest {
                         new NodeEntry.Protocol(5, 5, 0)));
         assertThat(findings())
                 .first()
-                .extracting(Diagnosis::text)
+                .extracting(Finding::text)
                 .asString()
                 .contains("hidden", "OTP 22 or older");
     }
@@ -213,35 +214,35 @@ class NodeExaminationTest {
     /// Only the other peers have this name configured as a mesh host.
     @Test
     void run_hostOfAnotherNodeLeadsHere_asksForMeshHost() {
-        network.own.add(EPMD.getAddress());
-        network.ports.put(EPMD, new EpmdResult.NotFound());
+        inspector.own.add(EPMD.getAddress());
+        inspector.ports.put(EPMD, new EpmdResult.NotFound());
         assertThat(wrong())
                 .containsExactly("epmd: 'h2' resolves to this host, but b@h2 is on another");
-        network.nodes.clear();
+        inspector.nodes.clear();
         assertThat(wrong()).last().asString().contains("is not running on h2");
     }
 
     @Test
     void run_meshHostUnknown_advisesTheHostsFile() {
-        network.hosts.remove("h2");
+        inspector.hosts.remove("h2");
         assertThat(findings())
-                .filteredOn(it -> !it.isWell())
+                .filteredOn(it -> !it.isOk())
                 .singleElement()
                 .satisfies(it -> assertThat(it.advice()).contains("DNS"));
-        network.atPort =
+        inspector.atPort =
                 new PortOccupant.Peer(
                         List.of(new Setting("mesh-host", "h2,h2.local", "flag")),
                         List.of(),
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
         assertThat(findings())
-                .filteredOn(it -> !it.isWell())
+                .filteredOn(it -> !it.isOk())
                 .singleElement()
                 .satisfies(it -> assertThat(it.advice()).contains("127.77.0.1 h2"));
     }
 
     @Test
     void run_meshAndEpmdDiffer_isSaid() {
-        network.nodes.put("b@h2", entry(9200, NodeEntry.State.ORPHANED));
+        inspector.nodes.put("b@h2", entry(9200, NodeEntry.State.ORPHANED));
         assertThat(wrong())
                 .containsExactly(
                         "mesh: b@h2 is known, but the peer of its host is silent",
@@ -252,9 +253,9 @@ class NodeExaminationTest {
     /// The firewall between the hosts opens the relay's ports, but not the node's own.
     @Test
     void run_ordinaryNodeBehindTheRelayOfItsHost_isWell_orAdvisesCablePorts() {
-        network.nodes.put("b@h2", entry(9200, NodeEntry.State.UP));
-        assertThat(findings()).allMatch(Diagnosis::isWell);
-        network.greetings.clear();
+        inspector.nodes.put("b@h2", entry(9200, NodeEntry.State.UP));
+        assertThat(findings()).allMatch(Finding::isOk);
+        inspector.handshakes.clear();
         assertThat(wrong()).containsExactly("relay: port 9100 of 192.0.2.2: Connection refused");
         assertThat(findings()).last().asString().contains("cable-ports");
     }
@@ -262,18 +263,18 @@ class NodeExaminationTest {
     /// The node listens on its own loopback, and the epmd here leads to it through the relay.
     @Test
     void run_nodeBehindTheRelay_isWell() {
-        InetSocketAddress relayed = FakeSurroundings.at("127.77.0.1", 40000);
-        network.hosts.put("h2", relayed.getAddress());
-        network.ports.put(FakeSurroundings.at("127.77.0.1", 4369), found(40000));
-        network.greetings.put(relayed, network.greetings.remove(PORT));
-        assertThat(findings()).allMatch(Diagnosis::isWell);
-        assertThat(findings()).last().extracting(Diagnosis::step).isEqualTo("relay");
+        InetSocketAddress relayed = FakeInspector.at("127.77.0.1", 40000);
+        inspector.hosts.put("h2", relayed.getAddress());
+        inspector.ports.put(FakeInspector.at("127.77.0.1", 4369), found(40000));
+        inspector.handshakes.put(relayed, inspector.handshakes.remove(PORT));
+        assertThat(findings()).allMatch(Finding::isOk);
+        assertThat(findings()).last().extracting(Finding::step).isEqualTo("relay");
     }
 
     @Test
     void run_cutInForce_isWrong() {
         for (String other : List.of("h2", "h3")) {
-            network.cuts.add(
+            inspector.cuts.add(
                     new CutEntry(
                             NodePair.of(NodePattern.parse("h1"), NodePattern.parse(other)),
                             Effect.open(),
@@ -289,14 +290,15 @@ class NodeExaminationTest {
     @Test
     void run_mappingBehindARelay_isWell() {
         map();
-        network.ports.put(EPMD, found(40000));
-        network.greetings.put(FakeSurroundings.at("192.0.2.2", 40000), network.greetings.get(PORT));
+        inspector.ports.put(EPMD, found(40000));
+        inspector.handshakes.put(
+                FakeInspector.at("192.0.2.2", 40000), inspector.handshakes.get(PORT));
         assertThat(wrong()).isEmpty();
     }
 
     @Test
     void run_answersButEpmdDoesNotKnowIt_neverSaysThatItIsNotRunning() {
-        network.ports.put(EPMD, new EpmdResult.NotFound());
+        inspector.ports.put(EPMD, new EpmdResult.NotFound());
         assertThat(findings().toString()).contains("answers there").doesNotContain("not running");
         map();
         assertThat(findings().toString())
@@ -307,9 +309,9 @@ class NodeExaminationTest {
     @Test
     void run_aliasWhereThePeerDoesNotListen_namesTheKey() {
         map();
-        network.hosts.remove("h2");
-        network.meshHosts.put("h2", InetAddress.ofLiteral("127.200.0.1"));
-        network.atPort =
+        inspector.hosts.remove("h2");
+        inspector.meshHosts.put("h2", InetAddress.ofLiteral("127.200.0.1"));
+        inspector.atPort =
                 new PortOccupant.Peer(
                         List.of(new Setting("dns", "127.0.0.1:4373", "default")),
                         List.of(),
@@ -332,29 +334,29 @@ class NodeExaminationTest {
                         1,
                         Optional.empty(),
                         false);
-        network.atPort =
+        inspector.atPort =
                 new PortOccupant.Peer(
-                        List.of(), List.of(owner), ((PortOccupant.Peer) network.atPort).status());
-        network.nodes.put("b@h2", entry(9100, NodeEntry.State.UP, Optional.of(owner.id())));
-        network.ports.clear();
+                        List.of(), List.of(owner), ((PortOccupant.Peer) inspector.atPort).status());
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP, Optional.of(owner.id())));
+        inspector.ports.clear();
         assertThat(wrong()).isEmpty();
     }
 
     private void map() {
-        network.nodes.put(
+        inspector.nodes.put(
                 "b@h2",
                 entry(NodeEntry.Source.MAPPING, NodeEntry.Type.NORMAL, NodeEntry.Protocol.MODERN));
     }
 
     private List<String> wrong() {
         return findings().stream()
-                .filter(it -> !it.isWell())
+                .filter(it -> !it.isOk())
                 .map(it -> it.step() + ": " + it.text())
                 .toList();
     }
 
-    private List<Diagnosis> findings() {
-        return new NodeExamination(FullName.parse("b@h2"), 4369, network).run();
+    private List<Finding> findings() {
+        return new NodeCheck(FullName.parse("b@h2"), 4369, inspector).run();
     }
 
     private static EpmdResult.Found found(int port) {

@@ -8,38 +8,38 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Explains what an application on this host gets for a name in `epmesh.internal`. For one thread.
-final class DiscoveryExamination {
+final class DiscoveryCheck {
     private final String name;
     private final int epmdPort;
-    private final Surroundings network;
-    private final Diagnoses findings = new Diagnoses();
+    private final Inspector inspector;
+    private final Findings findings = new Findings();
 
     /// @param epmdPort of this host's peer
-    DiscoveryExamination(String name, int epmdPort, Surroundings network) {
+    DiscoveryCheck(String name, int epmdPort, Inspector inspector) {
         this.name = name;
         this.epmdPort = epmdPort;
-        this.network = network;
+        this.inspector = inspector;
     }
 
-    List<Diagnosis> run() {
-        if (!(network.atPort(epmdPort) instanceof PortOccupant.Peer peer)) {
+    List<Finding> run() {
+        if (!(inspector.atPort(epmdPort) instanceof PortOccupant.Peer peer)) {
             findings.wrong(
                     "mesh",
                     "no peer answers on port %d of this host".formatted(epmdPort),
                     "'epmesh doctor' says why");
             return findings.all();
         }
-        Optional<Readiness> alone = network.readiness(epmdPort).filter(it -> !it.joined());
+        Optional<Readiness> notJoined = inspector.readiness(epmdPort).filter(it -> !it.joined());
         if (peer.dns().isEmpty()) {
             findings.wrong(
                     "dns",
                     "the peer has no DNS port: it is off, or was taken at the start",
                     "set dns to a free ADDRESS:PORT and restart the peer");
-        } else if (alone.isPresent()) {
+        } else if (notJoined.isPresent()) {
             findings.wrong(
                     "mesh",
                     "this peer has not joined its mesh, so it lists no nodes",
-                    alone.get().reason());
+                    notJoined.get().reason());
         } else {
             answer(peer.dns().get());
         }
@@ -47,7 +47,7 @@ final class DiscoveryExamination {
     }
 
     private void answer(InetSocketAddress server) {
-        List<InetAddress> addresses = network.resolveAt(server, name);
+        List<InetAddress> addresses = inspector.resolveAt(server, name);
         String nodes = name.substring(0, name.indexOf('.'));
         if (addresses.isEmpty()) {
             findings.wrong(
@@ -57,12 +57,12 @@ final class DiscoveryExamination {
                             + " lists them");
             return;
         }
-        findings.well(
+        findings.ok(
                 "dns",
                 addresses.stream()
                         .map(InetAddress::getHostAddress)
                         .collect(Collectors.joining(", ", name + " is ", "")));
-        findings.improvable(
+        findings.note(
                 "nodes",
                 "only inet_res finds this name, in nodes with 'epmesh env'",
                 "it stands for nodes called '%s' anywhere in the mesh: give each cluster its own"

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// Surroundings that a test sets up. All else is unknown and cannot be reached.
-final class FakeSurroundings implements Surroundings {
+/// Inspector that a test sets up. All else is unknown and cannot be reached.
+final class FakeInspector implements Inspector {
     PortOccupant atPort = new PortOccupant.Nothing("Connection refused");
     final Map<String, NodeEntry> nodes = new HashMap<>();
     final Map<String, InetAddress> hosts = new HashMap<>();
@@ -28,11 +28,11 @@ final class FakeSurroundings implements Surroundings {
     final Set<InetAddress> own = new HashSet<>();
     final Set<InetSocketAddress> open = new HashSet<>();
     final Map<Integer, String> holders = new HashMap<>();
-    final Map<InetSocketAddress, KeyCheck> keys = new HashMap<>();
+    final Map<InetSocketAddress, KeyResult> keys = new HashMap<>();
     final Map<InetSocketAddress, EpmdResult.OfLookup> ports = new HashMap<>();
     final Map<InetSocketAddress, List<NamedPort>> names = new HashMap<>();
     final List<Namespaces.Node> elsewhere = new ArrayList<>();
-    final Map<InetSocketAddress, HandshakeResult> greetings = new HashMap<>();
+    final Map<InetSocketAddress, HandshakeResult> handshakes = new HashMap<>();
     Optional<String> withoutNativeTls = Optional.empty();
     Optional<Readiness> readiness = Optional.empty();
 
@@ -92,14 +92,14 @@ final class FakeSurroundings implements Surroundings {
     }
 
     @Override
-    public Optional<String> otherHolder(int port, int peersPort) {
+    public Optional<String> otherListener(int port, int epmdPort) {
         return Optional.ofNullable(holders.get(port));
     }
 
     @Override
-    public KeyCheck greet(InetSocketAddress gossip, Optional<Path> keyFile) {
+    public KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile) {
         boolean isPlain = keyFile.isEmpty() && open.contains(gossip);
-        return keys.getOrDefault(gossip, isPlain ? KeyCheck.SILENT : KeyCheck.UNREACHABLE);
+        return keys.getOrDefault(gossip, isPlain ? KeyResult.SILENT : KeyResult.UNREACHABLE);
     }
 
     @Override
@@ -120,8 +120,8 @@ final class FakeSurroundings implements Surroundings {
     }
 
     @Override
-    public HandshakeResult ask(InetSocketAddress node) {
-        return greetings.getOrDefault(node, new HandshakeResult.Refused("Connection refused"));
+    public HandshakeResult identify(InetSocketAddress node) {
+        return handshakes.getOrDefault(node, new HandshakeResult.Refused("Connection refused"));
     }
 
     @Override

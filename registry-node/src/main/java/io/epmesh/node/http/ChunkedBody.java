@@ -12,21 +12,21 @@ import java.util.function.Supplier;
 
 /// Writes a body in parts while the client takes it, in turns with other connections. Owned by the
 /// thread `http`.
-final class LongBody {
+final class ChunkedBody {
     private final ChannelHandlerContext ctx;
     private final Supplier<Optional<ByteBuf>> parts;
-    private final Consumer<ChannelFuture> ended;
+    private final Consumer<ChannelFuture> onLastWrite;
     private boolean scheduled;
     private boolean done;
 
-    /// @param ended called with the last write
-    LongBody(
+    /// @param onLastWrite called with the last write
+    ChunkedBody(
             ChannelHandlerContext ctx,
             Supplier<Optional<ByteBuf>> parts,
-            Consumer<ChannelFuture> ended) {
+            Consumer<ChannelFuture> onLastWrite) {
         this.ctx = ctx;
         this.parts = parts;
-        this.ended = ended;
+        this.onLastWrite = onLastWrite;
     }
 
     /// Continues if the socket takes more.
@@ -49,7 +49,7 @@ final class LongBody {
             schedule();
         } else {
             done = true;
-            ended.accept(ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
+            onLastWrite.accept(ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));
         }
     }
 }

@@ -10,39 +10,39 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Whom a port serves, and so which requests it lets through to the [Api].
-sealed interface Audience {
+sealed interface AccessPolicy {
     /// The configuration key of the port, and the name of its thread.
     String key();
 
     /// How many of the port's connections one address may have.
-    int share();
+    int maxConnectionsPerAddress();
 
     /// The answer to a request that is not let through; empty if it is.
-    Optional<Reply> refusal(HttpRequest request);
+    Optional<Reply> rejection(HttpRequest request);
 
     /// The programs and browsers of this host, which may use all resources.
-    record ThisHost(AllowedHosts hosts, WriteGuard guard) implements Audience {
+    record Local(AllowedHosts hosts, WriteGuard guard) implements AccessPolicy {
         @Override
         public String key() {
             return ConfigurationKey.HTTP.key();
         }
 
         @Override
-        public int share() {
+        public int maxConnectionsPerAddress() {
             return HttpInterface.MAX_CONNECTIONS;
         }
 
         @Override
-        public Optional<Reply> refusal(HttpRequest request) {
+        public Optional<Reply> rejection(HttpRequest request) {
             boolean reads = List.of(HttpMethod.GET, HttpMethod.HEAD).contains(request.method());
-            return hosts.objection(request.headers())
-                    .or(() -> reads ? Optional.empty() : guard.objection(request.headers()))
+            return hosts.violation(request.headers())
+                    .or(() -> reads ? Optional.empty() : guard.violation(request.headers()))
                     .map(text -> Reply.error(HttpResponseStatus.FORBIDDEN, text));
         }
     }
 
     /// Monitoring systems on any host. They get counts and no names, so any `Host` is allowed.
-    record Monitors() implements Audience {
+    record Monitoring() implements AccessPolicy {
         private static final Set<String> PATHS = Set.of("/metrics", "/livez", "/readyz");
 
         @Override
@@ -52,12 +52,12 @@ sealed interface Audience {
 
         /// One client must not lock out the liveness probe, whose failure restarts the peer.
         @Override
-        public int share() {
+        public int maxConnectionsPerAddress() {
             return HttpInterface.MAX_CONNECTIONS / 4;
         }
 
         @Override
-        public Optional<Reply> refusal(HttpRequest request) {
+        public Optional<Reply> rejection(HttpRequest request) {
             String path = new QueryStringDecoder(request.uri()).rawPath();
             return PATHS.contains(path)
                     ? Optional.empty()

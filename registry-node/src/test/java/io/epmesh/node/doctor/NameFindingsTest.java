@@ -13,32 +13,31 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// What `doctor` says about host names, and about names in `epmesh.internal`.
-class NameDiagnosesTest {
+class NameFindingsTest {
     private static final InetAddress PARKED = InetAddress.ofLiteral("10.9.9.9");
 
-    private final FakeSurroundings network = new FakeSurroundings();
+    private final FakeInspector inspector = new FakeInspector();
 
-    NameDiagnosesTest() {
+    NameFindingsTest() {
         peerHas("127.0.0.1:4373");
     }
 
     @Test
     void host_fromAWildcard_isWrong() {
-        network.hosts.put("h2.corp.test", PARKED);
-        assertThat(host("b@h2.corp.test").isWell()).isTrue();
-        network.hosts.put(HostLookup.NO_SUCH_LABEL + ".corp.test", PARKED);
+        inspector.hosts.put("h2.corp.test", PARKED);
+        assertThat(host("b@h2.corp.test").isOk()).isTrue();
+        inspector.hosts.put(HostLookup.NO_SUCH_LABEL + ".corp.test", PARKED);
         assertThat(host("b@h2.corp.test"))
-                .matches(it ->
-                        !it.isWell() && it.text().contains("10.9.9.9 only because of a wild"));
+                .matches(it -> !it.isOk() && it.text().contains("10.9.9.9 only because of a wild"));
     }
 
     @Test
     void host_fromAWildcardThatLeadsToTheNode_isWell() {
         String node = Samples.LIVE.node().toString();
-        network.nodes.put(node, Samples.LIVE);
+        inspector.nodes.put(node, Samples.LIVE);
         List.of(Samples.LIVE.node().host(), Samples.LIVE.address(), HostLookup.NO_SUCH_LABEL)
-                .forEach(name -> network.hosts.put(name, PARKED));
-        assertThat(host(node).isWell()).isTrue();
+                .forEach(name -> inspector.hosts.put(name, PARKED));
+        assertThat(host(node).isOk()).isTrue();
     }
 
     @Test
@@ -48,40 +47,38 @@ class NameDiagnosesTest {
 
     @Test
     void node_unknownToAPeerThatHasNotJoined_saysWhyItHasNot() {
-        network.readiness = Optional.of(Samples.NOT_JOINED);
+        inspector.readiness = Optional.of(Samples.NOT_JOINED);
         assertThat(node("b@h2").getFirst().advice()).isEqualTo("join h1: is down: start it");
     }
 
     @Test
     void discovery_showsTheAnswer_orWhyThereIsNone() {
         assertThat(discovery().text()).contains("no node called 'app'");
-        network.meshHosts.put("app.oldest.epmesh.internal", PARKED);
+        inspector.meshHosts.put("app.oldest.epmesh.internal", PARKED);
         assertThat(discovery().text()).isEqualTo("app.oldest.epmesh.internal is 10.9.9.9");
-        network.readiness = Optional.of(Samples.NOT_JOINED);
+        inspector.readiness = Optional.of(Samples.NOT_JOINED);
         assertThat(discovery().text()).contains("has not joined");
         peerHas("off");
         assertThat(discovery().text()).contains("no DNS port");
     }
 
     private void peerHas(String dns) {
-        network.atPort =
+        inspector.atPort =
                 new PortOccupant.Peer(
                         List.of(new Setting("dns", dns, "default")),
                         List.of(),
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
     }
 
-    private Diagnosis discovery() {
-        return new DiscoveryExamination("app.oldest.epmesh.internal", 4369, network)
-                .run()
-                .getFirst();
+    private Finding discovery() {
+        return new DiscoveryCheck("app.oldest.epmesh.internal", 4369, inspector).run().getFirst();
     }
 
-    private Diagnosis host(String node) {
+    private Finding host(String node) {
         return node(node).stream().filter(it -> it.step().equals("host")).findFirst().orElseThrow();
     }
 
-    private List<Diagnosis> node(String node) {
-        return new NodeExamination(FullName.parse(node), 4369, network).run();
+    private List<Finding> node(String node) {
+        return new NodeCheck(FullName.parse(node), 4369, inspector).run();
     }
 }

@@ -19,23 +19,23 @@ import java.util.stream.Collectors;
 
 /// Follows a node that connects to another one: from its name to the greeting at its distribution
 /// port, through the mesh and through its host's epmd. For one thread.
-final class NodeExamination {
+final class NodeCheck {
     /// The distribution version that nodes of OTP 25 and newer insist on.
-    private static final int MODERN = 6;
+    private static final int MIN_DISTRIBUTION_VERSION = 6;
 
     private final FullName node;
     private final int epmdPort;
-    private final Surroundings network;
-    private final Diagnoses findings = new Diagnoses();
+    private final Inspector inspector;
+    private final Findings findings = new Findings();
 
     /// The node is registered with this host's peer.
-    private boolean isHere;
+    private boolean isRegisteredHere;
 
     /// The mesh has a mapping for it, not its own registration.
     private boolean isMapped;
 
     /// Its host part is a mesh host of this host's peer, so it may be on any host.
-    private boolean isOfMeshHost;
+    private boolean usesMeshHost;
 
     /// It has registered from an address that is not its peer's, where no epmd is expected.
     private boolean isInContainer;
@@ -44,34 +44,34 @@ final class NodeExamination {
     private Optional<InetSocketAddress> dns = Optional.empty();
 
     /// @param epmdPort of this host's peer, and of all hosts
-    NodeExamination(FullName node, int epmdPort, Surroundings network) {
+    NodeCheck(FullName node, int epmdPort, Inspector inspector) {
         this.node = node;
         this.epmdPort = epmdPort;
-        this.network = network;
+        this.inspector = inspector;
     }
 
-    List<Diagnosis> run() {
+    List<Finding> run() {
         Optional<NodeEntry> entry = mesh();
-        HostLookup lookup = new HostLookup(node.host(), network, findings);
-        Optional<InetAddress> host = isOfMeshHost ? lookup.ofMeshHost() : lookup.run(entry, dns);
+        HostLookup lookup = new HostLookup(node.host(), inspector, findings);
+        Optional<InetAddress> host = usesMeshHost ? lookup.ofMeshHost() : lookup.run(entry, dns);
         Optional<InetSocketAddress> byEpmd = host.flatMap(it -> epmd(it, entry));
-        Optional<InetSocketAddress> byMesh = entry.flatMap(this::dialled);
+        Optional<InetSocketAddress> byMesh = entry.flatMap(this::distributionAddress);
         if (entry.isPresent() && byEpmd.isPresent() && isRelayed(entry.get(), byEpmd.get())) {
-            greet("relay", byEpmd.get(), cablePorts());
+            checkHandshake("relay", byEpmd.get(), relayAdvice());
             return findings.all();
         }
-        byMesh.ifPresent(to -> greet("distribution port", to, refused()));
-        boolean answers = findings.all().getLast().isWell();
+        byMesh.ifPresent(to -> checkHandshake("distribution port", to, refusedAdvice()));
+        boolean answers = findings.all().getLast().isOk();
         // If a mapped node answers, another port from epmd is a relay's. If it does not, a relay on
         // this host cannot reach it either.
         boolean isBrokenAnyway =
                 isMapped
                         && !answers
-                        && (isOfMeshHost || host.filter(HostAliases::isAlias).isPresent());
+                        && (usesMeshHost || host.filter(HostAliases::isAlias).isPresent());
         if (byEpmd.isPresent() && !byEpmd.equals(byMesh) && !isBrokenAnyway) {
             byMesh.filter(to -> to.getPort() != byEpmd.get().getPort() && !(isMapped && answers))
-                    .ifPresent(to -> differ(to.getPort(), byEpmd.get().getPort()));
-            greet("port by epmd", byEpmd.get(), refused());
+                    .ifPresent(to -> reportPortMismatch(to.getPort(), byEpmd.get().getPort()));
+            checkHandshake("port by epmd", byEpmd.get(), refusedAdvice());
         }
         return findings.all();
     }
@@ -84,7 +84,7 @@ final class NodeExamination {
                 && byEpmd.getPort() != entry.port();
     }
 
-    private void differ(int byMesh, int byEpmd) {
+    private void reportPortMismatch(int byMesh, int byEpmd) {
         wrong(
                 "agreement",
                 "the mesh says port %d, but the epmd on its host %d".formatted(byMesh, byEpmd),
@@ -92,7 +92,7 @@ final class NodeExamination {
     }
 
     private Optional<NodeEntry> mesh() {
-        PortOccupant answer = network.atPort(epmdPort);
+        PortOccupant answer = inspector.atPort(epmdPort);
         if (!(answer instanceof PortOccupant.Peer peer)) {
             wrong(
                     "mesh",
@@ -100,16 +100,16 @@ final class NodeExamination {
                     "'epmesh doctor' says why");
             return Optional.empty();
         }
-        Optional<NodeEntry> found = network.lookup(epmdPort, node.toString());
-        isHere = found.filter(it -> isRegisteredWith(peer, it)).isPresent();
+        Optional<NodeEntry> found = inspector.lookup(epmdPort, node.toString());
+        isRegisteredHere = found.filter(it -> isRegisteredWith(peer, it)).isPresent();
         isMapped = found.filter(it -> it.source() == NodeEntry.Source.MAPPING).isPresent();
-        isOfMeshHost = List.of(peer.value("mesh-host").split(",")).contains(node.host());
-        Optional<Readiness> alone = network.readiness(epmdPort).filter(it -> !it.joined());
-        if (found.isEmpty() && alone.isPresent()) {
+        usesMeshHost = List.of(peer.value("mesh-host").split(",")).contains(node.host());
+        Optional<Readiness> notJoined = inspector.readiness(epmdPort).filter(it -> !it.joined());
+        if (found.isEmpty() && notJoined.isPresent()) {
             wrong(
                     "mesh",
                     "this peer has not joined its mesh, and does not know %s".formatted(node),
-                    alone.get().reason());
+                    notJoined.get().reason());
         } else if (found.isEmpty()) {
             wrong(
                     "mesh",
@@ -123,16 +123,17 @@ final class NodeExamination {
                     "%s is known, but the peer of its host is silent".formatted(node),
                     "check that host; the name is withdrawn when the node no longer answers");
         } else {
-            well("mesh", "%s is at %s".formatted(node, text(found.get())));
+            ok("mesh", "%s is at %s".formatted(node, text(found.get())));
         }
         found.filter(NodeEntry::conflicting).ifPresent(it -> conflict());
         dns = peer.dns();
         cuts(hostNames(peer, found));
-        isInContainer = found.filter(it -> isBehind(peer.peers(), it)).isPresent();
+        isInContainer =
+                found.filter(it -> isRegisteredFromOtherAddress(peer.peers(), it)).isPresent();
         return found;
     }
 
-    private static boolean isBehind(List<PeerEntry> peers, NodeEntry entry) {
+    private static boolean isRegisteredFromOtherAddress(List<PeerEntry> peers, NodeEntry entry) {
         return peers.stream()
                 .filter(it -> entry.peer().equals(Optional.of(it.id())))
                 .anyMatch(it ->
@@ -150,7 +151,7 @@ final class NodeExamination {
     }
 
     private void cuts(List<String> hostNames) {
-        for (CutEntry cut : network.cuts(epmdPort)) {
+        for (CutEntry cut : inspector.cuts(epmdPort)) {
             NodePair pair = cut.pair();
             if (pair.low().matches(node, hostNames) || pair.high().matches(node, hostNames)) {
                 Effect effect = cut.lowToHigh().or(cut.highToLow());
@@ -160,7 +161,7 @@ final class NodeExamination {
                 String advice = "'epmesh cables' shows when it ends, and 'epmesh fix' ends it now";
                 switch (effect) {
                     case Effect.Open _ -> {}
-                    case Effect.Slow _ -> findings.improvable("cut", text, advice);
+                    case Effect.Slow _ -> findings.note("cut", text, advice);
                     case Effect.Stall _, Effect.Reset _ -> wrong("cut", text, advice);
                 }
             }
@@ -190,13 +191,13 @@ final class NodeExamination {
                 + " port "
                 + entry.port()
                 + (entry.type() == NodeEntry.Type.HIDDEN ? ", hidden from nodes()" : "")
-                + (entry.protocol().highestVersion() < MODERN
+                + (entry.protocol().highestVersion() < MIN_DISTRIBUTION_VERSION
                         ? "; it runs OTP 22 or older, and OTP 25 and newer cannot connect to it"
                         : "");
     }
 
-    private Optional<InetSocketAddress> dialled(NodeEntry entry) {
-        return network.resolve(entry.address()).stream()
+    private Optional<InetSocketAddress> distributionAddress(NodeEntry entry) {
+        return inspector.resolve(entry.address()).stream()
                 .findFirst()
                 .filter(_ -> entry.port() != 0)
                 .map(address -> new InetSocketAddress(address, entry.port()));
@@ -205,9 +206,9 @@ final class NodeExamination {
     /// Does what a stock node does.
     private Optional<InetSocketAddress> epmd(InetAddress host, Optional<NodeEntry> entry) {
         InetSocketAddress epmd = new InetSocketAddress(host, epmdPort);
-        return switch (network.port(epmd, node.name())) {
+        return switch (inspector.port(epmd, node.name())) {
             case EpmdResult.Found(_, var info) -> {
-                well("epmd", "its host's epmd says port %d".formatted(info.port()));
+                ok("epmd", "its host's epmd says port %d".formatted(info.port()));
                 yield Optional.of(new InetSocketAddress(host, info.port()));
             }
             case EpmdResult.Unavailable _ when HostAliases.isAlias(host) -> {
@@ -220,7 +221,7 @@ final class NodeExamination {
                 yield Optional.empty();
             }
             case EpmdResult.Unavailable _ when isInContainer -> {
-                findings.improvable(
+                findings.note(
                         "epmd",
                         "%s has no epmd, as is usual for a container".formatted(node.host()),
                         "only nodes with -epmd_module epmesh_epmd reach the node");
@@ -235,7 +236,8 @@ final class NodeExamination {
                                 + " the node's own host has that address and a peer");
                 yield Optional.empty();
             }
-            case EpmdResult.NotFound() when entry.isPresent() && !isHere && network.isOwn(host) -> {
+            case EpmdResult.NotFound()
+                    when entry.isPresent() && !isRegisteredHere && inspector.isOwn(host) -> {
                 wrong(
                         "epmd",
                         "'%s' resolves to this host, but %s is on another"
@@ -249,7 +251,7 @@ final class NodeExamination {
                 wrong(
                         "epmd",
                         "the epmd at %s does not know '%s'; other nodes there: %s"
-                                .formatted(host.getHostAddress(), node.name(), others(epmd)),
+                                .formatted(host.getHostAddress(), node.name(), otherNodes(epmd)),
                         "check that '%s' resolves to the node's host, and that its peer runs"
                                 .formatted(node.host()));
                 yield Optional.empty();
@@ -258,7 +260,7 @@ final class NodeExamination {
                 wrong(
                         "epmd",
                         "node '%s' is not running on %s; other nodes there: %s"
-                                .formatted(node.name(), node.host(), others(epmd)),
+                                .formatted(node.name(), node.host(), otherNodes(epmd)),
                         "start it, or check its name");
                 yield Optional.empty();
             }
@@ -280,18 +282,18 @@ final class NodeExamination {
         };
     }
 
-    private String others(InetSocketAddress epmd) {
-        return network.names(epmd) instanceof EpmdResult.Listed(int _, List<NamedPort> names)
+    private String otherNodes(InetSocketAddress epmd) {
+        return inspector.names(epmd) instanceof EpmdResult.Listed(int _, List<NamedPort> names)
                         && !names.isEmpty()
                 ? names.stream().map(each -> each.name().value()).collect(Collectors.joining(", "))
                 : "none";
     }
 
-    /// @param refused what to do if nothing there can be reached
-    private void greet(String step, InetSocketAddress at, String refused) {
-        switch (network.ask(at)) {
+    /// @param refusedAdvice what to do if nothing there can be reached
+    private void checkHandshake(String step, InetSocketAddress at, String refusedAdvice) {
+        switch (inspector.identify(at)) {
             case HandshakeResult.Identified(String full, var _) when full.equals(node.toString()) ->
-                    well(
+                    ok(
                             step,
                             "%s answers there; if a node still cannot connect, check its cookie"
                                     .formatted(full));
@@ -305,12 +307,12 @@ final class NodeExamination {
                                     : "the name is out of date: remove the mapping, or restart the"
                                             + " node");
             case HandshakeResult.Encrypted() ->
-                    well(
+                    ok(
                             step,
                             "port %d speaks TLS: only nodes with -proto_dist inet_tls can connect"
                                     .formatted(at.getPort()));
             case HandshakeResult.NotAllowed() ->
-                    well(
+                    ok(
                             step,
                             "a node answers on port %d, but accepts only those that it was given"
                                             .formatted(at.getPort())
@@ -334,23 +336,23 @@ final class NodeExamination {
                             "port %d of %s: %s"
                                     .formatted(
                                             at.getPort(), at.getAddress().getHostAddress(), reason),
-                            refused);
+                            refusedAdvice);
         }
     }
 
-    private String cablePorts() {
+    private String relayAdvice() {
         return "the peer on %s has relay = all: open its cable-ports to this host in the firewall,"
                         .formatted(node.host())
                 + " instead of the nodes' own ports";
     }
 
-    private String refused() {
+    private String refusedAdvice() {
         if (isMapped) {
             return "start the node on this port, open it to this host, or correct the mapping:"
                     + " 'epmesh add-node %s HOST:PORT', 'epmesh remove-node %s'"
                             .formatted(node, node);
         }
-        return isHere
+        return isRegisteredHere
                 ? "it is registered here, so it is running, but in another network (a container),"
                         + " or it listens on another address (inet_dist_use_interface); publish the"
                         + " port under the same number, or run a peer in its network"
@@ -359,8 +361,8 @@ final class NodeExamination {
                         + " advertise on the peer there";
     }
 
-    private void well(String step, String text) {
-        findings.well(step, text);
+    private void ok(String step, String text) {
+        findings.ok(step, text);
     }
 
     private void wrong(String step, String text, String advice) {

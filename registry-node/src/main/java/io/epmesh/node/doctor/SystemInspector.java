@@ -34,10 +34,10 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /// The real surroundings. All methods block.
-final class SystemSurroundings implements Surroundings, AutoCloseable {
+final class SystemInspector implements Inspector, AutoCloseable {
     private static final InetAddress LOOPBACK = OwnAddresses.loopback();
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-    private static final int PATIENCE_MILLIS = Math.toIntExact(PATIENCE.toMillis());
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final int TIMEOUT_MILLIS = Math.toIntExact(TIMEOUT.toMillis());
 
     /// A peer refuses a key within a round trip. If it is silent for longer, it has accepted it.
     private static final int REFUSAL_MILLIS = 500;
@@ -45,7 +45,7 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
     /// The version that nodes since OTP 23 speak.
     private static final int DISTRIBUTION_VERSION = 6;
 
-    private final DistributionHandshake handshake = new DistributionHandshake(PATIENCE);
+    private final DistributionHandshake handshake = new DistributionHandshake(TIMEOUT);
 
     @Override
     public PortOccupant atPort(int port) {
@@ -59,19 +59,19 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
                         when e instanceof MeshClientException.NotEpmesh ->
                         new PortOccupant.Epmd(names.size());
                 case EpmdResult.Listed _ ->
-                        new PortOccupant.Unclear(String.valueOf(e.getMessage()));
-                case EpmdResult.Ignored() -> new PortOccupant.Stranger();
+                        new PortOccupant.Unidentified(String.valueOf(e.getMessage()));
+                case EpmdResult.Ignored() -> new PortOccupant.OtherProgram();
                 case EpmdResult.Unavailable(String reason) ->
                         connect(epmd).isPresent()
-                                ? new PortOccupant.Nothing(bare(reason))
-                                : new PortOccupant.Stranger();
+                                ? new PortOccupant.Nothing(withoutAddress(reason))
+                                : new PortOccupant.OtherProgram();
             };
         }
     }
 
     @Override
     public Optional<NodeEntry> lookup(int port, String node) {
-        try (MeshClient client = MeshClient.connect(LOOPBACK.getHostAddress(), port, PATIENCE)) {
+        try (MeshClient client = MeshClient.connect(LOOPBACK.getHostAddress(), port, TIMEOUT)) {
             return client.lookup(node);
         } catch (MeshClientException e) {
             return Optional.empty(); // it has ended in the meantime
@@ -80,7 +80,7 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
 
     @Override
     public Optional<Readiness> readiness(int port) {
-        try (MeshClient client = MeshClient.connect(LOOPBACK.getHostAddress(), port, PATIENCE)) {
+        try (MeshClient client = MeshClient.connect(LOOPBACK.getHostAddress(), port, TIMEOUT)) {
             return client.readiness(Optional.empty());
         } catch (MeshClientException e) {
             return Optional.empty(); // it has ended in the meantime
@@ -141,16 +141,16 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
     @Override
     public Optional<String> connect(InetSocketAddress address) {
         try (Socket socket = new Socket()) {
-            socket.connect(address, PATIENCE_MILLIS);
+            socket.connect(address, TIMEOUT_MILLIS);
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(bare(String.valueOf(e.getMessage())));
+            return Optional.of(withoutAddress(String.valueOf(e.getMessage())));
         }
     }
 
     @Override
-    public Optional<String> otherHolder(int port, int peersPort) {
-        List<SocketHolders.Holder> peers = SocketHolders.listeningAt(peersPort);
+    public Optional<String> otherListener(int port, int epmdPort) {
+        List<SocketHolders.Holder> peers = SocketHolders.listeningAt(epmdPort);
         List<SocketHolders.Holder> all = SocketHolders.listeningAt(port);
         return all.stream().anyMatch(peers::contains)
                 ? Optional.empty()
@@ -177,20 +177,20 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
     }
 
     @Override
-    public KeyCheck greet(InetSocketAddress gossip, Optional<Path> keyFile) {
+    public KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile) {
         // The first handshake loads TLS. On a busy machine that takes longer than a peer waits.
-        KeyCheck first = connectAndGreet(gossip, keyFile);
-        return first == KeyCheck.SILENT && keyFile.isPresent()
-                ? connectAndGreet(gossip, keyFile)
+        KeyResult first = connectAndCheckKey(gossip, keyFile);
+        return first == KeyResult.SILENT && keyFile.isPresent()
+                ? connectAndCheckKey(gossip, keyFile)
                 : first;
     }
 
-    private static KeyCheck connectAndGreet(InetSocketAddress gossip, Optional<Path> keyFile) {
+    private static KeyResult connectAndCheckKey(InetSocketAddress gossip, Optional<Path> keyFile) {
         try (Socket plain = new Socket()) {
-            plain.connect(gossip, PATIENCE_MILLIS);
-            return greet(plain, keyFile);
+            plain.connect(gossip, TIMEOUT_MILLIS);
+            return checkKey(plain, keyFile);
         } catch (IOException e) {
-            return KeyCheck.UNREACHABLE;
+            return KeyResult.UNREACHABLE;
         }
     }
 
@@ -201,18 +201,18 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
 
     /// The server checks a client's certificate after the client considers the handshake done. So a
     /// refusal is the first thing to read.
-    private static KeyCheck greet(Socket plain, Optional<Path> keyFile) {
+    private static KeyResult checkKey(Socket plain, Optional<Path> keyFile) {
         try (SSLSocket socket =
                 (SSLSocket) sockets(keyFile).createSocket(plain, "mesh", plain.getPort(), true)) {
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.startHandshake();
             return afterHandshake(socket);
         } catch (SSLException e) {
             boolean hungUp =
                     e.getCause() instanceof EOFException || e.getCause() instanceof SocketException;
-            return hungUp ? KeyCheck.SILENT : KeyCheck.OTHER;
+            return hungUp ? KeyResult.SILENT : KeyResult.OTHER;
         } catch (IOException e) {
-            return KeyCheck.SILENT; // too slow, or reset
+            return KeyResult.SILENT; // too slow, or reset
         }
     }
 
@@ -222,40 +222,41 @@ final class SystemSurroundings implements Surroundings, AutoCloseable {
                 : (SSLSocketFactory) SSLSocketFactory.getDefault();
     }
 
-    private static KeyCheck afterHandshake(SSLSocket socket) throws IOException {
+    private static KeyResult afterHandshake(SSLSocket socket) throws IOException {
         socket.setSoTimeout(REFUSAL_MILLIS);
         try {
             // a refusal is an alert, which is thrown
-            return socket.getInputStream().read() < 0 ? KeyCheck.SILENT : KeyCheck.SAME;
-        } catch (SocketTimeoutException silence) {
-            return KeyCheck.SAME;
+            return socket.getInputStream().read() < 0 ? KeyResult.SILENT : KeyResult.SAME;
+        } catch (SocketTimeoutException noAlert) {
+            return KeyResult.SAME;
         }
     }
 
     @Override
     public EpmdResult.OfNames names(InetSocketAddress epmd) {
-        return new EpmdClient(epmd, PATIENCE).names();
+        return new EpmdClient(epmd, TIMEOUT).names();
     }
 
     @Override
     public EpmdResult.OfLookup port(InetSocketAddress epmd, String name) {
-        return switch (new EpmdClient(epmd, PATIENCE).lookup(new io.epmesh.epmd.NodeName(name))) {
-            case EpmdResult.Unavailable(String reason) -> new EpmdResult.Unavailable(bare(reason));
+        return switch (new EpmdClient(epmd, TIMEOUT).lookup(new io.epmesh.epmd.NodeName(name))) {
+            case EpmdResult.Unavailable(String reason) ->
+                    new EpmdResult.Unavailable(withoutAddress(reason));
             case EpmdResult.OfLookup answer -> answer;
         };
     }
 
     @Override
-    public HandshakeResult ask(InetSocketAddress node) {
+    public HandshakeResult identify(InetSocketAddress node) {
         return switch (handshake.ask(node, DISTRIBUTION_VERSION).toCompletableFuture().join()) {
             case HandshakeResult.Refused(String reason) ->
-                    new HandshakeResult.Refused(bare(reason));
+                    new HandshakeResult.Refused(withoutAddress(reason));
             case HandshakeResult answer -> answer;
         };
     }
 
     /// Removes the address that Java and Netty put before or after a reason.
-    private static String bare(String reason) {
+    private static String withoutAddress(String reason) {
         return reason.replaceFirst("^\\S*/\\S+: ", "").replaceFirst(": \\S*/\\S+$", "");
     }
 

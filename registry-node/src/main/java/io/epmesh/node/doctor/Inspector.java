@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 
 /// The questions of an examination to its surroundings. Each takes a few seconds at most. Reasons
 /// are the system's messages, without the address.
-interface Surroundings {
+interface Inspector {
     /// Asks what answers at a port of this host.
     PortOccupant atPort(int port);
 
@@ -41,7 +41,7 @@ interface Surroundings {
 
     /// The program that listens at a port of this host, unless it is the one that has the peer's.
     /// Empty if there is none, or if the system does not say.
-    Optional<String> otherHolder(int port, int peersPort);
+    Optional<String> otherListener(int port, int epmdPort);
 
     /// The addresses that listen at a port of this host; none if the system does not say.
     List<InetAddress> bound(int port);
@@ -50,7 +50,7 @@ interface Surroundings {
     OptionalLong cables(int port, String host);
 
     /// Greets the gossip port of a peer with a key, or as a stranger without one.
-    KeyCheck greet(InetSocketAddress gossip, Optional<Path> keyFile);
+    KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile);
 
     /// Why this host has no native TLS; empty if it has.
     Optional<String> withoutNativeTls();
@@ -62,7 +62,7 @@ interface Surroundings {
     EpmdResult.OfLookup port(InetSocketAddress epmd, String name);
 
     /// Asks the program at a distribution port who it is.
-    HandshakeResult ask(InetSocketAddress node);
+    HandshakeResult identify(InetSocketAddress node);
 
     /// The Erlang nodes of this host that are in another network.
     List<Namespaces.Node> nodesElsewhere();
@@ -72,7 +72,7 @@ interface Surroundings {
     boolean isKnown(int port, String name);
 
     /// How a peer reacted to a key.
-    enum KeyCheck {
+    enum KeyResult {
         /// It has the same key.
         SAME,
         /// It has another key.
