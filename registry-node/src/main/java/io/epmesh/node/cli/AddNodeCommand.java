@@ -56,7 +56,7 @@ final class AddNodeCommand implements Command {
                 .formatted(host);
     }
 
-    /// Says what limits the use of the mapping, if anything does.
+    /// A note on which nodes cannot use the mapping; empty if all can.
     private String limitation(MeshClient client, FullName name) {
         try {
             Optional<NodeEntry> found = client.lookup(name.toString());

@@ -5,7 +5,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/// Checks arguments before any peer is asked. A wrong one causes a [UsageException].
+/// Validates arguments before the peer is contacted. An invalid one causes a [UsageException].
 final class Arguments {
     private Arguments() {}
 
@@ -31,7 +31,7 @@ final class Arguments {
         }
     }
 
-    /// Turns an [IllegalArgumentException] into bad usage.
+    /// Turns an [IllegalArgumentException] into a [UsageException].
     static <T> T checked(Supplier<T> value) {
         try {
             return value.get();

@@ -11,7 +11,7 @@ enum Column {
     OVERRIDE,
     /// In the dashboard's CSV, whether the row is a mapping or a registration.
     SOURCE,
-    /// Known not to matter.
+    /// Free text, which is ignored.
     NOTE,
     UNKNOWN;
 

@@ -1,6 +1,6 @@
 package io.epmesh.node.cli;
 
-/// A command of the program. Each run has its own.
+/// A command of the program. Each run creates a new instance.
 interface Command {
     /// The options and operands, which are read before [#run()].
     Usage usage();

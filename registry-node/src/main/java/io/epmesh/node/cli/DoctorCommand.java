@@ -86,7 +86,7 @@ final class DoctorCommand implements Command {
                 return known.get().node().toString();
             }
         } catch (MeshClientException noPeer) {
-            // the examination will report it
+            // The check reports a missing peer.
         }
         return name + "@" + HostFacts.read(peer.terminal().environment()).names().getFirst();
     }

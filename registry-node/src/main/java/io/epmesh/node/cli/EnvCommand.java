@@ -89,7 +89,7 @@ final class EnvCommand implements Command {
         peer.terminal().out().println("export " + name + "='" + value.replace("'", "'\\''") + "'");
     }
 
-    /// The settings that the application has anyway; usually none.
+    /// The application's own inetrc settings; usually empty.
     private String applicationSettings() throws ConfigurationException {
         String named =
                 extended != null ? extended.toString() : environment().getOrDefault(INETRC, "");
@@ -121,7 +121,8 @@ final class EnvCommand implements Command {
         }
     }
 
-    /// The peer's file serves if it fits and this user can read it. Otherwise the user gets a copy.
+    /// Uses the peer's inetrc if it has this text and this user can read it. Otherwise writes a
+    /// copy to the user's cache.
     private Path file(String text, Configuration configuration) throws ConfigurationException {
         Path path = configuration.dataDir().resolve(Inetrc.FILE_NAME);
         try {
@@ -146,8 +147,8 @@ final class EnvCommand implements Command {
         }
     }
 
-    /// An older peer keeps no hosts file, so only its own settings give nodes its host names. It
-    /// has the same file after an upgrade.
+    /// An older peer writes no hosts file, so only its own inetrc gives nodes its host names. The
+    /// path stays valid after an upgrade.
     private static boolean isWrittenByOlderPeer(Path inetrc, String wanted) {
         return Inetrc.ownPart(wanted).isEmpty()
                 && Files.isReadable(inetrc)

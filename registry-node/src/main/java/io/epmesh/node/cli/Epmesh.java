@@ -43,9 +43,7 @@ public final class Epmesh {
         topics.forEach(topic -> commands.putAll(topic.commands()));
     }
 
-    /// Runs one command and ends the program with its exit code.
-    ///
-    /// @param arguments command and options
+    /// Runs one command and exits with its exit code.
     public static void main(String[] arguments) {
         PeerLogManager.install();
         System.exit(run(Daemon::run, arguments));
@@ -54,8 +52,7 @@ public final class Epmesh {
     /// Runs one command.
     ///
     /// @param starter runs a peer for the command `start`
-    /// @param arguments command and options
-    /// @return its exit code: 0 success, 1 "no", 2 bad usage, 3 no peer answers, 70 a bug
+    /// @return the [ExitCode]
     public static int run(Starter starter, String... arguments) {
         return run(
                 new Terminal(utf8(System.out), utf8(System.err), System.getenv()),
@@ -221,7 +218,7 @@ public final class Epmesh {
         return topic.commands();
     }
 
-    /// Prints one sentence instead of the whole usage text.
+    /// Prints one sentence and a pointer to `--help`, not the whole usage text.
     private int usageError(String sentence, String program) {
         terminal.error("%s; see '%s --help'".formatted(sentence, program));
         return ExitCode.USAGE;

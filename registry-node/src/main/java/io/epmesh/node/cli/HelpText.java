@@ -3,10 +3,10 @@ package io.epmesh.node.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Help of paragraphs, and of rows in two columns: what to type, and what it means. [#toString()]
-/// aligns all rows and wraps the text.
+/// Builds help from paragraphs and two-column rows of syntax and description. [#toString()] aligns
+/// the rows and wraps the text.
 final class HelpText {
-    /// For every help that uses the word.
+    /// Shown in every help text that mentions cables.
     static final String CABLE =
             "A cable is a connection between two nodes that runs through a peer's relay. Only"
                     + " cables can be cut or slowed. The relay is off by default; 'epmesh start"
@@ -40,7 +40,7 @@ final class HelpText {
         line(text);
     }
 
-    /// Adds a line to type, which is never wrapped.
+    /// Adds a command line, which is never wrapped.
     void command(String text) {
         parts.add(new Row(text, ""));
     }

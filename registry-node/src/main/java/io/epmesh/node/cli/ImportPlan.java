@@ -111,7 +111,7 @@ final class ImportPlan {
         }
     }
 
-    /// A mapping in conflict is written again, which settles it.
+    /// A mapping with conflicts counts as changed, because writing it again resolves them.
     private static boolean isUnchanged(MappingEntry old, Row row) {
         MappingRequest request = row.request();
         return old.port() == request.port()

@@ -14,8 +14,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// Writes many mappings through several sessions, a thread each. The peer syncs writes that arrive
-/// together at once; a single session would wait for the disk after each. Used once.
+/// Writes many mappings over parallel sessions, one thread each. The peer syncs concurrent writes
+/// together, whereas a single session would wait for the disk after each. Not reusable.
 final class ImportWriter {
     private static final int SESSIONS = 32;
 

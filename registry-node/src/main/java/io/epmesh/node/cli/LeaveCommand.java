@@ -21,7 +21,8 @@ final class LeaveCommand implements Command {
         return peer.write("left the mesh", LeaveCommand::leave);
     }
 
-    /// Waits until the peer has closed its port: an epmd started earlier finds it taken, and exits.
+    /// Waits until the peer has closed its port. An epmd that starts before then fails to bind, and
+    /// exits.
     private static WriteOutcome leave(MeshClient client) {
         WriteOutcome result = client.leave();
         if (result instanceof WriteOutcome.Done) {

@@ -9,13 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Makes a mapping of the values in one row of a list.
+/// Builds a mapping from the values in one row of a list.
 final class ListEntry {
     private static final String IPV6 = "[0-9A-Fa-f]*+:[0-9A-Fa-f]*+:[0-9A-Fa-f:.]*+(%[\\w.-]+)?";
     private static final Pattern BARE_IPV6 = Pattern.compile(IPV6);
     private static final Pattern LITERAL = Pattern.compile("[0-9.]+|" + IPV6);
 
-    /// The mesh takes almost any name, but in a list punctuation around a name is not part of it.
+    /// Stricter than the mesh's rule for names, so that a list's punctuation does not become part
+    /// of one.
     private static final Pattern NAME =
             Pattern.compile("(?!--)[\\p{L}\\p{N}_-][^=:]*@([\\p{L}\\p{M}\\p{N}_.-]+|" + IPV6 + ")");
 

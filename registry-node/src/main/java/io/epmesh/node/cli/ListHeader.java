@@ -26,7 +26,7 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
     private static final Pattern TRAILING_COMMENT = Pattern.compile("\\s[#%;]");
     private static final Pattern MAY_BE_HOST = Pattern.compile("(?![0-9]+$)\\[?[\\w:][\\w.:\\]-]+");
 
-    /// Reads a line as a header, if it names a column for the node and one for its place.
+    /// Parses a line as a header, if it names a column for the node and one for its host or port.
     static Optional<ListHeader> of(String text, int line) {
         if (NODE_NAME.matcher(text).find() || COMMENT.matcher(text).lookingAt()) {
             return Optional.empty();
@@ -57,7 +57,7 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
         return new ListHeader(line, separator, names, columns);
     }
 
-    /// Why no row can be read with it.
+    /// Why the header is unusable; empty if it is valid.
     Optional<String> error() {
         return columns.stream()
                 .filter(it -> !it.isIgnored() && count(it) > 1)
@@ -74,9 +74,9 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
         return separator != ' ' && Cells.split(row, separator).isEmpty();
     }
 
-    /// Whether a line that starts like a comment is a row all the same, with an empty first cell.
+    /// Whether a line that starts like a comment is really a row with an empty first cell.
     ///
-    /// @throws IllegalArgumentException if it may be either
+    /// @throws IllegalArgumentException if it is ambiguous
     boolean isRow(String text) {
         int node = columns.indexOf(Column.NODE);
         List<String> cells = Cells.split(text, separator).orElse(List.of());
@@ -140,7 +140,7 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
         return cells;
     }
 
-    /// Between spaces an empty cell leaves no trace, so only those at the end may be missing.
+    /// With spaces as separators an empty cell is invisible, so only trailing cells may be missing.
     private void checkCount(int count) {
         boolean fits;
         if (count >= columns.size()) {
@@ -169,7 +169,8 @@ record ListHeader(int line, char separator, List<String> names, List<Column> col
         };
     }
 
-    /// Without its host, a mapping would silently lead to the host in the node's name.
+    /// Rejects an unknown column that may hold the host. Ignoring it would silently map the node to
+    /// the host in its name.
     private void checkNoHost(String name, String cell) {
         if ((name.isEmpty() || !hasHost()) && MAY_BE_HOST.matcher(cell).matches()) {
             throw new IllegalArgumentException(

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// The mappings in a file, its mistakes, and the rows that are not mappings. The file is the JSON
-/// of `mappings --format json`, or a [MappingList].
+/// The mappings in a file, its errors, and the rows that are not mappings. The file is the JSON of
+/// `mappings --format json`, or a [MappingList].
 record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> skipped) {
     /// A list may start with a bracket too, as in `[brokers]`.
     private static final Pattern JSON = Pattern.compile("\\s*+(\\{|\\[(?!\\s*+\\p{L}))");
@@ -30,7 +30,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
             Set.of("node", "host", "given", "address", "port", "override", "writer");
     private static final Set<String> IGNORED = Set.of("name", "when", "conflicts");
 
-    /// @param position where it is in the file
+    /// @param position see [Diagnostic]
     /// @param writer the host on which an exported mapping was added
     record Row(String position, MappingRequest request, Optional<String> writer, Detail detail) {}
 
@@ -54,7 +54,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         return file;
     }
 
-    /// Reads one row, and records its mistake if it has one.
+    /// Reads one row, and records its error if it has one.
     void attempt(String position, Runnable reading) {
         try {
             reading.run();
@@ -63,7 +63,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         }
     }
 
-    /// Also takes the bare list, as `jq` leaves it.
+    /// Also accepts a bare array, as `jq` prints it.
     private void readJson(String text) throws IOException {
         JsonFactory factory =
                 JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
@@ -80,7 +80,7 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
             expect(json, !isWrapped || json.nextToken() == JsonToken.END_OBJECT);
             expect(json, json.nextToken() == null);
         } catch (JsonProcessingException e) {
-            // The parser's remarks in brackets are about itself.
+            // Jackson's details in parentheses describe the parser, not the file.
             String reason = e.getOriginalMessage().replaceFirst("(?s) \\(.*", "");
             errors.add(
                     new Diagnostic(
@@ -114,8 +114,8 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         }
         FullName node = FullName.parse(fields.getOrDefault("node", ""));
         Optional<String> address = Optional.ofNullable(fields.get("address"));
-        // In an export, `host` only repeats a part of the name. Without an address it is meant as
-        // in a PUT.
+        // In an export, `host` only repeats the name's host part. Without `address` it is the
+        // target host, as in a PUT.
         String host = fields.getOrDefault("given", address.isEmpty() ? fields.get("host") : null);
         String port = checked("port", fields.getOrDefault("port", ""), "[0-9]{1,9}", "1..65535");
         String override =

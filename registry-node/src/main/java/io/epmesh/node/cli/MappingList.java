@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a list as people keep it: lines of `NODE [HOST:]PORT`, or tables with a [ListHeader]. Used
-/// once, by one thread.
+/// Reads a hand-written list: lines of `NODE [HOST:]PORT`, or tables with a [ListHeader]. Not
+/// reusable or thread-safe.
 final class MappingList {
     private static final String FORM = "NODE [HOST:]PORT [--override]";
     private static final int MAX_LINE_LENGTH = 65_536;
@@ -44,7 +44,7 @@ final class MappingList {
         this.file = file;
     }
 
-    /// Adds each line to the file's rows, mistakes or skipped rows.
+    /// Adds each line to the file's rows, errors or skipped rows.
     void read() {
         for (int i = 0; i < lines.size(); i++) {
             if (lines.get(i).length() > MAX_LINE_LENGTH) {
@@ -100,7 +100,7 @@ final class MappingList {
                 .filter(it -> !isComment(it.getOrDefault(Column.NODE, "")));
     }
 
-    /// A quoted cell may hold line breaks. Takes the further lines only if they close it.
+    /// A quoted cell may contain line breaks. Consumes further lines only if they close the quote.
     private String wholeRow(ListHeader table, String line) {
         String row = line;
         int end = next;
@@ -147,7 +147,8 @@ final class MappingList {
         return Optional.of(fields);
     }
 
-    /// A mapping would outlive a registered node, and keep its port after a restart.
+    /// Skips exported registrations: as mappings they would outlive their nodes, and keep the old
+    /// port after a restart.
     private void add(String position, Map<Column, String> fields) {
         String source = fields.getOrDefault(Column.SOURCE, "");
         if (NOT_MAPPINGS.contains(source)) {

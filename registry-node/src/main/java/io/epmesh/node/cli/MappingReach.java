@@ -12,11 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Tells which ordinary nodes can use a mapping. They resolve the host part, ask the epmd at that
-/// address, and connect to the same address.
+/// Determines which ordinary nodes can use a mapping. They resolve the host part, ask the epmd at
+/// that address, and connect to the same address.
 ///
 /// @param settings of this host's peer
-/// @param peers of the mesh
 /// @param systemResolver resolves a host part to an address literal, without the mesh
 record MappingReach(
         List<Setting> settings,

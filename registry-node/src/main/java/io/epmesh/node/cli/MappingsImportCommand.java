@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 
 /// Adds the mappings of a file, if all of it is valid.
 final class MappingsImportCommand implements Command {
-    /// Holds the export of as many mappings as a mesh takes.
+    /// Enough for the export of a mesh with the maximum number of mappings.
     private static final int MAX_MEBIBYTES = 32;
 
     private final PeerOptions peer;

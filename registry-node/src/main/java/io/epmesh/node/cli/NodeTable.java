@@ -34,7 +34,7 @@ final class NodeTable {
                 + port;
     }
 
-    /// No peer checks whether a node that is only mapped is up.
+    /// No peer monitors a node that is only mapped, so its state would mean nothing.
     private static boolean hasState(NodeEntry node) {
         return switch (node.source()) {
             case LIVE, ADOPTED -> true;

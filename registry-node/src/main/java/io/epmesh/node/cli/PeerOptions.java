@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The options of all commands that ask a peer: which one, and how to write its answer.
+/// The options of all commands that contact a peer: which peer, and the output format.
 final class PeerOptions {
     private final Terminal terminal;
 
@@ -70,7 +70,7 @@ final class PeerOptions {
         return terminal;
     }
 
-    /// Talks to the peer, or says in one sentence why it cannot.
+    /// Runs an action in a read-only session. A failure is printed as one sentence.
     int query(SessionAction action) throws IOException {
         return withSession(this::connect, action);
     }
@@ -180,8 +180,8 @@ final class PeerOptions {
                 + " A peer can tell nodes with TLS apart if each has its own user or systemd unit.";
     }
 
-    /// No command does this. Only the nodes can end their connection without harming others, and
-    /// Mnesia treats any end as a partition, so the operator must decide.
+    /// Only advice, because just the nodes can close their connection without harming others, and
+    /// Mnesia treats any disconnect as a partition. The operator must decide.
     private static String reconnectAdvice(Remark remark) {
         String one = Table.printable(remark.one());
         String other = Table.printable(remark.other());
@@ -229,7 +229,7 @@ final class PeerOptions {
         return connect(MeshClient.TIMEOUT);
     }
 
-    /// The same, with another limit for the whole session.
+    /// @param timeout for the whole session
     MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
         return connect(sources(), timeout, "");
     }
@@ -308,7 +308,6 @@ final class PeerOptions {
         MeshClient open() throws ConfigurationException, MeshClientException;
     }
 
-    /// Asks the peer, and writes the answer.
     interface SessionAction {
         /// Returns the exit code.
         int run(MeshClient client) throws MeshClientException, IOException;

@@ -3,11 +3,11 @@ package io.epmesh.node.cli;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/// Paces a command that asks its peer again and again, until a deadline.
+/// Paces a command that polls its peer until a deadline.
 final class Polling {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /// The last attempt needs this long to get an answer, and so a reason.
+    /// Gives the last attempt time for an answer, so that the error can name a reason.
     private static final Duration LAST_ATTEMPT = Duration.ofSeconds(1);
 
     private final long deadline;

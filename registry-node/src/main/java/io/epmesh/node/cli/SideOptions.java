@@ -36,7 +36,7 @@ final class SideOptions {
         return List.of(text.split(","));
     }
 
-    /// The request from these options. Wrong options are bad usage.
+    /// @throws UsageException if the options are not valid
     CutRequest request(Supplier<Effect> effect) {
         return Arguments.checked(() ->
                 new CutRequest(

@@ -36,7 +36,6 @@ final class StartCommand implements Command {
         this.starter = starter;
     }
 
-    /// The command `start`.
     static Command start(Terminal terminal, Starter starter) {
         return new StartCommand(
                 "Runs a peer in the foreground.",
@@ -117,8 +116,8 @@ final class StartCommand implements Command {
         }
     }
 
-    /// A peer keeps the restriction of the epmd that it replaces, unless the operator gives
-    /// another.
+    /// A peer listens on the same addresses as the epmd that it replaces, unless the operator sets
+    /// others.
     private Configuration configuration() throws ConfigurationException {
         Sources sources = Sources.read(flags, Optional.ofNullable(config), terminal.environment());
         HostFacts facts = HostFacts.read(terminal.environment());

@@ -5,10 +5,8 @@ import io.epmesh.node.config.Configuration;
 /// Runs a peer.
 @FunctionalInterface
 public interface Starter {
-    /// Runs a peer until it ends.
+    /// Runs a peer until it stops, and returns the program's exit code.
     ///
-    /// @param configuration of the peer
-    /// @return exit code of the program
     /// @throws Exception on a bug; faults of the environment are logged, and give an exit code
     int run(Configuration configuration) throws Exception;
 }

@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// The options and operands of a command, each with its meaning and the consumer of its value. It
-/// reads the command line, and writes `--help`. For one thread.
+/// The options and operands of a command, each with its description and the consumer of its value.
+/// It parses the command line, and writes `--help`. Not thread-safe.
 ///
-/// Written for this program, since a library that finds options by reflection takes longer than a
-/// command does: `docs/internals/decisions/0009-command-line.md`.
+/// A library that finds options by reflection takes longer to start than a command takes to run;
+/// see `docs/internals/decisions/0009-command-line.md`.
 final class Usage {
     private static final String END_OF_OPTIONS = "--";
 
@@ -27,7 +27,7 @@ final class Usage {
     private final List<String> notes = new ArrayList<>();
     private final List<String> examples = new ArrayList<>();
 
-    /// By the number of options above each.
+    /// Keyed by the index of the option below each heading.
     private final Map<Integer, String> headings = new HashMap<>();
 
     /// Whether an option has a value.

@@ -76,7 +76,7 @@ final class WaitCommand implements Command {
         }
     }
 
-    /// An older peer does not know whether it has joined, so its list of peers has to do.
+    /// An older peer does not report whether it has joined, so this is inferred from its peers.
     private static Readiness readiness(MeshClient client) throws MeshClientException {
         Optional<Readiness> reported = client.readiness(Optional.empty());
         if (reported.isPresent()) {

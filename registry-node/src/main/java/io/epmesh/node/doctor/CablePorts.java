@@ -10,12 +10,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Checks whether `cable-ports` has a port for each node of this host. Only other hosts can tell
-/// whether they reach these ports, with a [NodeCheck].
-///
-/// @param configuration of the peer
-/// @param network finds the registered nodes
-/// @param findings receives the results
+/// Checks whether `cable-ports` has a port for each node of this host. Whether a firewall lets
+/// other hosts in can only be checked from there, by a [NodeCheck].
 record CablePorts(Configuration configuration, Inspector inspector, Findings findings) {
     private static final String STEP = "cable-ports";
 

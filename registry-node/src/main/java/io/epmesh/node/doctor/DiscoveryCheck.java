@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Explains what an application on this host gets for a name in `epmesh.internal`. For one thread.
+/// Checks how a name in `epmesh.internal` resolves for applications on this host. Not thread-safe.
 final class DiscoveryCheck {
     private final String name;
     private final int epmdPort;

@@ -6,15 +6,13 @@ import io.epmesh.node.config.Setting;
 import io.epmesh.node.naming.FullName;
 import java.util.List;
 
-/// Examines this host, or the way to a node.
+/// The checks of `epmesh doctor`. Each blocks, and returns its findings in order.
 public final class Doctor {
     private Doctor() {}
 
-    /// Examines this host.
+    /// Checks this host and its peer.
     ///
-    /// @param configuration of its peer
-    /// @param next the settings that a start would use now
-    /// @return the findings, in order
+    /// @param next the settings that the next start would use
     public static List<Finding> host(Configuration configuration, List<Setting> next) {
         try (SystemInspector inspector = new SystemInspector()) {
             return new HostCheck(configuration, next, inspector).run();
@@ -22,9 +20,6 @@ public final class Doctor {
     }
 
     /// Reports a configuration with which no peer can start.
-    ///
-    /// @param reason what is wrong with it
-    /// @return that alone
     public static List<Finding> host(ConfigurationException reason) {
         return List.of(
                 Finding.wrong(
@@ -33,22 +28,16 @@ public final class Doctor {
                         "correct it: no peer can start with this configuration"));
     }
 
-    /// Examines a name in `epmesh.internal`.
-    ///
-    /// @param name without a final dot
-    /// @param epmdPort of this host's peer, 1..65535
-    /// @return the findings, in order
+    /// Checks a name in `epmesh.internal`, given without a final dot.
     public static List<Finding> discovery(String name, int epmdPort) {
         try (SystemInspector inspector = new SystemInspector()) {
             return new DiscoveryCheck(name, epmdPort, inspector).run();
         }
     }
 
-    /// Examines the way to a node.
+    /// Checks whether this host can reach a node.
     ///
-    /// @param node its full name
-    /// @param epmdPort EPMD's port on all hosts, 1..65535
-    /// @return the findings, in order
+    /// @param epmdPort the EPMD port of all hosts
     public static List<Finding> node(FullName node, int epmdPort) {
         try (SystemInspector inspector = new SystemInspector()) {
             return new NodeCheck(node, epmdPort, inspector).run();

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 final class DuplicateHostNames {
     private DuplicateHostNames() {}
 
-    /// Only main names count, since hosts may share others, such as a bridge's address. Peers at
-    /// one address are on one host.
+    /// Compares only each host's first name, since hosts may share others, such as a bridge's
+    /// address. Peers with the same address count as one host.
     static void check(List<PeerEntry> peers, Findings findings) {
         Map<String, Set<String>> addresses = new TreeMap<>();
         for (PeerEntry peer : peers) {

@@ -4,12 +4,10 @@ import io.epmesh.node.config.Configuration;
 import java.net.InetAddress;
 import java.util.List;
 
-/// Checks who can list this host's nodes. It judges by the sockets that are bound, which a socket
-/// unit opens whatever `epmd-address` says.
+/// Checks who can list this host's nodes. It looks at the bound sockets, because a systemd socket
+/// unit opens them regardless of `epmd-address`.
 ///
-/// @param epmd as the peer is configured
-/// @param bound addresses of the sockets; none if the system does not list them
-/// @param findings receives the results
+/// @param bound addresses of the sockets; empty if the system does not list them
 record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, Findings findings) {
     void run(PortOccupant.Peer peer) {
         List<InetAddress> wanted = epmd.addresses();

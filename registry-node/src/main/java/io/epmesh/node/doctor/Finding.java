@@ -1,11 +1,11 @@
 package io.epmesh.node.doctor;
 
-/// What one step of an examination found.
+/// The result of one step of a check.
 ///
 /// @param step what was checked, in a word or two
 /// @param isOk whether it works as it is
-/// @param text what was found, a clause for people
-/// @param advice what to do about it, or what would be better; empty if there is nothing to do
+/// @param text what was found, as a clause
+/// @param advice what to fix or improve; empty if there is nothing to do
 public record Finding(String step, boolean isOk, String text, String advice) {
     static Finding ok(String step, String text) {
         return new Finding(step, true, text, "");

@@ -6,19 +6,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// Writes an examination as JSON.
+/// Writes findings as JSON.
 public final class FindingJson {
     private static final JsonFactory FACTORY =
             JsonFactory.builder().build().disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
 
     private FindingJson() {}
 
-    /// Writes `{"findings":[{"step","well","text","advice"}]}`. `advice` is absent if there is
-    /// nothing to do.
-    ///
-    /// @param out left open
-    /// @param findings in order
-    /// @throws IOException if the stream does
+    /// Writes `{"findings":[{"step","well","text","advice"}]}` and leaves the stream open. `advice`
+    /// is absent if there is nothing to do.
     public static void write(OutputStream out, List<Finding> findings) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
             json.writeStartObject();

@@ -11,16 +11,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
-/// Examines this host: its peer's configuration, whether the peer runs, and how it reaches the
-/// others. For one thread.
+/// Checks this host: its peer's configuration, whether the peer runs, and whether it reaches the
+/// other peers. Not thread-safe.
 final class HostCheck {
     private final Configuration configuration;
     private final List<Setting> next;
     private final Inspector inspector;
     private final Findings findings = new Findings();
 
-    /// @param configuration of the peer
-    /// @param next the settings that a start would use now
+    /// @param next the settings that the next start would use
     HostCheck(Configuration configuration, List<Setting> next, Inspector inspector) {
         this.configuration = configuration;
         this.next = List.copyOf(next);
@@ -106,7 +105,7 @@ final class HostCheck {
         }
     }
 
-    /// Stock nodes on other hosts use the host part of a name to reach this one.
+    /// Ordinary nodes on other hosts must resolve this host's name to reach its nodes.
     private void names(PortOccupant occupant) {
         String host = configuration.host().names().getFirst();
         List<InetAddress> addresses = inspector.resolve(host);
@@ -218,7 +217,7 @@ final class HostCheck {
         }
     }
 
-    /// A node with its own network does not find the peer on its loopback.
+    /// A node in another network namespace does not find the peer on its loopback.
     private void namespaces() {
         List<Namespaces.Node> elsewhere = inspector.nodesElsewhere();
         List<String> unknown =

@@ -13,18 +13,16 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Optional;
 
-/// Examines the files in the configuration of this host's peer. For one thread.
+/// Checks the files that the peer's configuration names. Not thread-safe.
 ///
-/// The user who asks may not be the peer's. So if the peer runs, a file that this user cannot read
-/// is not a fault.
+/// The command may run as another user than the peer. While the peer runs, a file that this user
+/// cannot read is therefore not a fault.
 final class HostFiles {
     private final Configuration configuration;
     private final Optional<String> running;
     private final Findings findings;
 
-    /// @param configuration of the peer
-    /// @param running id of the peer, if it runs
-    /// @param findings receives the results
+    /// @param running the peer's id, if it runs
     HostFiles(Configuration configuration, Optional<String> running, Findings findings) {
         this.configuration = configuration;
         this.running = running;
@@ -37,7 +35,7 @@ final class HostFiles {
         configuration.gossip().keyFile().ifPresent(this::key);
     }
 
-    /// Checks what a start would find.
+    /// Checks whether the next start could use the directory.
     private void dataDirectory() {
         Path directory = configuration.dataDir();
         if (!Files.isDirectory(directory)) {
@@ -109,7 +107,7 @@ final class HostFiles {
         }
     }
 
-    /// Root can read files that the peer cannot.
+    /// The command may run as root, which can read files that the peer cannot.
     private void checkReadableByPeer(String step, Path file, String text) throws IOException {
         Optional<UserPrincipal> user = Optional.empty();
         if (running.isEmpty() && Files.isDirectory(configuration.dataDir())) {

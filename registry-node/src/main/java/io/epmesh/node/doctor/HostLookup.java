@@ -9,8 +9,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// Resolves the host part of a node's name, as a node on this host would. Each method returns the
-/// address that the node would go on with.
+/// Resolves the host part of a node's name as a node on this host would. Each method returns the
+/// address that such a node would connect to.
 record HostLookup(String host, Inspector inspector, Findings findings) {
     private static final String STEP = "host";
 

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// The questions of an examination to its surroundings. Each takes a few seconds at most. Reasons
-/// are the system's messages, without the address.
+/// The checks' access to the network and the system, which tests replace. Each call takes a few
+/// seconds at most. Failure reasons are the system's messages, without the address.
 interface Inspector {
-    /// Asks what answers at a port of this host.
+    /// Identifies the program at a port of this host.
     PortOccupant atPort(int port);
 
     /// Asks the peer at a port of this host for a node.
@@ -33,14 +33,14 @@ interface Inspector {
     /// Asks the peer at a port of this host for the cuts in force.
     List<CutEntry> cuts(int port);
 
-    /// Whether an address is this host's.
+    /// Whether an address belongs to this host.
     boolean isOwn(InetAddress address);
 
     /// Connects. Returns the system's message if that fails.
     Optional<String> connect(InetSocketAddress address);
 
-    /// The program that listens at a port of this host, unless it is the one that has the peer's.
-    /// Empty if there is none, or if the system does not say.
+    /// The program that listens on `port`, unless it also listens on `epmdPort`. Empty if there is
+    /// none, or if the system does not show it.
     Optional<String> otherListener(int port, int epmdPort);
 
     /// The addresses that listen at a port of this host; none if the system does not say.
@@ -49,7 +49,7 @@ interface Inspector {
     /// Asks the peer at a port of this host how many cables the relay of a host has.
     OptionalLong cables(int port, String host);
 
-    /// Greets the gossip port of a peer with a key, or as a stranger without one.
+    /// Attempts a TLS handshake with a peer's gossip port, with the mesh key if one is given.
     KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile);
 
     /// Why this host has no native TLS; empty if it has.
@@ -61,25 +61,23 @@ interface Inspector {
     /// Asks an epmd for a node, by its short name.
     EpmdResult.OfLookup port(InetSocketAddress epmd, String name);
 
-    /// Asks the program at a distribution port who it is.
+    /// Starts a distribution handshake to learn a node's name.
     HandshakeResult identify(InetSocketAddress node);
 
-    /// The Erlang nodes of this host that are in another network.
+    /// The Erlang nodes of this host that are in another network namespace.
     List<Namespaces.Node> nodesElsewhere();
 
     /// Whether the peer at a port of this host knows a node by that name, full or short, on any
     /// host.
     boolean isKnown(int port, String name);
 
-    /// How a peer reacted to a key.
+    /// The outcome of [#checkKey].
     enum KeyResult {
-        /// It has the same key.
         SAME,
-        /// It has another key.
         OTHER,
-        /// It accepts, then hangs up or stays silent: it has no key, or is too slow.
+        /// The peer accepted the connection, then closed it or timed out: it has no key, or is too
+        /// slow.
         SILENT,
-        /// It cannot be reached.
         UNREACHABLE
     }
 }

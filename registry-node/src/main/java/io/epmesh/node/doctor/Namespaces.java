@@ -12,20 +12,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds the Erlang nodes of this host that have their own network, as in containers. Their
-/// loopback is not the peer's. Only Linux shows this, and other users' processes only to root.
+/// Finds this host's Erlang nodes that run in another network namespace, as in containers. They do
+/// not share the peer's loopback. This works only on Linux, and for other users' nodes only as
+/// root.
 ///
-/// @param proc where the system lists its processes: `/proc`
+/// @param proc the path of `/proc`
 record Namespaces(Path proc) {
     private static final Path NETWORK = Path.of("ns", "net");
 
-    /// A node in another network than this process.
-    ///
-    /// @param process its id
-    /// @param name full or short, as it was started; empty if its command line has none
+    /// @param process the process id
+    /// @param name full or short, as on the command line; empty if it has none
     record Node(long process, String name) {}
 
-    /// The nodes in other networks, by process id.
+    /// The nodes in other namespaces than this process, sorted by process id.
     List<Node> nodesElsewhere() {
         Optional<Path> own = network(proc.resolve("self"));
         List<Node> nodes = new ArrayList<>();
@@ -74,7 +73,7 @@ record Namespaces(Path proc) {
                 }
             }
         } catch (IOException unreadable) {
-            // it has ended
+            // The process has exited.
         }
         return "";
     }

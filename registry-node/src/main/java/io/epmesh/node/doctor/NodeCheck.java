@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Follows a node that connects to another one: from its name to the greeting at its distribution
-/// port, through the mesh and through its host's epmd. For one thread.
+/// Repeats the steps of connecting to a node, from its name to the handshake at its distribution
+/// port, both through the mesh and through its host's epmd. Not thread-safe.
 final class NodeCheck {
-    /// The distribution version that nodes of OTP 25 and newer insist on.
+    /// OTP 25 and newer require this version.
     private static final int MIN_DISTRIBUTION_VERSION = 6;
 
     private final FullName node;
@@ -28,16 +28,15 @@ final class NodeCheck {
     private final Inspector inspector;
     private final Findings findings = new Findings();
 
-    /// The node is registered with this host's peer.
     private boolean isRegisteredHere;
 
-    /// The mesh has a mapping for it, not its own registration.
+    /// The node's entry is a mapping, not a registration.
     private boolean isMapped;
 
-    /// Its host part is a mesh host of this host's peer, so it may be on any host.
+    /// The node's host part is a mesh host of this peer, so the node may run on any host.
     private boolean usesMeshHost;
 
-    /// It has registered from an address that is not its peer's, where no epmd is expected.
+    /// The node registered from another address than its peer's, so no epmd is expected there.
     private boolean isInContainer;
 
     /// The name server of this host's peer.
@@ -76,8 +75,8 @@ final class NodeCheck {
         return findings.all();
     }
 
-    /// Whether epmd returned a relay's port, since the node has registered another one. Nodes
-    /// connect through the relay, wherever the node listens.
+    /// Detects a relay: epmd returned another port than the node registered. Other nodes then
+    /// connect through the relay, so the node's own port does not matter.
     private static boolean isRelayed(NodeEntry entry, InetSocketAddress byEpmd) {
         return entry.source() != NodeEntry.Source.MAPPING
                 && (byEpmd.getAddress().isLoopbackAddress() || entry.state() == NodeEntry.State.UP)
@@ -203,7 +202,7 @@ final class NodeCheck {
                 .map(address -> new InetSocketAddress(address, entry.port()));
     }
 
-    /// Does what a stock node does.
+    /// Requests the node's port from its host's epmd, as an ordinary node does.
     private Optional<InetSocketAddress> epmd(InetAddress host, Optional<NodeEntry> entry) {
         InetSocketAddress epmd = new InetSocketAddress(host, epmdPort);
         return switch (inspector.port(epmd, node.name())) {
@@ -289,7 +288,7 @@ final class NodeCheck {
                 : "none";
     }
 
-    /// @param refusedAdvice what to do if nothing there can be reached
+    /// @param refusedAdvice the advice if the port cannot be reached
     private void checkHandshake(String step, InetSocketAddress at, String refusedAdvice) {
         switch (inspector.identify(at)) {
             case HandshakeResult.Identified(String full, var _) when full.equals(node.toString()) ->

@@ -16,17 +16,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Examines how this host's peer gets on with the others. For one thread.
+/// Checks whether this host's peer can join, reach and agree with the others. Not thread-safe.
 final class PeerCheck {
-    /// Clocks that follow a time server are much closer.
+    /// Clocks that follow a time server differ by much less.
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
     private final Configuration configuration;
     private final Inspector inspector;
     private final Findings findings;
 
-    /// @param configuration of the peer
-    /// @param findings receives the results
     PeerCheck(Configuration configuration, Inspector inspector, Findings findings) {
         this.configuration = configuration;
         this.inspector = inspector;
@@ -40,7 +38,7 @@ final class PeerCheck {
             switch (target) {
                 case JoinTarget.Peer(String host, int port) -> seed(host, port, key);
                 case JoinTarget.DnsName(String name, int port) -> seed(name, port, key);
-                // Only the peer asks these; see joinProblems.
+                // Only the peer queries these targets; see joinProblems.
                 case JoinTarget.Service _,
                         JoinTarget.Directory _,
                         JoinTarget.Database _,
@@ -97,7 +95,6 @@ final class PeerCheck {
                         + " several addresses, give it the same join, or set its gossip-address");
     }
 
-    /// @param peer of this host
     void run(PortOccupant.Peer peer) {
         List<PeerEntry> others =
                 peer.peers().stream()
@@ -118,7 +115,7 @@ final class PeerCheck {
         }
     }
 
-    /// Adds what the peer has seen itself, unless [#seeds] has found a fault of the same target.
+    /// Adds the problems that the peer reports, except for targets that failed in [#seeds].
     private void joinProblems(Status status) {
         List<String> faulty =
                 findings.all().stream().filter(it -> !it.isOk()).map(Finding::step).toList();
@@ -176,7 +173,7 @@ final class PeerCheck {
         }
     }
 
-    /// Checks the addresses that others have for this host.
+    /// Checks the addresses that this host advertises.
     private void checkAdvertised(PeerEntry self, boolean hasRemotePeers) {
         if (hasRemotePeers && self.advertise().stream().allMatch(PeerCheck::isLoopback)) {
             wrong(
@@ -193,7 +190,7 @@ final class PeerCheck {
                 .ifPresent(it -> checkAdvertised("gossip-advertise", "this host's peer", it));
     }
 
-    /// Behind NAT, the address of another host may be the right one.
+    /// Behind NAT, a foreign address may be correct, so it is only wrong if it does not answer.
     private void checkAdvertised(String step, String subject, InetSocketAddress at) {
         Optional<String> failure =
                 inspector.isOwn(at.getAddress()) ? Optional.empty() : inspector.connect(at);
@@ -246,7 +243,7 @@ final class PeerCheck {
         return address(literal).filter(InetAddress::isLoopbackAddress).isPresent();
     }
 
-    /// Other peers may send any text here.
+    /// The text comes from other peers, and may not be an address.
     private static Optional<InetAddress> address(String literal) {
         try {
             return Optional.of(InetAddress.ofLiteral(literal));
@@ -255,7 +252,7 @@ final class PeerCheck {
         }
     }
 
-    /// A peer describes itself with an address literal and a port.
+    /// Parses `ADDRESS:PORT`, as a peer advertises it.
     private static Optional<InetSocketAddress> literal(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 0) {

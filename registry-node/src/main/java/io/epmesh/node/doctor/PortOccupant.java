@@ -10,11 +10,7 @@ import java.util.Optional;
 
 /// What answers at an EPMD port of this host.
 sealed interface PortOccupant {
-    /// A peer.
-    ///
-    /// @param settings its configuration
-    /// @param peers all that it knows, including itself
-    /// @param status whether they agree
+    /// @param peers all peers that it knows, including itself
     record Peer(List<Setting> settings, List<PeerEntry> peers, Status status)
             implements PortOccupant {
         public Peer {
@@ -43,16 +39,14 @@ sealed interface PortOccupant {
     /// An epmd that is not a peer: the C program, or another one.
     record Epmd(int names) implements PortOccupant {}
 
-    /// Answers as epmd, and may be a peer that is too busy for more.
+    /// Answers EPMD requests but no session, so it may be an overloaded peer.
     ///
-    /// @param reason why that is not known, a sentence
+    /// @param reason why the session failed, a sentence
     record Unidentified(String reason) implements PortOccupant {}
 
     /// A program that does not speak EPMD.
     record OtherProgram() implements PortOccupant {}
 
-    /// Nothing answers.
-    ///
     /// @param reason the system's message
     record Nothing(String reason) implements PortOccupant {}
 }

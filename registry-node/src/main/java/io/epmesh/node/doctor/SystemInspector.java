@@ -33,13 +33,14 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/// The real surroundings. All methods block.
+/// Inspects the real network and system. All methods block.
 final class SystemInspector implements Inspector, AutoCloseable {
     private static final InetAddress LOOPBACK = OwnAddresses.loopback();
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int TIMEOUT_MILLIS = Math.toIntExact(TIMEOUT.toMillis());
 
-    /// A peer refuses a key within a round trip. If it is silent for longer, it has accepted it.
+    /// A peer rejects a key within a round trip, so no alert within this time means it accepted the
+    /// key.
     private static final int REFUSAL_MILLIS = 500;
 
     /// The version that nodes since OTP 23 speak.
@@ -199,8 +200,8 @@ final class SystemInspector implements Inspector, AutoCloseable {
         return MeshKey.withoutNative();
     }
 
-    /// The server checks a client's certificate after the client considers the handshake done. So a
-    /// refusal is the first thing to read.
+    /// The server checks the client's certificate after the client considers the handshake
+    /// complete, so a rejection only arrives with the first read.
     private static KeyResult checkKey(Socket plain, Optional<Path> keyFile) {
         try (SSLSocket socket =
                 (SSLSocket) sockets(keyFile).createSocket(plain, "mesh", plain.getPort(), true)) {
@@ -225,7 +226,7 @@ final class SystemInspector implements Inspector, AutoCloseable {
     private static KeyResult afterHandshake(SSLSocket socket) throws IOException {
         socket.setSoTimeout(REFUSAL_MILLIS);
         try {
-            // a refusal is an alert, which is thrown
+            // A rejection arrives as a TLS alert, which read() throws.
             return socket.getInputStream().read() < 0 ? KeyResult.SILENT : KeyResult.SAME;
         } catch (SocketTimeoutException noAlert) {
             return KeyResult.SAME;

@@ -1,4 +1,4 @@
-/// Says what is wrong with this host's peer, or with the way to a node, and what to do about it.
+/// Finds out why this host's peer does not work or a node cannot be reached, and gives advice.
 @NullMarked
 package io.epmesh.node.doctor;
 

@@ -9,18 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Whom a port serves, and so which requests it lets through to the [Api].
+/// Decides which requests on a port reach the [Api].
 sealed interface AccessPolicy {
     /// The configuration key of the port, and the name of its thread.
     String key();
 
-    /// How many of the port's connections one address may have.
     int maxConnectionsPerAddress();
 
-    /// The answer to a request that is not let through; empty if it is.
+    /// The error response for a request that is not allowed; otherwise empty.
     Optional<Reply> rejection(HttpRequest request);
 
-    /// The programs and browsers of this host, which may use all resources.
+    /// For programs and browsers on this host, which may use all resources.
     record Local(AllowedHosts hosts, WriteGuard guard) implements AccessPolicy {
         @Override
         public String key() {
@@ -41,7 +40,7 @@ sealed interface AccessPolicy {
         }
     }
 
-    /// Monitoring systems on any host. They get counts and no names, so any `Host` is allowed.
+    /// For monitoring systems on any host. They get counts but no names, so any `Host` is allowed.
     record Monitoring() implements AccessPolicy {
         private static final Set<String> PATHS = Set.of("/metrics", "/livez", "/readyz");
 

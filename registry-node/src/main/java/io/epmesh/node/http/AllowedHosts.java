@@ -20,7 +20,7 @@ record AllowedHosts(InetAddress configured) {
 
     private static final String HTTP = "http://";
 
-    /// Returns what is wrong with the headers; empty if nothing is.
+    /// Returns the rule that the headers violate, if any.
     Optional<String> violation(HttpHeaders headers) {
         List<String> hosts = headers.getAll(HttpHeaderNames.HOST);
         if (hosts.size() != 1 || !isAllowed(hosts.getFirst())) {

@@ -22,11 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/// Passes each request to its resource. Thread-safe.
+/// Routes each request to its resource. Thread-safe.
 final class Api {
     private static final String NODES = "/api/v1/nodes/";
 
-    /// Writes what threads of gossip and of the relay deliver, to keep those threads free.
+    /// Serializes results from the gossip and relay threads, which must not be kept busy.
     private static final Executor WRITER = Thread.ofVirtual().name("http-writer")::start;
 
     private final Mesh mesh;
@@ -76,7 +76,6 @@ final class Api {
         }
     }
 
-    /// Whether requests with this method may have a body.
     static boolean takesBody(HttpMethod method) {
         return method.equals(HttpMethod.POST) || method.equals(HttpMethod.PUT);
     }
@@ -156,7 +155,7 @@ final class Api {
         };
     }
 
-    /// The port for monitoring serves this too, so the answer names no host.
+    /// The monitoring port serves this too, so the response must not name a host.
     private Reply ready(boolean isEpmdReady, boolean needsMesh) {
         boolean isReady = isEpmdReady && (!needsMesh || mesh.readiness(Optional.empty()).joined());
         return Reply.of(

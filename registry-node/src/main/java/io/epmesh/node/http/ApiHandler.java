@@ -31,17 +31,15 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Answers the requests of one connection, one after the other. Owned by the loop of its channel.
-/// While one is being answered, a few more may wait, so that answers keep the order of their
-/// requests.
+/// Handles the requests of one connection. Owned by the channel's event loop. Pipelined requests
+/// are queued, so that responses keep their order.
 final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final System.Logger LOG = System.getLogger(ApiHandler.class.getName());
 
-    /// More pipelined requests than a client that waits for answers ever sends. One that sends more
-    /// is disconnected.
+    /// A client that pipelines more requests is disconnected. Ordinary clients stay far below this.
     private static final int MAX_PIPELINED = 16;
 
-    /// Time for a whole request, from the start of the connection or the end of the last answer.
+    /// The time allowed for a complete request, from the connect or the end of the last response.
     static final long REQUEST_SECONDS = 30;
 
     private final Api api;
@@ -50,13 +48,13 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final Queue<FullHttpRequest> waiting = new ArrayDeque<>();
     private boolean busy;
 
-    /// Closes the connection if no request is whole by then; null while one is being answered.
+    /// Closes the connection unless a complete request arrives first. Null while one is handled.
     private @Nullable ScheduledFuture<?> deadline;
 
-    /// Whether the client being answered knows chunked bodies.
+    /// Whether the current request's HTTP version has chunked bodies.
     private boolean supportsChunks;
 
-    /// The long body that is being written.
+    /// The response body in progress, if it is written in parts.
     private @Nullable ChunkedBody body;
 
     ApiHandler(Api api, EventStreams streams, AccessPolicy policy) {
@@ -70,7 +68,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         awaitRequest(ctx);
     }
 
-    /// Data does not extend it, so no client can hold a connection with a byte now and then.
+    /// Partial input does not extend the deadline, so a trickle of bytes cannot hold a connection.
     private void awaitRequest(ChannelHandlerContext ctx) {
         deadline =
                 ctx.executor()
@@ -211,7 +209,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             }
             case Reply.Content.Parts(ByteBuf first, var rest) -> {
                 HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, reply.status());
-                // An HTTP 1.0 client does not know chunks: its body ends with the connection.
+                // HTTP/1.0 has no chunks, so closing the connection marks the end of the body.
                 boolean staysOpen = keepAlive && supportsChunks;
                 HttpUtil.setTransferEncodingChunked(head, supportsChunks);
                 setHeaders(head, reply, staysOpen);
@@ -231,7 +229,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
     }
 
-    /// @param last the last write of an answer
+    /// Closes the connection or takes the next request, once the response's last write completes.
     private void written(ChannelHandlerContext ctx, ChannelFuture last, boolean keepAlive) {
         if (!keepAlive) {
             last.addListener(ChannelFutureListener.CLOSE);

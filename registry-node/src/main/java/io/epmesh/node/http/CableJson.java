@@ -25,9 +25,7 @@ public final class CableJson {
         }
     }
 
-    /// Writes `{"result":"done","remarks":[…]}`.
-    ///
-    /// @param remarks what the order does not do yet
+    /// Writes `{"result":"done","remarks":[…]}`. Remarks say where the order has no effect yet.
     public static void done(OutputStream out, List<Remark> remarks) throws IOException {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();

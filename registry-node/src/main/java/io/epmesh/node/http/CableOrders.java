@@ -18,12 +18,11 @@ record CableOrders(Cuts cuts) {
     static final String FIX = "/api/v1/cables/fix";
     static final String SLOW = "/api/v1/cables/slow";
 
-    /// Whether a path is one of these.
     static boolean isResource(String path) {
         return path.equals(CUT) || path.equals(FIX) || path.equals(SLOW);
     }
 
-    /// @throws IllegalArgumentException if the resource does not take this body
+    /// @throws IllegalArgumentException if the body is not valid for this path
     CompletionStage<Reply> post(String path, String body) {
         CompletionStage<CutResult> result =
                 switch (path) {

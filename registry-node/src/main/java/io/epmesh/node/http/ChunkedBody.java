@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Writes a body in parts while the client takes it, in turns with other connections. Owned by the
-/// thread `http`.
+/// Writes a body in parts while the channel is writable, and yields to other connections between
+/// parts. Owned by the thread `http`.
 final class ChunkedBody {
     private final ChannelHandlerContext ctx;
     private final Supplier<Optional<ByteBuf>> parts;
@@ -19,7 +19,6 @@ final class ChunkedBody {
     private boolean scheduled;
     private boolean done;
 
-    /// @param onLastWrite called with the last write
     ChunkedBody(
             ChannelHandlerContext ctx,
             Supplier<Optional<ByteBuf>> parts,
@@ -29,7 +28,7 @@ final class ChunkedBody {
         this.onLastWrite = onLastWrite;
     }
 
-    /// Continues if the socket takes more.
+    /// Schedules the next part if the channel is writable.
     void schedule() {
         if (!scheduled && !done && ctx.channel().isWritable()) {
             scheduled = true;

@@ -7,9 +7,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 
-/// The files of the dashboard, which are part of the program. Only files named here are served.
-/// They tell the browser to load nothing from elsewhere and run nothing inline, since names of
-/// nodes come from strangers.
+/// Serves the dashboard's files from the program's resources, and only those listed here. The
+/// content security policy forbids inline scripts and other origins, because node names are
+/// untrusted.
 final class Dashboard {
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
@@ -51,7 +51,6 @@ final class Dashboard {
         return TYPES.containsKey(path);
     }
 
-    /// The answer for one of these paths.
     static Reply reply(String path) {
         String type = TYPES.get(path);
         if (type == null) {
@@ -60,7 +59,7 @@ final class Dashboard {
         return Reply.of(HttpResponseStatus.OK, read(path), type)
                 .with("Content-Security-Policy", POLICY)
                 .with("Referrer-Policy", "no-referrer")
-                // Checked each time: another version of the peer may be at the same address.
+                // Always revalidate: the peer at this address may have been upgraded.
                 .with(HttpHeaderNames.CACHE_CONTROL, "no-cache");
     }
 

@@ -35,16 +35,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Sends events to one connection, for as long as it reads. Owned by the thread `http`. Nothing is
-/// queued except in the socket's buffer: what was sent last determines what to send next. A client
-/// that stops reading is disconnected ([io.epmesh.node.session.Patience]), and may come back with
-/// the id of the last event that it got.
+/// Streams events to one connection. Owned by the thread `http`. Only the socket buffers data: the
+/// id of the last event sent determines the next batch. A client that stops reading is disconnected
+/// ([io.epmesh.node.session.Patience]), and can resume from the last id that it received.
 final class EventStream extends ChannelInboundHandlerAdapter {
     private static final System.Logger LOG = System.getLogger(EventStream.class.getName());
 
     static final long HEARTBEAT_SECONDS = 15;
 
-    /// Events in one write.
     private static final int EVENTS_PER_WRITE = 200;
 
     private final Mesh mesh;
@@ -53,13 +51,13 @@ final class EventStream extends ChannelInboundHandlerAdapter {
     private Optional<EventId> lastSent;
     private Iterator<Event> events = Collections.emptyIterator();
 
-    /// Always the same object, since the notifier knows it by its identity.
+    /// Kept in a field because the notifier removes listeners by identity.
     private Runnable listener = () -> {};
 
     private @Nullable ScheduledFuture<?> heartbeat;
 
-    /// @param since the last event that the reader knows
-    /// @param names the changes of names to send; empty for none
+    /// @param since the last event that the client has received
+    /// @param names the name changes to send; empty if the client did not request them
     EventStream(
             Mesh mesh,
             ChangeNotifier notifier,
@@ -99,7 +97,8 @@ final class EventStream extends ChannelInboundHandlerAdapter {
         cancel(heartbeat);
     }
 
-    /// Writes what is new while the socket takes it, in turns with other connections.
+    /// Writes one batch if the channel is writable, and yields to other connections before the
+    /// next.
     private void sendPending(ChannelHandlerContext ctx) {
         if (!ctx.channel().isActive()) {
             return;
@@ -112,7 +111,7 @@ final class EventStream extends ChannelInboundHandlerAdapter {
             events = now.read(lastSent, mesh::events);
             lastSent = Optional.of(now.last());
         }
-        // After the events, so that names are never older than the events about them.
+        // Read the names after the events, so that they are never older than the events about them.
         Optional<NameUpdate> update = names.flatMap(NameWatch::next);
         if (events.hasNext() || update.isPresent()) {
             write(ctx, out -> writeBatch(out, update));

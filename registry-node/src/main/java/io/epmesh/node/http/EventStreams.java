@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Sends events to all connections that ask for them. Owned by the thread `http`.
+/// Opens event streams and limits their number. Owned by the thread `http`.
 final class EventStreams {
     static final String PATH = "/api/v1/events";
 
-    /// Half of all connections, so that the others get answers.
+    /// Leaves half of the connections for ordinary requests.
     static final int MAX_STREAMS = HttpInterface.MAX_CONNECTIONS / 2;
 
     /// Events within this time are sent together.
@@ -33,9 +33,9 @@ final class EventStreams {
         this.notifier = new ChangeNotifier(mesh, BATCH_NANOS);
     }
 
-    /// Turns the connection of a request into a stream, in place of `handler`, or returns an error.
+    /// Replaces `handler` with an event stream, or returns an error response.
     ///
-    /// @throws IllegalArgumentException if the resource does not take this query or header
+    /// @throws IllegalArgumentException if the query or `Last-Event-ID` is not valid
     Optional<Reply> begin(
             ChannelHandlerContext ctx, String uri, HttpHeaders headers, ApiHandler handler) {
         boolean names = withNames(new QueryStringDecoder(uri).parameters());

@@ -35,7 +35,7 @@ public final class HttpInterface implements AutoCloseable {
     static final int MAX_LINE_BYTES = 4_096;
     static final int MAX_HEADER_BYTES = 8_192;
 
-    /// For an order for cables with a thousand names.
+    /// Enough for a cut that names a thousand nodes.
     static final int MAX_BODY_BYTES = 65_536;
 
     static final int MAX_CONNECTIONS = 64;
@@ -52,13 +52,9 @@ public final class HttpInterface implements AutoCloseable {
         this.accepted = accepted;
     }
 
-    /// Starts the server.
+    /// Starts the server for clients on this host.
     ///
     /// @param address where to listen; port 0 takes any free one
-    /// @param mesh what is shown
-    /// @param operator who may write
-    /// @param health of the peer itself
-    /// @return the running server
     /// @throws IOException if the address cannot be bound
     public static HttpInterface start(
             InetSocketAddress address, Mesh mesh, Cuts cuts, Operator operator, Health health)
@@ -114,14 +110,14 @@ public final class HttpInterface implements AutoCloseable {
         return new HttpInterface(group, bound.channel(), accepted);
     }
 
-    /// {@return where it listens}
     public InetSocketAddress address() {
         return (InetSocketAddress) listener.localAddress();
     }
 
     @Override
     public void close() {
-        // Closed here: a loop that is shut down at the wrong moment leaves its channels open.
+        // Close the channels first: an event loop that shuts down at the wrong moment leaves them
+        // open.
         listener.close().awaitUninterruptibly(CLOSE_MILLIS);
         accepted.close().awaitUninterruptibly(CLOSE_MILLIS);
         shutDown(group);
@@ -173,7 +169,7 @@ public final class HttpInterface implements AutoCloseable {
         }
     }
 
-    /// Assembles whole requests, and refuses those with too long a body.
+    /// Aggregates requests, and rejects those whose body is too long.
     private static final class BoundedBody extends HttpObjectAggregator {
         private final ApiHandler handler;
 

@@ -9,11 +9,8 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/// The servers of the keys `http` and `metrics`. Each has its own thread and limits, so other hosts
-/// cannot use up what this one needs.
-///
-/// @param http empty if it is off
-/// @param metrics empty if it is off
+/// The servers for the keys `http` and `metrics`; empty if turned off. Each has its own thread and
+/// limits, so remote monitoring cannot starve local clients.
 public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> metrics)
         implements AutoCloseable {
     /// Starts the servers that are not off.

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The JSON object in the body of a write: strings, lists of strings, numbers and flags by name.
+/// A request body: one JSON object of strings, lists of strings, numbers and booleans.
 final class JsonBody {
     private static final JsonFactory FACTORY = JsonFactory.builder().build();
 
@@ -22,10 +22,8 @@ final class JsonBody {
 
     private JsonBody() {}
 
-    /// Reads a body.
-    ///
-    /// @param fields those that it may have
-    /// @throws IllegalArgumentException if it is not such an object, with what is expected
+    /// @param fields the allowed field names
+    /// @throws IllegalArgumentException if the body is not such an object
     static JsonBody parse(String body, Set<String> fields) {
         JsonBody read = new JsonBody();
         try (JsonParser json = FACTORY.createParser(body)) {

@@ -11,9 +11,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/// Writes `{"FIELD":[…]}` part by part.
-///
-/// @param <T> elements of the list
+/// Writes `{"FIELD":[…]}` in parts.
 final class JsonList<T> {
     private final String field;
     private final MeshJson.ElementWriter<T> writer;
@@ -25,9 +23,7 @@ final class JsonList<T> {
         this.writer = writer;
     }
 
-    /// The next part.
-    ///
-    /// @param more whether another one follows
+    /// @param more whether another part follows
     ByteBuf part(boolean more, List<T> elements) {
         ByteBuf bytes = Unpooled.buffer();
         try (OutputStream out = new ByteBufOutputStream(bytes)) {

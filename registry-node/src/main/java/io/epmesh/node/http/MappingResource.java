@@ -23,19 +23,19 @@ final class MappingResource {
     private static final String PREFIX = "/api/v1/mappings/";
     private static final CompletableFuture<Void> IDLE = CompletableFuture.completedFuture(null);
 
-    /// Starts writes. The previous one ends on the gossip thread, which must stay free.
+    /// Starts queued writes. The previous write completes on the gossip thread, which must stay
+    /// free.
     private static final Executor WRITER = Thread.ofVirtual().name("http-mapping")::start;
 
     private final Mesh mesh;
 
-    /// For each name that is being written: completes when its newest write has ended.
+    /// The completion of the last queued write, for each name with a write in progress.
     private final Map<FullName, CompletableFuture<Void>> lastWrites = new ConcurrentHashMap<>();
 
     MappingResource(Mesh mesh) {
         this.mesh = mesh;
     }
 
-    /// Whether a path is one of these.
     static boolean isResource(String path) {
         return path.startsWith(PREFIX);
     }
@@ -72,7 +72,7 @@ final class MappingResource {
         return enqueue(node, Precondition.of(headers), () -> mesh.removeMapping(node.toString()));
     }
 
-    /// Waits for earlier writes of the name, so that none comes between a check and its write.
+    /// Serializes the writes to one name, so that none runs between a precondition and its write.
     private CompletionStage<Reply> enqueue(
             FullName node, Precondition condition, Supplier<CompletionStage<WriteOutcome>> write) {
         CompletableFuture<Void> ended = new CompletableFuture<>();

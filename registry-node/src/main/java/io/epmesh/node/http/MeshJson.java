@@ -30,14 +30,12 @@ public final class MeshJson {
         }
     }
 
-    /// Writes one name.
     public static void node(OutputStream out, NodeEntry node) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
             node(json, node);
         }
     }
 
-    /// Writes one mapping.
     static void mapping(OutputStream out, MappingEntry mapping) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
             mapping(json, mapping);

@@ -16,28 +16,24 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// One answer: a status, headers and a body, usually JSON.
+/// An HTTP response. The body is usually JSON.
 ///
-/// @param headers in addition to those of all answers
+/// @param headers in addition to those that every response has
 record Reply(HttpResponseStatus status, Content content, Map<String, String> headers) {
-    /// Elements of a list to write at a time.
+    /// List elements in one part of a chunked body.
     private static final int PER_PART = 100;
 
     Reply {
         headers = Map.copyOf(headers);
     }
 
-    /// The body of an answer.
     sealed interface Content {
-        /// A complete body.
-        ///
-        /// @param bytes on the heap
+        /// A complete body, in a heap buffer.
         record Whole(ByteBuf bytes) implements Content {}
 
-        /// A body of any length. Each part is made when the client takes it.
+        /// A body of any length. Each part is produced when the client is ready for it.
         ///
-        /// @param first part of it
-        /// @param rest empty after the last part
+        /// @param rest returns empty after the last part
         record Parts(ByteBuf first, Supplier<Optional<ByteBuf>> rest) implements Content {}
     }
 
@@ -66,7 +62,6 @@ record Reply(HttpResponseStatus status, Content content, Map<String, String> hea
         return of(status, bytes.toByteArray(), "application/json");
     }
 
-    /// With a body of any type.
     static Reply of(HttpResponseStatus status, byte[] body, String type) {
         return new Reply(status, new Content.Whole(Unpooled.wrappedBuffer(body)), headers(type));
     }
@@ -87,14 +82,14 @@ record Reply(HttpResponseStatus status, Content content, Map<String, String> hea
         return of(status, out -> MeshJson.texts(out, Map.of("error", text)));
     }
 
-    /// The answer to a write that may have happened.
+    /// The response to a write that may or may not have taken effect.
     static Reply unknown(String reason) {
         return error(
                 HttpResponseStatus.GATEWAY_TIMEOUT,
                 "outcome unknown; the change may have taken effect: " + reason);
     }
 
-    /// The same with one more header, or with a new value for it.
+    /// Returns a copy with this header added or replaced.
     Reply with(CharSequence header, String value) {
         Map<String, String> more = new HashMap<>(headers);
         more.put(header.toString(), value);

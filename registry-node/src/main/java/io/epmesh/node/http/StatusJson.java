@@ -15,9 +15,7 @@ import java.util.Optional;
 public final class StatusJson {
     private StatusJson() {}
 
-    /// Writes a status, with what the asking peer adds to it.
-    ///
-    /// @param joined whether the asking peer has
+    /// @param joined whether the queried peer has joined its mesh
     /// @param orphaned see [Status#orphaned]
     public static void write(
             OutputStream out, Status status, boolean joined, List<Status.PeerRef> orphaned)

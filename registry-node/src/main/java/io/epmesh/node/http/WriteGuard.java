@@ -6,15 +6,13 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides which requests may change something. A page of another origin must ask before it sends
-/// the header `X-Epmesh`, and is refused. A user without the operator's token may only read.
-///
-/// @param operator who may write
+/// Decides which requests may write. The required header `X-Epmesh` forces a page of another origin
+/// into a CORS preflight, which is rejected. A user without the operator's token may only read.
 record WriteGuard(Operator operator) {
     private static final String HEADER = "X-Epmesh";
     private static final String BEARER = "Bearer ";
 
-    /// Returns what is wrong with the headers of a request that writes; empty if nothing is.
+    /// Returns the rule that the headers of a write violate, if any.
     Optional<String> violation(HttpHeaders headers) {
         if (!headers.getAll(HEADER).equals(List.of("1"))) {
             return Optional.of("a request other than GET needs the header X-Epmesh: 1");
