@@ -8,7 +8,6 @@ import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.doctor.Doctor;
 import io.epmesh.node.doctor.Finding;
 import io.epmesh.node.doctor.FindingJson;
-import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
@@ -55,7 +54,7 @@ final class DoctorCommand implements Command {
             String name = node.replaceFirst("\\.$", "");
             return !name.contains("@") && DnsClient.isInMeshZone(name)
                     ? Doctor.discovery(name, peer.port())
-                    : node(Arguments.node(fullName(node)));
+                    : Doctor.node(Arguments.node(fullName(node)), peer.port());
         } catch (ConfigurationException e) {
             return Doctor.host(e);
         }
@@ -96,10 +95,6 @@ final class DoctorCommand implements Command {
             return "WRONG";
         }
         return finding.advice().isEmpty() ? "ok" : "note";
-    }
-
-    private List<Finding> node(FullName name) throws ConfigurationException {
-        return Doctor.node(name, peer.port());
     }
 
     private List<Finding> host() throws ConfigurationException {

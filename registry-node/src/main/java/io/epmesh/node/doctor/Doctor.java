@@ -22,8 +22,9 @@ public final class Doctor {
     /// Reports a configuration with which no peer can start.
     public static List<Finding> host(ConfigurationException reason) {
         return List.of(
-                Finding.wrong(
+                new Finding(
                         "configuration",
+                        false,
                         String.valueOf(reason.getMessage()),
                         "correct it: no peer can start with this configuration"));
     }

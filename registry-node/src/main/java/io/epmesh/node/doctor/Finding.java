@@ -6,17 +6,4 @@ package io.epmesh.node.doctor;
 /// @param isOk whether it works as it is
 /// @param text what was found, as a clause
 /// @param advice what to fix or improve; empty if there is nothing to do
-public record Finding(String step, boolean isOk, String text, String advice) {
-    static Finding ok(String step, String text) {
-        return new Finding(step, true, text, "");
-    }
-
-    /// It works, but could be better.
-    static Finding note(String step, String text, String advice) {
-        return new Finding(step, true, text, advice);
-    }
-
-    static Finding wrong(String step, String text, String advice) {
-        return new Finding(step, false, text, advice);
-    }
-}
+public record Finding(String step, boolean isOk, String text, String advice) {}

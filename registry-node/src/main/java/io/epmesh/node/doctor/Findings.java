@@ -8,16 +8,16 @@ final class Findings {
     private final List<Finding> found = new ArrayList<>();
 
     void ok(String step, String text) {
-        found.add(Finding.ok(step, text));
+        found.add(new Finding(step, true, text, ""));
     }
 
     void wrong(String step, String text, String advice) {
-        found.add(Finding.wrong(step, text, advice));
+        found.add(new Finding(step, false, text, advice));
     }
 
     /// Records something that works, but could be better.
     void note(String step, String text, String advice) {
-        found.add(Finding.note(step, text, advice));
+        found.add(new Finding(step, true, text, advice));
     }
 
     List<Finding> all() {

@@ -72,33 +72,25 @@ final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public Optional<NodeEntry> lookup(int port, String node) {
-        try (MeshClient client = MeshClient.connect(LOOPBACK.getHostAddress(), port, TIMEOUT)) {
-            return client.lookup(node);
-        } catch (MeshClientException e) {
-            return Optional.empty(); // it has ended in the meantime
-        }
+        return query(port, TIMEOUT, client -> client.lookup(node), Optional.empty());
     }
 
     @Override
     public Optional<Readiness> readiness(int port) {
-        try (MeshClient client = MeshClient.connect(LOOPBACK.getHostAddress(), port, TIMEOUT)) {
-            return client.readiness(Optional.empty());
-        } catch (MeshClientException e) {
-            return Optional.empty(); // it has ended in the meantime
-        }
+        return query(port, TIMEOUT, client -> client.readiness(Optional.empty()), Optional.empty());
     }
 
     @Override
     public boolean isKnown(int port, String name) {
-        try (MeshClient client =
-                MeshClient.connect(LOOPBACK.getHostAddress(), port, MeshClient.TIMEOUT)) {
-            return name.contains("@")
-                    ? client.lookup(name).isPresent()
-                    : client.names(Scope.MESH, Optional.empty()).stream()
-                            .anyMatch(entry -> entry.node().name().equals(name));
-        } catch (MeshClientException e) {
-            return false; // it has ended in the meantime, or rejects the name
-        }
+        return query(
+                port,
+                MeshClient.TIMEOUT,
+                client ->
+                        name.contains("@")
+                                ? client.lookup(name).isPresent()
+                                : client.names(Scope.MESH, Optional.empty()).stream()
+                                        .anyMatch(entry -> entry.node().name().equals(name)),
+                false);
     }
 
     @Override
@@ -126,12 +118,7 @@ final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public List<CutEntry> cuts(int port) {
-        try (MeshClient client =
-                MeshClient.connect(LOOPBACK.getHostAddress(), port, MeshClient.TIMEOUT)) {
-            return client.cables().cuts();
-        } catch (MeshClientException e) {
-            return List.of(); // it has ended in the meantime
-        }
+        return query(port, MeshClient.TIMEOUT, client -> client.cables().cuts(), List.of());
     }
 
     @Override
@@ -168,13 +155,15 @@ final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public OptionalLong cables(int port, String host) {
-        try (MeshClient client =
-                MeshClient.connect(LOOPBACK.getHostAddress(), port, MeshClient.TIMEOUT)) {
-            return OptionalLong.of(
-                    client.cables().cables().stream().filter(it -> it.peer().equals(host)).count());
-        } catch (MeshClientException e) {
-            return OptionalLong.empty();
-        }
+        return query(
+                port,
+                MeshClient.TIMEOUT,
+                client ->
+                        OptionalLong.of(
+                                client.cables().cables().stream()
+                                        .filter(it -> it.peer().equals(host))
+                                        .count()),
+                OptionalLong.empty());
     }
 
     @Override
@@ -254,6 +243,19 @@ final class SystemInspector implements Inspector, AutoCloseable {
                     new HandshakeResult.Refused(withoutAddress(reason));
             case HandshakeResult answer -> answer;
         };
+    }
+
+    /// Returns `fallback` if the peer has stopped in the meantime, or rejects the request.
+    private static <T> T query(int port, Duration timeout, Query<T> query, T fallback) {
+        try (MeshClient client = MeshClient.connect(LOOPBACK.getHostAddress(), port, timeout)) {
+            return query.run(client);
+        } catch (MeshClientException e) {
+            return fallback;
+        }
+    }
+
+    private interface Query<T> {
+        T run(MeshClient client) throws MeshClientException;
     }
 
     /// Removes the address that Java and Netty put before or after a reason.

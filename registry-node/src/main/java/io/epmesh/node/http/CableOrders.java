@@ -1,12 +1,10 @@
 package io.epmesh.node.http;
 
-import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.cuts.CutRequest;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.cuts.CutSides;
 import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.cuts.Effect;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -79,11 +77,6 @@ record CableOrders(Cuts cuts) {
     }
 
     private static Reply reply(CutResult result) {
-        return switch (result.outcome()) {
-            case WriteOutcome.Done _ -> Reply.ok(out -> CableJson.done(out, result.remarks()));
-            case WriteOutcome.Refused(String reason) ->
-                    Reply.error(HttpResponseStatus.CONFLICT, reason);
-            case WriteOutcome.Unknown(String reason) -> Reply.unknown(reason);
-        };
+        return Reply.ofWrite(result.outcome(), out -> CableJson.done(out, result.remarks()));
     }
 }

@@ -94,16 +94,15 @@ final class EventStream extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         notifier.remove(listener);
-        cancel(heartbeat);
+        if (heartbeat != null) {
+            heartbeat.cancel(false);
+        }
     }
 
     /// Writes one batch if the channel is writable, and yields to other connections before the
     /// next.
     private void sendPending(ChannelHandlerContext ctx) {
-        if (!ctx.channel().isActive()) {
-            return;
-        }
-        if (!ctx.channel().isWritable()) {
+        if (!ctx.channel().isActive() || !ctx.channel().isWritable()) {
             return;
         }
         if (!events.hasNext()) {
@@ -167,11 +166,5 @@ final class EventStream extends ChannelInboundHandlerAdapter {
             LOG.log(Level.ERROR, "http: an event stream failed", cause);
         }
         ChannelFuture _ = ctx.close();
-    }
-
-    private static void cancel(@Nullable ScheduledFuture<?> future) {
-        if (future != null) {
-            future.cancel(false);
-        }
     }
 }

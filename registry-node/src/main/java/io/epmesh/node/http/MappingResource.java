@@ -104,12 +104,6 @@ final class MappingResource {
     }
 
     private static Reply reply(WriteOutcome result) {
-        return switch (result) {
-            case WriteOutcome.Done _ ->
-                    Reply.ok(out -> MeshJson.texts(out, Map.of("result", "done")));
-            case WriteOutcome.Refused(String reason) ->
-                    Reply.error(HttpResponseStatus.CONFLICT, reason);
-            case WriteOutcome.Unknown(String reason) -> Reply.unknown(reason);
-        };
+        return Reply.ofWrite(result, out -> MeshJson.texts(out, Map.of("result", "done")));
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.node.http;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.session.ListParts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -82,11 +83,18 @@ record Reply(HttpResponseStatus status, Content content, Map<String, String> hea
         return of(status, out -> MeshJson.texts(out, Map.of("error", text)));
     }
 
-    /// The response to a write that may or may not have taken effect.
-    static Reply unknown(String reason) {
-        return error(
-                HttpResponseStatus.GATEWAY_TIMEOUT,
-                "outcome unknown; the change may have taken effect: " + reason);
+    /// The response to a write.
+    ///
+    /// @param success the body if the write took effect
+    static Reply ofWrite(WriteOutcome outcome, Body success) {
+        return switch (outcome) {
+            case WriteOutcome.Done _ -> ok(success);
+            case WriteOutcome.Refused(String reason) -> error(HttpResponseStatus.CONFLICT, reason);
+            case WriteOutcome.Unknown(String reason) ->
+                    error(
+                            HttpResponseStatus.GATEWAY_TIMEOUT,
+                            "outcome unknown; the change may have taken effect: " + reason);
+        };
     }
 
     /// Returns a copy with this header added or replaced.
