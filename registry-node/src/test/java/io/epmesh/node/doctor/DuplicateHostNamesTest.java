@@ -11,7 +11,7 @@ class DuplicateHostNamesTest {
     private final Findings findings = new Findings();
 
     @Test
-    void examine_twoHostsOfOneName_isWrong() {
+    void check_twoHostsOfOneName_isWrong() {
         DuplicateHostNames.check(
                 List.of(h1("192.0.2.1", PeerEntry.State.UP), h1("192.0.2.9", PeerEntry.State.UP)),
                 findings);
@@ -25,7 +25,7 @@ class DuplicateHostNamesTest {
     }
 
     @Test
-    void examine_peersOfOneHostAndTheirPredecessor_findsNothing() {
+    void check_peersOfOneHostAndTheirPredecessor_findsNothing() {
         PeerEntry up = h1("192.0.2.1", PeerEntry.State.UP);
 
         DuplicateHostNames.check(

@@ -47,7 +47,7 @@ class HostCheckTest {
     private final List<Setting> next = new ArrayList<>();
 
     @BeforeEach
-    void aHostThatIsWell() throws IOException {
+    void aHealthyHost() throws IOException {
         flags.put(ConfigurationKey.HOST_NAME, "h1");
         flags.put(ConfigurationKey.DATA_DIR, directory.toString());
         Files.writeString(
@@ -58,7 +58,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_allIsWell_saysSo() throws Exception {
+    void run_allIsOk_saysSo() throws Exception {
         assertThat(wrong()).isEmpty();
         assertThat(findings())
                 .extracting(Finding::step)
@@ -234,7 +234,7 @@ class HostCheckTest {
 
     /// The first host of a mesh in which all hosts have the same configuration.
     @Test
-    void run_joinOfItselfAlone_isWell() throws Exception {
+    void run_joinOfItselfAlone_isOk() throws Exception {
         flags.put(ConfigurationKey.JOIN, "h1");
         flags.put(ConfigurationKey.GOSSIP_ADDRESS, "127.0.0.1");
         inspector.open.add(FakeInspector.at("192.0.2.1", 4370));
@@ -364,7 +364,7 @@ class HostCheckTest {
     }
 
     @Test
-    void run_clockWithinWhatTheRoundTripCanTell_isWell() throws Exception {
+    void run_clockWithinWhatTheRoundTripCanTell_isOk() throws Exception {
         inspector.atPort = clocks(Duration.ofMillis(1_100), Duration.ofMillis(300));
         assertThat(wrong()).isEmpty();
         assertThat(findings()).extracting(Finding::step).contains("clocks");

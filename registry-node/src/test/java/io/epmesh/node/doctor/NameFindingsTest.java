@@ -32,7 +32,7 @@ class NameFindingsTest {
     }
 
     @Test
-    void host_fromAWildcardThatLeadsToTheNode_isWell() {
+    void host_fromAWildcardThatLeadsToTheNode_isOk() {
         String node = Samples.LIVE.node().toString();
         inspector.nodes.put(node, Samples.LIVE);
         List.of(Samples.LIVE.node().host(), Samples.LIVE.address(), HostLookup.NO_SUCH_LABEL)

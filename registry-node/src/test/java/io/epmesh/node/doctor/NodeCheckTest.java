@@ -47,7 +47,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_allIsWell_saysSo() {
+    void run_allIsOk_saysSo() {
         assertThat(findings()).allMatch(Finding::isOk);
         assertThat(findings())
                 .extracting(it -> it.step() + ": " + it.text())
@@ -153,14 +153,14 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_tls_isWell() {
+    void run_tls_isOk() {
         inspector.handshakes.put(PORT, new HandshakeResult.Encrypted());
         assertThat(findings()).allMatch(Finding::isOk);
         assertThat(findings()).last().asString().contains("inet_tls");
     }
 
     @Test
-    void run_choosyNode_isWell() {
+    void run_nodeWithAnAllowList_isOk() {
         inspector.handshakes.put(PORT, new HandshakeResult.NotAllowed());
         assertThat(findings()).allMatch(Finding::isOk);
         assertThat(findings()).last().asString().contains("net_kernel:allow/1");
@@ -252,7 +252,7 @@ class NodeCheckTest {
 
     /// The firewall between the hosts opens the relay's ports, but not the node's own.
     @Test
-    void run_ordinaryNodeBehindTheRelayOfItsHost_isWell_orAdvisesCablePorts() {
+    void run_ordinaryNodeBehindTheRelayOfItsHost_isOk_orAdvisesCablePorts() {
         inspector.nodes.put("b@h2", entry(9200, NodeEntry.State.UP));
         assertThat(findings()).allMatch(Finding::isOk);
         inspector.handshakes.clear();
@@ -262,7 +262,7 @@ class NodeCheckTest {
 
     /// The node listens on its own loopback, and the epmd here leads to it through the relay.
     @Test
-    void run_nodeBehindTheRelay_isWell() {
+    void run_nodeBehindTheRelay_isOk() {
         InetSocketAddress relayed = FakeInspector.at("127.77.0.1", 40000);
         inspector.hosts.put("h2", relayed.getAddress());
         inspector.ports.put(FakeInspector.at("127.77.0.1", 4369), found(40000));
@@ -288,7 +288,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_mappingBehindARelay_isWell() {
+    void run_mappingBehindARelay_isOk() {
         map();
         inspector.ports.put(EPMD, found(40000));
         inspector.handshakes.put(
@@ -320,7 +320,7 @@ class NodeCheckTest {
     }
 
     @Test
-    void run_nodeInAContainerWithoutEpmd_isWell() {
+    void run_nodeInAContainerWithoutEpmd_isOk() {
         PeerEntry owner =
                 new PeerEntry(
                         self().id(),
