@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /// What answers at an EPMD port of this host.
 sealed interface PortOccupant {
-    /// @param peers all peers that it knows, including itself
+    /// A running peer. `peers` includes the peer itself.
     record Peer(List<Setting> settings, List<PeerEntry> peers, Status status)
             implements PortOccupant {
         public Peer {
@@ -47,6 +47,6 @@ sealed interface PortOccupant {
     /// A program that does not speak EPMD.
     record OtherProgram() implements PortOccupant {}
 
-    /// @param reason the system's message
+    /// The connection failed, with the system's message as the reason.
     record Nothing(String reason) implements PortOccupant {}
 }
