@@ -2,7 +2,6 @@ package io.epmesh.node.cuts;
 
 import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Key;
-import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodePattern;
 import java.util.Optional;
 
@@ -55,12 +54,6 @@ public record NodePair(NodePattern low, NodePattern high) implements Comparable<
     public boolean overlaps(NodePair other) {
         return (low.overlaps(other.low) && high.overlaps(other.high))
                 || (low.overlaps(other.high) && high.overlaps(other.low));
-    }
-
-    /// Whether the cables between two nodes are among these.
-    public boolean joins(FullName one, FullName other) {
-        return (low.matches(one) && high.matches(other))
-                || (low.matches(other) && high.matches(one));
     }
 
     @Override

@@ -80,8 +80,6 @@ class NodePatternTest {
         assertThat(pair).isEqualTo(NodePair.of(pattern("h1"), pattern("b@h2")));
         assertThat(pair.key()).isEqualTo(new Key(4, Bytes.utf8("*@h1 b@h2")));
         assertThat(NodePair.of(pair.key())).contains(pair);
-        assertThat(pair.joins(FullName.parse("b@h2"), FullName.parse("x@h1"))).isTrue();
-        assertThat(pair.joins(FullName.parse("b@h2"), FullName.parse("b@h2"))).isFalse();
     }
 
     @ParameterizedTest
