@@ -18,6 +18,8 @@ public final class TunnelKey implements Supplier<Optional<Tls>> {
         this.tls = tls;
     }
 
+    /// Starts with the key that the peer read at startup.
+    ///
     /// @param key of the mesh; empty: cables between hosts are in clear text, as gossip is
     /// @throws IOException if the key cannot be used; says why in one sentence
     public static TunnelKey of(Optional<MeshKey> key) throws IOException {
