@@ -22,10 +22,10 @@ import java.util.function.Function;
 /// registers again or is no longer proven to be the same. Thread-safe.
 public final class AdoptedNodes implements Adoptions {
     /// How long a round of proofs may take.
-    private static final Duration ROUND = Duration.ofSeconds(3);
+    private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(3);
 
     /// How many times in a row a node may be silent. It may be suspended or busy.
-    private static final int SILENCES = 3;
+    private static final int MAX_MISSES = 3;
 
     private final Prover prover;
     private final Executor executor;
@@ -33,12 +33,12 @@ public final class AdoptedNodes implements Adoptions {
     private final List<Registration> registrations = new ArrayList<>();
 
     /// Invariant: nodes that have neither registered again nor been given up, by registration id.
-    private final Map<Long, Held> held = new ConcurrentHashMap<>();
+    private final Map<Long, Adopted> adoptedById = new ConcurrentHashMap<>();
 
     /// Used only by [#verify].
-    private final Map<Long, Integer> silences = new HashMap<>();
+    private final Map<Long, Integer> misses = new HashMap<>();
 
-    private record Held(Registration registration, RecordedNode node) {}
+    private record Adopted(Registration registration, RecordedNode node) {}
 
     /// Called on the EPMD event loop.
     public interface Listener {
@@ -72,7 +72,7 @@ public final class AdoptedNodes implements Adoptions {
     /// @param registration its registration
     /// @param node proven
     public void add(Registration registration, RecordedNode node) {
-        held.put(registration.id(), new Held(registration, node));
+        adoptedById.put(registration.id(), new Adopted(registration, node));
     }
 
     @Override
@@ -83,7 +83,7 @@ public final class AdoptedNodes implements Adoptions {
     @Override
     public CompletionStage<Holder> contested(
             Registration holder, PortInfo newcomer, InetAddress source) {
-        Held adopted = held.get(holder.id());
+        Adopted adopted = adoptedById.get(holder.id());
         if (adopted == null) {
             return CompletableFuture.completedStage(Holder.GONE);
         }
@@ -92,31 +92,32 @@ public final class AdoptedNodes implements Adoptions {
                 .thenApply(contest ->
                         switch (contest.holder()) {
                             case PROVEN -> contest.isSameNode() ? Holder.SAME_NODE : Holder.LIVES;
-                            case SILENT, UNASKED -> Holder.LIVES;
+                            case UNIDENTIFIED, UNCHECKED -> Holder.LIVES;
                             case NONE -> Holder.GONE;
                         });
     }
 
     @Override
     public void handedOver(Registration holder, Registration successor) {
-        held.remove(holder.id());
+        adoptedById.remove(holder.id());
         listener.handedOver(holder, successor);
     }
 
     /// Learns what nodes have said about themselves in the meantime, as proof from now on.
     ///
-    /// @param said what the node of a registration has said about itself, once it has
-    public void learn(Function<Registration, Optional<SelfDescription>> said) {
-        for (Held adopted : held.values()) {
-            if (adopted.node().said().isEmpty()) {
-                said.apply(adopted.registration())
+    /// @param description what the node of a registration has said about itself, once it has
+    public void learn(Function<Registration, Optional<SelfDescription>> description) {
+        for (Adopted adopted : adoptedById.values()) {
+            if (adopted.node().description().isEmpty()) {
+                description
+                        .apply(adopted.registration())
                         .ifPresent(self ->
-                                held.replace(
+                                adoptedById.replace(
                                         adopted.registration().id(),
                                         adopted,
-                                        new Held(
+                                        new Adopted(
                                                 adopted.registration(),
-                                                adopted.node().saying(self))));
+                                                adopted.node().withDescription(self))));
             }
         }
     }
@@ -126,17 +127,17 @@ public final class AdoptedNodes implements Adoptions {
     /// @param drop called for each node that is not proven to be the same
     /// @throws InterruptedException if the calling thread is interrupted
     public void verify(Consumer<Registration> drop) throws InterruptedException {
-        Map<Long, Held> now = Map.copyOf(held);
+        Map<Long, Adopted> now = Map.copyOf(adoptedById);
         Map<RecordedNode, Proof> proofs =
-                prover.prove(now.values().stream().map(Held::node).toList(), ROUND);
-        silences.keySet().retainAll(now.keySet());
+                prover.prove(now.values().stream().map(Adopted::node).toList(), ROUND_TIMEOUT);
+        misses.keySet().retainAll(now.keySet());
         now.forEach((id, adopted) -> {
-            Proof proof = proofs.getOrDefault(adopted.node(), Proof.SILENT);
-            int silent = proof == Proof.SILENT ? silences.merge(id, 1, Integer::sum) : 0;
+            Proof proof = proofs.getOrDefault(adopted.node(), Proof.UNIDENTIFIED);
+            int missed = proof == Proof.UNIDENTIFIED ? misses.merge(id, 1, Integer::sum) : 0;
             if (proof == Proof.PROVEN) {
-                silences.remove(id);
-            } else if (proof == Proof.NONE || silent > SILENCES) {
-                if (held.remove(id) != null) {
+                misses.remove(id);
+            } else if (proof == Proof.NONE || missed > MAX_MISSES) {
+                if (adoptedById.remove(id) != null) {
                     drop.accept(adopted.registration());
                 }
             }

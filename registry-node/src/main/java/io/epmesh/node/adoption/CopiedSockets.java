@@ -19,16 +19,16 @@ import java.util.concurrent.TimeUnit;
 /// a connection that woke it, and its other clients are then cut off.
 final class CopiedSockets {
     /// A client that is silent for this long is not waited for.
-    private static final Duration SILENT = Duration.ofSeconds(2);
+    private static final Duration CLIENT_IDLE_TIMEOUT = Duration.ofSeconds(2);
 
     /// A steady stream of slow clients must not prevent a takeover.
-    private static final Duration PATIENCE = SILENT.plusSeconds(1);
+    private static final Duration DRAIN_TIMEOUT = CLIENT_IDLE_TIMEOUT.plusSeconds(1);
 
     /// NAMES_REQ or DUMP_REQ, and a FIN. Only their replies take more than one write.
     private static final int LISTING_BYTES = 4;
 
     private static final long PAUSE_MILLIS = 2;
-    private static final int END_TRIES = 1_000;
+    private static final int MAX_EXIT_POLLS = 1_000;
 
     private final ForeignProcess process;
     private final Holder holder;
@@ -76,11 +76,11 @@ final class CopiedSockets {
         process.close();
     }
 
-    /// Suspends the other process at a moment when no client waits for it, or after [#PATIENCE].
-    /// New clients then wait in the sockets' queue. If this process ends before [#endHolder], the
-    /// other resumes, except after a SIGKILL.
+    /// Suspends the other process at a moment when no client waits for it, or after
+    /// [#DRAIN_TIMEOUT]. New clients then wait in the sockets' queue. If this process ends before
+    /// [#endHolder], the other resumes, except after a SIGKILL.
     void suspendHolder() throws InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
         try {
             while (process.signal(ForeignProcess.SIGSTOP)) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
@@ -104,7 +104,7 @@ final class CopiedSockets {
         try (process) {
             boolean signalled = process.signal(ForeignProcess.SIGKILL);
             boolean ended = SocketHolders.descriptors(holder).isEmpty();
-            for (int i = 0; signalled && !ended && i < END_TRIES; i++) {
+            for (int i = 0; signalled && !ended && i < MAX_EXIT_POLLS; i++) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
                 ended = SocketHolders.descriptors(holder).isEmpty();
             }
@@ -124,6 +124,6 @@ final class CopiedSockets {
     /// registered node has had its answer, and keeps the connection.
     private static boolean isWaiting(TcpInfo client) {
         boolean isAnswered = client.hasSent() && client.received() > LISTING_BYTES;
-        return !isAnswered && client.idleTime().compareTo(SILENT) < 0;
+        return !isAnswered && client.idleTime().compareTo(CLIENT_IDLE_TIMEOUT) < 0;
     }
 }

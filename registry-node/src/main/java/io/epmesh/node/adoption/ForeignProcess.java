@@ -58,14 +58,14 @@ final class ForeignProcess implements AutoCloseable {
 
     /// Copies one of its descriptors into this process. Empty if that is not allowed: it needs
     /// Linux 5.6, and permission to trace the process.
-    OptionalInt copy(int itsDescriptor) {
-        long copy = syscall(PIDFD_GETFD, descriptor, itsDescriptor, 0);
+    OptionalInt copy(int foreignDescriptor) {
+        long copy = syscall(PIDFD_GETFD, descriptor, foreignDescriptor, 0);
         return copy < 0 ? OptionalInt.empty() : OptionalInt.of((int) copy);
     }
 
     /// The counters of one of its sockets; empty unless that is a TCP connection.
-    Optional<TcpInfo> connection(int itsDescriptor) {
-        OptionalInt copy = copy(itsDescriptor);
+    Optional<TcpInfo> connection(int foreignDescriptor) {
+        OptionalInt copy = copy(foreignDescriptor);
         if (copy.isEmpty()) {
             return Optional.empty();
         }

@@ -38,7 +38,7 @@ final class LogCodec {
     private static final int FLOOR = 4;
     private static final int PORT = 5;
     private static final int SOCKET_KNOWN = 1;
-    private static final int SAID = 2;
+    private static final int DESCRIBED = 2;
 
     private LogCodec() {}
 
@@ -79,7 +79,7 @@ final class LogCodec {
         out.writeByte(HELD);
         out.writeByte(
                 (node.socket().isPresent() ? SOCKET_KNOWN : 0)
-                        | (node.said().isPresent() ? SAID : 0));
+                        | (node.description().isPresent() ? DESCRIBED : 0));
         out.writeShort(info.port());
         out.writeByte(info.nodeType());
         out.writeByte(info.protocol());
@@ -88,12 +88,12 @@ final class LogCodec {
         out.writeInt((int) node.creation());
         out.writeLong(node.since().toEpochMilli());
         out.writeLong(node.socket().orElse(0));
-        out.writeInt(node.said().map(self -> (int) self.creation()).orElse(0));
+        out.writeInt(node.description().map(self -> (int) self.creation()).orElse(0));
         bytes(out, node.name().toBytes());
         bytes(out, node.source().getAddress());
         bytes(out, info.extra().toBytes());
-        text(out, node.said().map(SelfDescription::name).orElse(""));
-        text(out, node.said().map(SelfDescription::host).orElse(""));
+        text(out, node.description().map(SelfDescription::name).orElse(""));
+        text(out, node.description().map(SelfDescription::host).orElse(""));
     }
 
     private static void text(DataOutputStream out, String text) throws IOException {
@@ -132,12 +132,12 @@ final class LogCodec {
         long creation = u32(in);
         Instant since = Instant.ofEpochMilli(in.getLong());
         long inode = in.getLong();
-        long saidCreation = u32(in);
+        long describedCreation = u32(in);
         NodeName name = new NodeName(text(in));
         InetAddress source = InetAddress.getByAddress(bytes(in));
         Extra extra = Extra.of(bytes(in));
-        String saidName = text(in);
-        String saidHost = text(in);
+        String describedName = text(in);
+        String describedHost = text(in);
         return new RecordedNode(
                 name,
                 new PortInfo(port, nodeType, protocol, highestVersion, lowestVersion, extra),
@@ -145,8 +145,10 @@ final class LogCodec {
                 since,
                 source,
                 (flags & SOCKET_KNOWN) != 0 ? OptionalLong.of(inode) : OptionalLong.empty(),
-                (flags & SAID) != 0
-                        ? Optional.of(new SelfDescription(saidName, saidHost, saidCreation))
+                (flags & DESCRIBED) != 0
+                        ? Optional.of(
+                                new SelfDescription(
+                                        describedName, describedHost, describedCreation))
                         : Optional.empty());
     }
 

@@ -6,9 +6,9 @@ public enum Proof {
     PROVEN,
     /// Something is there but does not say who it is: a suspended or busy node, TLS, another
     /// program.
-    SILENT,
+    UNIDENTIFIED,
     /// Neither the system nor the node could be asked: this process is out of descriptors.
-    UNASKED,
+    UNCHECKED,
     /// It is not: nothing listens, or something else does.
     NONE
 }

@@ -28,10 +28,10 @@ import java.util.stream.Collectors;
 /// node's socket still listens, on any address; or the node gives the same full name and creation
 /// in a distribution handshake. Thread-safe.
 public final class Prover {
-    private static final int AT_ONCE = 64;
+    private static final int MAX_CONCURRENT = 64;
 
     /// A node listens on one address or on all. Further ones belong to other programs.
-    private static final int MOST_ADDRESSES = 4;
+    private static final int MAX_ADDRESSES = 4;
 
     private final DistributionHandshake handshake;
     private final ListeningSockets.Source sockets;
@@ -51,39 +51,40 @@ public final class Prover {
         this.isOwn = isOwn;
     }
 
-    /// Checks all nodes, a few at a time. Blocks until all are decided, but no longer than `most`.
+    /// Checks all nodes, a few at a time. Blocks until all are decided, but no longer than
+    /// `timeout`.
     ///
     /// @param nodes to be checked
-    /// @param most after this time, undecided nodes count as silent
+    /// @param timeout after this time, undecided nodes count as silent
     /// @return a proof for each
     /// @throws InterruptedException if the calling thread is interrupted
-    public Map<RecordedNode, Proof> prove(Collection<RecordedNode> nodes, Duration most)
+    public Map<RecordedNode, Proof> prove(Collection<RecordedNode> nodes, Duration timeout)
             throws InterruptedException {
         if (nodes.isEmpty()) {
             return Map.of();
         }
-        long end = System.nanoTime() + most.toNanos();
+        long end = System.nanoTime() + timeout.toNanos();
         Optional<ListeningSockets> now =
                 sockets.read(
                         nodes.stream().map(it -> it.info().port()).collect(Collectors.toSet()));
         Map<RecordedNode, Proof> proofs = new ConcurrentHashMap<>();
-        Semaphore turn = new Semaphore(AT_ONCE);
-        CountDownLatch open = new CountDownLatch(nodes.size());
+        Semaphore permits = new Semaphore(MAX_CONCURRENT);
+        CountDownLatch undecided = new CountDownLatch(nodes.size());
         for (RecordedNode node : nodes) {
-            if (!turn.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            if (!permits.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 break;
             }
             var _ =
                     prove(node, now)
                             .whenComplete((proof, bug) -> {
-                                proofs.put(node, bug == null ? proof : Proof.SILENT);
-                                turn.release();
-                                open.countDown();
+                                proofs.put(node, bug == null ? proof : Proof.UNIDENTIFIED);
+                                permits.release();
+                                undecided.countDown();
                             });
         }
-        boolean _ = open.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+        boolean _ = undecided.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
         Map<RecordedNode, Proof> known = new ConcurrentHashMap<>(proofs);
-        nodes.forEach(node -> known.putIfAbsent(node, Proof.SILENT));
+        nodes.forEach(node -> known.putIfAbsent(node, Proof.UNIDENTIFIED));
         return known;
     }
 
@@ -124,16 +125,16 @@ public final class Prover {
         if (listens) {
             return CompletableFuture.completedFuture(Proof.PROVEN);
         }
-        if (port == 0 || node.said().isEmpty()) {
-            boolean untold = now.isEmpty() && node.socket().isPresent();
-            return CompletableFuture.completedFuture(untold ? Proof.UNASKED : Proof.NONE);
+        if (port == 0 || node.description().isEmpty()) {
+            boolean socketsUnknown = now.isEmpty() && node.socket().isPresent();
+            return CompletableFuture.completedFuture(socketsUnknown ? Proof.UNCHECKED : Proof.NONE);
         }
         List<CompletableFuture<Proof>> asked = new ArrayList<>();
         for (InetAddress address : addresses(node, now)) {
             asked.add(
                     handshake
                             .ask(new InetSocketAddress(address, port), node.info().highestVersion())
-                            .thenApply(result -> proof(node.said().get(), result))
+                            .thenApply(result -> proof(node.description().get(), result))
                             .toCompletableFuture());
         }
         return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
@@ -152,27 +153,27 @@ public final class Prover {
         }
         Set<InetAddress> addresses = new LinkedHashSet<>();
         for (Listener listener : now.get().at(node.info().port())) {
-            if (addresses.size() < MOST_ADDRESSES) {
+            if (addresses.size() < MAX_ADDRESSES) {
                 addresses.add(listener.dialAddress());
             }
         }
         return addresses;
     }
 
-    private static Proof proof(SelfDescription said, HandshakeResult result) {
+    private static Proof proof(SelfDescription description, HandshakeResult result) {
         return switch (result) {
             case HandshakeResult.Identified(var fullName, var creation) ->
-                    fullName.equals(said.fullName())
+                    fullName.equals(description.fullName())
                                     && creation.isPresent()
-                                    && creation.getAsLong() == said.creation()
+                                    && creation.getAsLong() == description.creation()
                             ? Proof.PROVEN
                             : Proof.NONE;
             case HandshakeResult.Accepts _,
                     HandshakeResult.Encrypted _,
                     HandshakeResult.NotAllowed _ ->
-                    Proof.SILENT;
+                    Proof.UNIDENTIFIED;
             case HandshakeResult.Refused _ -> Proof.NONE;
-            case HandshakeResult.OutOfSockets _ -> Proof.UNASKED;
+            case HandshakeResult.OutOfSockets _ -> Proof.UNCHECKED;
         };
     }
 }

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 /// @param source the address from which it registered
 /// @param socket the inode of its listening socket, which no other socket has until the next boot;
 ///   empty if it is not clear which one is the node's
-/// @param said what the node said about itself; empty if it never did
+/// @param description what the node said about itself; empty if it never did
 public record RecordedNode(
         NodeName name,
         PortInfo info,
@@ -26,7 +26,7 @@ public record RecordedNode(
         Instant since,
         InetAddress source,
         OptionalLong socket,
-        Optional<SelfDescription> said) {
+        Optional<SelfDescription> description) {
     /// Creates a record without proofs.
     ///
     /// @param registration to be remembered
@@ -42,11 +42,11 @@ public record RecordedNode(
                 Optional.empty());
     }
 
-    RecordedNode listeningOn(OptionalLong inode) {
-        return new RecordedNode(name, info, creation, since, source, inode, said);
+    RecordedNode withSocket(OptionalLong inode) {
+        return new RecordedNode(name, info, creation, since, source, inode, description);
     }
 
-    RecordedNode saying(SelfDescription self) {
+    RecordedNode withDescription(SelfDescription self) {
         return new RecordedNode(name, info, creation, since, source, socket, Optional.of(self));
     }
 

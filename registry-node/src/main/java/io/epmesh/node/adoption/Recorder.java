@@ -40,14 +40,14 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
     private static final Logger LOG = System.getLogger(Recorder.class.getName());
     private static final long CLOSE_SECONDS = 2;
     private static final long REPAIR_SECONDS = 5;
-    private static final Duration END = Duration.ofMillis(100);
+    private static final Duration REMOVAL_DELAY = Duration.ofMillis(100);
 
     private final RegistrationLog log;
     private final ListeningSockets.Source sockets;
     private final Predicate<InetAddress> isOwn;
-    private final Function<Registration, Optional<SelfDescription>> said;
+    private final Function<Registration, Optional<SelfDescription>> description;
     private final TaskThread thread;
-    private final long endNanos;
+    private final long removalDelayNanos;
 
     /// What is to be written: a registration, or that the name is free.
     private final Map<NodeName, Change> changes = new ConcurrentHashMap<>();
@@ -55,12 +55,12 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
     /// Whether a timer is running for names that are free.
-    private final AtomicBoolean waiting = new AtomicBoolean();
+    private final AtomicBoolean removalScheduled = new AtomicBoolean();
 
     /// Registrations whose node has not said who it is, by name. Owned by the thread.
-    private final Map<NodeName, Unsaid> unsaid = new HashMap<>();
+    private final Map<NodeName, Unnamed> unnamed = new HashMap<>();
 
-    private record Unsaid(Registration registration, RecordedNode node) {}
+    private record Unnamed(Registration registration, RecordedNode node) {}
 
     private record Change(Optional<Registration> registration, long due) {
         boolean isDue() {
@@ -73,30 +73,30 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
     /// @param log owned by it from now on
     /// @param sockets what listens now; empty if the system does not say
     /// @param isOwn whether an address is this host's
-    /// @param said what the node of a registration has said about itself, once it has
+    /// @param description what the node of a registration has said about itself, once it has
     /// @param onBug called when a broken invariant has stopped it: the peer must stop too
     public Recorder(
             RegistrationLog log,
             ListeningSockets.Source sockets,
             Predicate<InetAddress> isOwn,
-            Function<Registration, Optional<SelfDescription>> said,
+            Function<Registration, Optional<SelfDescription>> description,
             Consumer<Throwable> onBug) {
-        this(log, sockets, isOwn, said, onBug, END);
+        this(log, sockets, isOwn, description, onBug, REMOVAL_DELAY);
     }
 
-    /// @param end delay for the end of a registration
+    /// @param removalDelay delay for the end of a registration
     Recorder(
             RegistrationLog log,
             ListeningSockets.Source sockets,
             Predicate<InetAddress> isOwn,
-            Function<Registration, Optional<SelfDescription>> said,
+            Function<Registration, Optional<SelfDescription>> description,
             Consumer<Throwable> onBug,
-            Duration end) {
-        this.endNanos = end.toNanos();
+            Duration removalDelay) {
+        this.removalDelayNanos = removalDelay.toNanos();
         this.log = log;
         this.sockets = sockets;
         this.isOwn = isOwn;
-        this.said = said;
+        this.description = description;
         this.thread = new TaskThread("registrations", onBug);
     }
 
@@ -108,24 +108,24 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
 
     @Override
     public void unregistered(Registration registration) {
-        long due = System.nanoTime() + endNanos;
+        long due = System.nanoTime() + removalDelayNanos;
         changes.put(registration.name(), new Change(Optional.empty(), due));
         writeLater();
     }
 
     /// One timer for all. Separate ones would pile up if the disk hangs while nodes come and go.
     private void writeLater() {
-        if (!waiting.compareAndSet(false, true)) {
+        if (!removalScheduled.compareAndSet(false, true)) {
             return;
         }
         try {
             var _ =
                     thread.schedule(
                             () -> {
-                                waiting.set(false);
+                                removalScheduled.set(false);
                                 write();
                             },
-                            endNanos,
+                            removalDelayNanos,
                             TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
             // the peer has stopped
@@ -141,12 +141,12 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
     /// others.
     ///
     /// @param adopted registrations, and the records from which they were adopted
-    /// @param late nodes that are not proven yet
-    public void begin(Map<Registration, RecordedNode> adopted, Collection<RecordedNode> late) {
+    /// @param undecided nodes that are not proven yet
+    public void begin(Map<Registration, RecordedNode> adopted, Collection<RecordedNode> undecided) {
         execute(() -> {
             Map<NodeName, RecordedNode> now = new LinkedHashMap<>();
             adopted.values().forEach(node -> now.put(node.name(), node));
-            late.forEach(node -> now.put(node.name(), node));
+            undecided.forEach(node -> now.put(node.name(), node));
             for (RecordedNode before : log.nodes()) {
                 if (!now.containsKey(before.name())) {
                     log.remove(before.name());
@@ -170,8 +170,8 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
     /// @param node the record from which it was adopted
     public void adopted(Registration registration, RecordedNode node) {
         execute(() -> {
-            if (node.said().isEmpty()) { // a successor may already be there
-                unsaid.putIfAbsent(node.name(), new Unsaid(registration, node));
+            if (node.description().isEmpty()) { // a successor may already be there
+                unnamed.putIfAbsent(node.name(), new Unnamed(registration, node));
             }
         });
     }
@@ -208,7 +208,7 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
             NodeName name = each.getKey();
             Change change = each.getValue();
             if ((change.isDue() || thread.isShutdown()) && changes.remove(name, change)) {
-                unsaid.remove(name);
+                unnamed.remove(name);
                 change.registration().ifPresentOrElse(registered::add, () -> log.remove(name));
             }
         }
@@ -222,21 +222,21 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
             for (Registration registration : registered) {
                 RecordedNode node = RecordedNode.of(registration);
                 if (now.isPresent() && isOwn.test(node.source())) {
-                    node = node.listeningOn(now.get().soleInodeAt(node.info().port()));
+                    node = node.withSocket(now.get().soleInodeAt(node.info().port()));
                 }
                 log.put(node);
-                unsaid.put(node.name(), new Unsaid(registration, node));
+                unnamed.put(node.name(), new Unnamed(registration, node));
             }
         }
-        unsaid.values().removeIf(this::hasSaid);
+        unnamed.values().removeIf(this::recordDescription);
         if (!changes.isEmpty()) {
             writeLater();
         }
     }
 
-    private boolean hasSaid(Unsaid node) {
-        Optional<SelfDescription> self = said.apply(node.registration());
-        self.ifPresent(known -> log.put(node.node().saying(known)));
+    private boolean recordDescription(Unnamed node) {
+        Optional<SelfDescription> self = description.apply(node.registration());
+        self.ifPresent(known -> log.put(node.node().withDescription(known)));
         return self.isPresent();
     }
 

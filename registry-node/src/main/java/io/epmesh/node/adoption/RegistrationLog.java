@@ -104,18 +104,18 @@ public final class RegistrationLog implements AutoCloseable {
     }
 
     private void read(List<byte[]> records) {
-        String of = KernelBoot.UNKNOWN;
+        String recordedBoot = KernelBoot.UNKNOWN;
         for (byte[] payload : records) {
             Optional<LogRecord> decoded = LogCodec.decode(payload);
             if (decoded.isPresent()) {
                 if (decoded.get() instanceof LogRecord.Boot(String id)) {
-                    of = id;
+                    recordedBoot = id;
                     nodes.clear();
                 }
                 apply(decoded.get());
             }
         }
-        if (of.equals(KernelBoot.UNKNOWN) || !of.equals(boot)) {
+        if (recordedBoot.equals(KernelBoot.UNKNOWN) || !recordedBoot.equals(boot)) {
             nodes.clear();
             append(new LogRecord.Boot(boot));
         }

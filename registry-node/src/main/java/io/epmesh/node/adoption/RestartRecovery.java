@@ -35,11 +35,11 @@ public final class RestartRecovery implements AutoCloseable {
     private static final Logger LOG = System.getLogger(RestartRecovery.class.getName());
 
     /// The longest that the start waits for proofs. Those by socket take a millisecond for all.
-    private static final Duration START = Duration.ofMillis(900);
+    private static final Duration START_TIMEOUT = Duration.ofMillis(900);
 
     private static final String FILE = "registrations.journal";
-    private static final long FIRST_LOOK_MILLIS = 1_000;
-    private static final long LOOK_MILLIS = 3_000;
+    private static final long FIRST_CHECK_MILLIS = 1_000;
+    private static final long CHECK_INTERVAL_MILLIS = 3_000;
 
     private final LocalNodes nodes;
     private final Predicate<InetAddress> mayRegister;
@@ -51,7 +51,7 @@ public final class RestartRecovery implements AutoCloseable {
     private final AtomicBoolean verifying = new AtomicBoolean();
 
     /// Nodes for which the start did not wait.
-    private final List<RecordedNode> late = new ArrayList<>();
+    private final List<RecordedNode> undecided = new ArrayList<>();
 
     private volatile AdoptedNodes adopted;
 
@@ -115,25 +115,26 @@ public final class RestartRecovery implements AutoCloseable {
         remembered.forEach(node -> candidates.put(node.name(), node));
         imported.forEach(node -> candidates.merge(node.name(), node, RestartRecovery::newer));
         long begin = System.nanoTime();
-        Map<RecordedNode, Proof> proofs = prover.prove(candidates.values(), START);
+        Map<RecordedNode, Proof> proofs = prover.prove(candidates.values(), START_TIMEOUT);
         List<RecordedNode> proven = new ArrayList<>();
-        List<NodeName> others = new ArrayList<>();
+        List<NodeName> dropped = new ArrayList<>();
         for (RecordedNode node : candidates.values()) {
-            Proof proof = mayStay(node) ? proofs.getOrDefault(node, Proof.SILENT) : Proof.NONE;
+            Proof proof =
+                    mayStay(node) ? proofs.getOrDefault(node, Proof.UNIDENTIFIED) : Proof.NONE;
             switch (proof) {
                 case PROVEN -> proven.add(node);
-                case SILENT, UNASKED -> late.add(node);
-                case NONE -> others.add(node.name());
+                case UNIDENTIFIED, UNCHECKED -> undecided.add(node);
+                case NONE -> dropped.add(node.name());
             }
         }
         adopted = adoptedNodes(proven);
         Map<Registration, RecordedNode> begun = new LinkedHashMap<>();
         List<Registration> registrations = adopted.registrations();
         for (int i = 0; i < registrations.size(); i++) {
-            nodes.adopted(registrations.get(i), proven.get(i).said());
+            nodes.adopted(registrations.get(i), proven.get(i).description());
             begun.put(registrations.get(i), proven.get(i));
         }
-        recorder.begin(begun, late);
+        recorder.begin(begun, undecided);
         if (!candidates.isEmpty()) {
             LOG.log(
                     Level.INFO,
@@ -141,8 +142,8 @@ public final class RestartRecovery implements AutoCloseable {
                     proven.size(),
                     candidates.size(),
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin),
-                    others,
-                    late.stream().map(RecordedNode::name).toList());
+                    dropped,
+                    undecided.stream().map(RecordedNode::name).toList());
         }
         return adopted;
     }
@@ -188,34 +189,39 @@ public final class RestartRecovery implements AutoCloseable {
 
     /// Starts to check the adopted nodes regularly, and asks the late ones.
     public void start(EpmdServer epmd, ScheduledExecutorService scheduler) {
-        if (adopted.registrations().isEmpty() && late.isEmpty()) {
+        if (adopted.registrations().isEmpty() && undecided.isEmpty()) {
             return;
         }
         adopted.registrations().forEach(nodes::announce);
         var _ =
                 scheduler.scheduleWithFixedDelay(
-                        () -> verify(epmd), FIRST_LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
-        askLate(new LateNodes(late, prover, LateNodes.PAUSES), epmd, scheduler);
+                        () -> verify(epmd),
+                        FIRST_CHECK_MILLIS,
+                        CHECK_INTERVAL_MILLIS,
+                        TimeUnit.MILLISECONDS);
+        retryUndecided(
+                new UndecidedNodes(undecided, prover, UndecidedNodes.PAUSES), epmd, scheduler);
     }
 
-    private void askLate(LateNodes waiting, EpmdServer epmd, ScheduledExecutorService scheduler) {
-        Asking round =
+    private void retryUndecided(
+            UndecidedNodes waiting, EpmdServer epmd, ScheduledExecutorService scheduler) {
+        BlockingTask round =
                 () -> {
-                    waiting.ask(node -> adoptLate(epmd, node), node -> giveUp(epmd, node));
-                    askLate(waiting, epmd, scheduler);
+                    waiting.runRound(node -> adoptLate(epmd, node), node -> giveUp(epmd, node));
+                    retryUndecided(waiting, epmd, scheduler);
                 };
         if (waiting.pause().isPresent()) {
             long millis = waiting.pause().get().toMillis();
-            var _ = scheduler.schedule(() -> asking(round), millis, TimeUnit.MILLISECONDS);
+            var _ = scheduler.schedule(() -> runInBackground(round), millis, TimeUnit.MILLISECONDS);
         }
     }
 
     /// One round at a time, on its own thread.
     private void verify(EpmdServer epmd) {
         if (verifying.compareAndSet(false, true)) {
-            asking(() -> {
+            runInBackground(() -> {
                 try {
-                    adopted.verify(gone -> drop(epmd, gone));
+                    adopted.verify(registration -> drop(epmd, registration));
                 } finally {
                     verifying.set(false);
                 }
@@ -223,11 +229,11 @@ public final class RestartRecovery implements AutoCloseable {
         }
     }
 
-    private interface Asking {
+    private interface BlockingTask {
         void run() throws InterruptedException;
     }
 
-    private void asking(Asking task) {
+    private void runInBackground(BlockingTask task) {
         Thread.ofVirtual()
                 .name("adopted")
                 .uncaughtExceptionHandler((_, bug) -> onBug.accept(bug))
@@ -254,7 +260,7 @@ public final class RestartRecovery implements AutoCloseable {
     /// Called on the EPMD event loop.
     private void adoptedLate(Registration registration, RecordedNode node) {
         adopted.add(registration, node);
-        nodes.adopted(registration, node.said());
+        nodes.adopted(registration, node.description());
         recorder.adopted(registration, node);
         LOG.log(Level.INFO, "adopted late, its node is alive: {0}", node.name());
         nodes.announce(registration);
@@ -277,9 +283,9 @@ public final class RestartRecovery implements AutoCloseable {
         recorder.forget(node);
     }
 
-    private static void drop(EpmdServer epmd, Registration gone) {
-        LOG.log(Level.INFO, "dropped, no proof that its node is alive: {0}", gone.name());
-        epmd.drop(gone);
+    private static void drop(EpmdServer epmd, Registration registration) {
+        LOG.log(Level.INFO, "dropped, no proof that its node is alive: {0}", registration.name());
+        epmd.drop(registration);
     }
 
     @Override

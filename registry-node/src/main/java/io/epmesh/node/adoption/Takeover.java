@@ -42,12 +42,12 @@ public final class Takeover {
     private static final Path IPV6 = Path.of("/proc/net/if_inet6");
 
     /// Long enough for an epmd that answers late because its host is busy.
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final long POLL_MILLIS = 5;
 
     private final int port;
-    private final Duration patience;
+    private final Duration timeout;
     private final EpmdClient epmd;
     private final ListeningSockets.Source sockets;
     private final DistributionHandshake handshake;
@@ -59,17 +59,17 @@ public final class Takeover {
     /// @param sockets what listens now; empty if the system does not say
     /// @param handshake asks nodes
     public Takeover(int port, ListeningSockets.Source sockets, DistributionHandshake handshake) {
-        this(port, sockets, handshake, PATIENCE);
+        this(port, sockets, handshake, TIMEOUT);
     }
 
     Takeover(
             int port,
             ListeningSockets.Source sockets,
             DistributionHandshake handshake,
-            Duration patience) {
+            Duration timeout) {
         this.port = port;
-        this.patience = patience;
-        this.epmd = new EpmdClient(new InetSocketAddress(LOOPBACK, port), patience);
+        this.timeout = timeout;
+        this.epmd = new EpmdClient(new InetSocketAddress(LOOPBACK, port), timeout);
         this.sockets = sockets;
         this.handshake = handshake;
     }
@@ -114,7 +114,7 @@ public final class Takeover {
 
     /// A peer answers the mesh session. Erlang's epmd disconnects.
     private boolean isPeer() {
-        try (MeshClient _ = MeshClient.connect(LOOPBACK.getHostAddress(), port, patience)) {
+        try (MeshClient _ = MeshClient.connect(LOOPBACK.getHostAddress(), port, timeout)) {
             return true;
         } catch (MeshClientException e) {
             return false;
@@ -142,13 +142,13 @@ public final class Takeover {
                             now.map(known -> known.soleInodeAt(info.port()))
                                     .orElse(OptionalLong.empty()),
                             Optional.empty());
-            nodes.add(node.socket().isPresent() ? node : asked(node));
+            nodes.add(node.socket().isPresent() ? node : withHandshakeProof(node));
         }
         return nodes;
     }
 
     /// If several sockets listen on the port, the node's own answer is its proof.
-    private RecordedNode asked(RecordedNode node) {
+    private RecordedNode withHandshakeProof(RecordedNode node) {
         int port = node.info().port();
         if (port == 0) {
             return node;
@@ -164,7 +164,7 @@ public final class Takeover {
         return result instanceof HandshakeResult.Identified(var full, var creation)
                         && full.startsWith(prefix)
                         && creation.isPresent()
-                ? node.saying(
+                ? node.withDescription(
                         new SelfDescription(
                                 node.name().value(),
                                 full.substring(prefix.length()),
@@ -229,7 +229,7 @@ public final class Takeover {
             }
         }
         if (epmd.kill() instanceof EpmdResult.Killed) {
-            return isFreeSoon()
+            return awaitPortFree()
                     ? Optional.empty()
                     : Optional.of("the epmd was told to stop, but the port is still in use");
         }
@@ -245,13 +245,13 @@ public final class Takeover {
                                 .formatted(holder));
             }
         }
-        if (isFreeSoon()) {
+        if (awaitPortFree()) {
             return Optional.empty();
         }
         for (Holder holder : holders) {
             boolean _ = signal(holder, ProcessHandle::destroyForcibly);
         }
-        return isFreeSoon()
+        return awaitPortFree()
                 ? Optional.empty()
                 : Optional.of("%s was killed, but the port is still in use".formatted(holders));
     }
@@ -270,8 +270,8 @@ public final class Takeover {
     }
 
     /// Waits for the end of the socket, not of the process, which may remain as a zombie.
-    private boolean isFreeSoon() throws InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
+    private boolean awaitPortFree() throws InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
         while (true) {
             if (listeners().isEmpty()) {
                 return true;

@@ -53,7 +53,7 @@ final class BackgroundChecks {
     private final SequencedMap<Check, State> checks = new LinkedHashMap<>();
 
     /// Checks without a result, which start before all repetitions.
-    private final Deque<Check> fresh = new ArrayDeque<>();
+    private final Deque<Check> unstarted = new ArrayDeque<>();
 
     private final Deque<Check> outdated = new ArrayDeque<>();
     private int running;
@@ -67,7 +67,7 @@ final class BackgroundChecks {
     }
 
     void beginRound() {
-        fresh.clear();
+        unstarted.clear();
         checks.values().forEach(state -> state.isWanted = false);
     }
 
@@ -75,7 +75,7 @@ final class BackgroundChecks {
     Optional<Boolean> result(Check check) {
         State state = checks.computeIfAbsent(check, _ -> new State());
         if (!state.isWanted && state.result.isEmpty()) {
-            fresh.add(check);
+            unstarted.add(check);
         }
         state.isWanted = true;
         return state.result.map(it -> it == Result.YES);
@@ -109,11 +109,11 @@ final class BackgroundChecks {
         }
     }
 
-    /// Starts up to `most` checks that are due. Returns whether others are left.
-    boolean start(int most) {
-        int limit = Math.min(running + most, MAX_RUNNING);
+    /// Starts up to `max` checks that are due. Returns whether others are left.
+    boolean start(int max) {
+        int limit = Math.min(running + max, MAX_RUNNING);
         while (running < limit && isAnyDue()) {
-            Check check = fresh.isEmpty() ? outdated.remove() : fresh.remove();
+            Check check = unstarted.isEmpty() ? outdated.remove() : unstarted.remove();
             State state = checks.get(check);
             if (state != null && !state.isRunning && (state.result.isEmpty() || state.isOutdated)) {
                 start(check, state);
@@ -123,7 +123,7 @@ final class BackgroundChecks {
     }
 
     private boolean isAnyDue() {
-        return !fresh.isEmpty() || !outdated.isEmpty();
+        return !unstarted.isEmpty() || !outdated.isEmpty();
     }
 
     private void start(Check check, State state) {

@@ -29,8 +29,8 @@ public record DnsClient(InetSocketAddress server) {
         if (!DomainNames.isValid(host)) {
             return List.of();
         }
-        List<InetAddress> v4 = addresses(DnsCodec.ask(host, DnsRecordType.A));
-        return v4.isEmpty() ? addresses(DnsCodec.ask(host, DnsRecordType.AAAA)) : v4;
+        List<InetAddress> v4 = addresses(DnsCodec.newQuery(host, DnsRecordType.A));
+        return v4.isEmpty() ? addresses(DnsCodec.newQuery(host, DnsRecordType.AAAA)) : v4;
     }
 
     private List<InetAddress> addresses(Query query) throws IOException {
@@ -56,10 +56,10 @@ public record DnsClient(InetSocketAddress server) {
             socket.connect(server);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.send(new DatagramPacket(message, message.length));
-            byte[] room = new byte[DnsCodec.MAX_MESSAGE_BYTES];
-            DatagramPacket response = new DatagramPacket(room, room.length);
+            byte[] buffer = new byte[DnsCodec.MAX_MESSAGE_BYTES];
+            DatagramPacket response = new DatagramPacket(buffer, buffer.length);
             socket.receive(response);
-            return Unpooled.copiedBuffer(room, 0, response.getLength());
+            return Unpooled.copiedBuffer(buffer, 0, response.getLength());
         }
     }
 

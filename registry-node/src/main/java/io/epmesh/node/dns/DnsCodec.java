@@ -40,7 +40,7 @@ final class DnsCodec {
     private static final int MAX_NAME_BYTES = 255;
     private static final int PLAIN_DATAGRAM_BYTES = 512;
     private static final int EDNS_DATAGRAM_BYTES = 4_096;
-    private static final int LIFETIME_SECONDS = 1;
+    private static final int TTL_SECONDS = 1;
 
     private static final int FLAGS_AT = 2;
     private static final int ANSWERS_AT = 6;
@@ -107,25 +107,29 @@ final class DnsCodec {
     /// Writes an answer. If it is too long, it has the records that fit and is marked as truncated.
     static ByteBuf encode(Query query, Answer answer, Query.Transport transport) {
         int code = answer.code().intValue();
-        boolean isKnown =
+        boolean isAuthoritative =
                 answer.code().equals(DnsResponseCode.NOERROR)
                         || answer.code().equals(DnsResponseCode.NXDOMAIN);
-        ByteBuf asked = query.message();
+        ByteBuf request = query.message();
         int flags =
                 RESPONSE
-                        | (asked.getShort(FLAGS_AT) & (OPCODE | RECURSION_DESIRED))
-                        | (isKnown ? AUTHORITATIVE : 0)
+                        | (request.getShort(FLAGS_AT) & (OPCODE | RECURSION_DESIRED))
+                        | (isAuthoritative ? AUTHORITATIVE : 0)
                         | (code & CODE);
         int options = query.edns().isPresent() ? 1 : 0;
         ByteBuf out = Unpooled.buffer();
-        out.writeShort(asked.getShort(0)).writeShort(flags);
+        out.writeShort(request.getShort(0)).writeShort(flags);
         out.writeShort(1).writeShort(0).writeShort(0).writeShort(options);
-        out.writeBytes(asked, HEADER_BYTES, query.questionEnd() - HEADER_BYTES);
-        int written = records(out, answer.records(), room(query, transport) - options * OPT_BYTES);
+        out.writeBytes(request, HEADER_BYTES, query.questionEnd() - HEADER_BYTES);
+        int written =
+                records(
+                        out,
+                        answer.records(),
+                        maxResponseBytes(query, transport) - options * OPT_BYTES);
         out.setShort(ANSWERS_AT, written);
         if (written < answer.records().size()) {
             out.setShort(FLAGS_AT, flags | TRUNCATED);
-        } else if (written == 0 && isKnown && MeshZone.contains(query.name())) {
+        } else if (written == 0 && isAuthoritative && MeshZone.contains(query.name())) {
             authority(out.setShort(AUTHORITIES_AT, 1));
         }
         if (options > 0) {
@@ -135,7 +139,7 @@ final class DnsCodec {
         return out;
     }
 
-    private static int room(Query query, Query.Transport transport) {
+    private static int maxResponseBytes(Query query, Query.Transport transport) {
         return switch (transport) {
             case TCP -> MAX_MESSAGE_BYTES;
             case UDP ->
@@ -175,11 +179,11 @@ final class DnsCodec {
         name(out, MeshZone.DOMAIN);
         name(out, "nobody.invalid");
         out.writeZero(4 * Integer.BYTES); // serial and timers, which only zone transfers use
-        endData(out.writeInt(LIFETIME_SECONDS), dataStart);
+        endData(out.writeInt(TTL_SECONDS), dataStart);
     }
 
     private static int beginData(ByteBuf out, DnsRecordType type) {
-        out.writeShort(type.intValue()).writeShort(DnsRecord.CLASS_IN).writeInt(LIFETIME_SECONDS);
+        out.writeShort(type.intValue()).writeShort(DnsRecord.CLASS_IN).writeInt(TTL_SECONDS);
         return out.writeShort(0).writerIndex();
     }
 
@@ -196,7 +200,7 @@ final class DnsCodec {
     }
 
     /// Makes a query for a valid name.
-    static Query ask(String name, DnsRecordType type) {
+    static Query newQuery(String name, DnsRecordType type) {
         ByteBuf out = Unpooled.buffer().writeShort(ThreadLocalRandom.current().nextInt());
         name(out.writeShort(RECURSION_DESIRED).writeShort(1).writeZero(3 * Short.BYTES), name);
         return query(out.writeShort(type.intValue()).writeShort(DnsRecord.CLASS_IN));

@@ -52,20 +52,20 @@ final class DnsServer implements AutoCloseable {
 
     /// Opens the port.
     ///
-    /// @param wanted port 0 takes any free one
+    /// @param requested port 0 takes any free one
     /// @param responder called once, for the first query
-    DnsServer(InetSocketAddress wanted, Supplier<Responder> responder) throws IOException {
+    DnsServer(InetSocketAddress requested, Supplier<Responder> responder) throws IOException {
         handler = new QueryHandler(responder);
-        address = bind(wanted);
+        address = bind(requested);
     }
 
-    private InetSocketAddress bind(InetSocketAddress wanted) throws IOException {
+    private InetSocketAddress bind(InetSocketAddress requested) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                InetSocketAddress bound = listen(tcp().bind(wanted));
+                InetSocketAddress bound = listen(tcp().bind(requested));
                 return listen(udp().bind(bound));
             } catch (IOException e) {
-                if (wanted.getPort() != 0 || attempt == FREE_PORT_ATTEMPTS) {
+                if (requested.getPort() != 0 || attempt == FREE_PORT_ATTEMPTS) {
                     close();
                     throw e;
                 }
@@ -83,17 +83,18 @@ final class DnsServer implements AutoCloseable {
     }
 
     private Bootstrap udp() {
-        int room = DnsCodec.MAX_QUERY_BYTES + 1; // the extra byte shows that a datagram is too long
+        int datagramBytes =
+                DnsCodec.MAX_QUERY_BYTES + 1; // the extra byte shows that a datagram is too long
         Bootstrap udp =
                 new Bootstrap()
                         .group(group)
                         .handler(handler)
                         .option(
                                 ChannelOption.RECVBUF_ALLOCATOR,
-                                new FixedRecvByteBufAllocator(room * DATAGRAMS_PER_READ));
+                                new FixedRecvByteBufAllocator(datagramBytes * DATAGRAMS_PER_READ));
         return epoll
                 ? udp.channel(EpollDatagramChannel.class)
-                        .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, room)
+                        .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, datagramBytes)
                 : udp.channel(NioDatagramChannel.class);
     }
 

@@ -45,12 +45,13 @@ final class Forwarder {
     record Failed() implements Outcome {}
 
     /// No server has said anything.
-    record Silent() implements Outcome {}
+    record TimedOut() implements Outcome {}
 
     private record Question(String bytesAfterId, Query.Transport transport) {}
 
     private final Supplier<List<InetSocketAddress>> servers;
-    private final Cache<Question, CompletableFuture<Outcome>> slow = Responder.shortMemory();
+    private final Cache<Question, CompletableFuture<Outcome>> slowQueries =
+            Responder.shortLivedCache();
 
     /// @param servers as they are now; may block
     Forwarder(Supplier<List<InetSocketAddress>> servers) {
@@ -68,35 +69,36 @@ final class Forwarder {
         long start = System.nanoTime();
         Supplier<Outcome> ask =
                 () -> {
-                    Outcome outcome = askAll(query, transport);
+                    Outcome outcome = queryServers(query, transport);
                     if (System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(HEDGE_MILLIS)) {
-                        slow.invalidate(question);
+                        slowQueries.invalidate(question);
                     }
                     return outcome;
                 };
         CompletableFuture<Outcome> fresh = new CompletableFuture<>();
-        CompletableFuture<Outcome> earlier = slow.asMap().putIfAbsent(question, fresh);
+        CompletableFuture<Outcome> earlier = slowQueries.asMap().putIfAbsent(question, fresh);
         return (earlier != null ? earlier : fresh.completeAsync(ask, THREADS)).copy();
     }
 
-    private Outcome askAll(Query query, Query.Transport transport) {
-        Iterator<InetSocketAddress> unasked = servers.get().iterator();
-        if (!unasked.hasNext()) { // Erlang's own answer in this case
+    private Outcome queryServers(Query query, Query.Transport transport) {
+        Iterator<InetSocketAddress> remaining = servers.get().iterator();
+        if (!remaining.hasNext()) { // Erlang's own answer in this case
             return new Answered(DnsCodec.encode(query, Answer.NO_SUCH_NAME, transport));
         }
         CompletionService<Outcome> outcomes = new ExecutorCompletionService<>(THREADS);
-        Outcome best = new Silent();
+        Outcome best = new TimedOut();
         try {
-            for (int open = 0; !(best instanceof Answered) && (open > 0 || unasked.hasNext()); ) {
-                if (unasked.hasNext()) {
-                    InetSocketAddress server = unasked.next();
+            for (int inFlight = 0;
+                    !(best instanceof Answered) && (inFlight > 0 || remaining.hasNext()); ) {
+                if (remaining.hasNext()) {
+                    InetSocketAddress server = remaining.next();
                     var _ = outcomes.submit(() -> ask(server, query, transport));
-                    open++;
+                    inFlight++;
                 }
                 Future<Outcome> next = outcomes.poll(HEDGE_MILLIS, TimeUnit.MILLISECONDS);
                 if (next != null) {
-                    open--;
-                    best = next.get() instanceof Silent ? best : next.get();
+                    inFlight--;
+                    best = next.get() instanceof TimedOut ? best : next.get();
                 }
             }
             return best;
@@ -114,7 +116,7 @@ final class Forwarder {
                     : new Failed();
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "dns: no answer from {0}: {1}", server, e.toString());
-            return e instanceof SocketTimeoutException ? new Silent() : new Failed();
+            return e instanceof SocketTimeoutException ? new TimedOut() : new Failed();
         }
     }
 }

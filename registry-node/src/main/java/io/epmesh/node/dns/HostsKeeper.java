@@ -31,13 +31,13 @@ final class HostsKeeper {
     private static final long PAUSE_MILLIS = 50;
 
     /// A selection walks all hosts. With many, the pause is this many times as long as it took.
-    private static final int REST_FACTOR = 10;
+    private static final int PAUSE_FACTOR = 10;
 
     private static final long MAX_PAUSE_MILLIS = 5_000;
 
     /// Checks that may start in each [#PAUSE_MILLIS]. A burst could make the name server drop the
     /// queries of applications.
-    private static final int STARTS = 16;
+    private static final int MAX_STARTS_PER_PAUSE = 16;
 
     /// The file, and what it was made from. Immutable.
     ///
@@ -73,10 +73,10 @@ final class HostsKeeper {
     private final BackgroundChecks checks;
     private final AtomicBoolean isUpdateDue = new AtomicBoolean();
     private volatile State state = State.of(HostsFile.EMPTY);
-    private volatile long restsUntil = System.nanoTime();
+    private volatile long pausedUntil = System.nanoTime();
 
     /// Null before the first update.
-    private @Nullable NameHistory followed;
+    private @Nullable NameHistory lastHistory;
 
     private PMap<String, HostNodes> nodes = HashTreePMap.empty();
     private Set<String> excluded = Set.of();
@@ -87,7 +87,7 @@ final class HostsKeeper {
     /// Whether the selection is older than a check's result, or than the fields above.
     private boolean isStale = true;
 
-    private boolean areStartsDue;
+    private boolean hasQueuedChecks;
 
     /// @param writer writes the file; may block
     HostsKeeper(PeerDns.View mesh, MappedHosts mapped, TaskThread thread, Consumer<String> writer) {
@@ -115,8 +115,8 @@ final class HostsKeeper {
     /// The table has changed.
     void changed() {
         if (isUpdateDue.compareAndSet(false, true)) {
-            long rest = TimeUnit.NANOSECONDS.toMillis(restsUntil - System.nanoTime());
-            long pause = Math.clamp(rest, PAUSE_MILLIS, MAX_PAUSE_MILLIS);
+            long remaining = TimeUnit.NANOSECONDS.toMillis(pausedUntil - System.nanoTime());
+            long pause = Math.clamp(remaining, PAUSE_MILLIS, MAX_PAUSE_MILLIS);
             var _ = thread.schedule(this::update, pause, TimeUnit.MILLISECONDS);
         }
     }
@@ -140,7 +140,7 @@ final class HostsKeeper {
     /// While thousands of checks wait for their start, their results are taken at each tick.
     private void checked() {
         isStale = true;
-        if (!areStartsDue) {
+        if (!hasQueuedChecks) {
             changed();
         }
     }
@@ -151,7 +151,7 @@ final class HostsKeeper {
         List<PeerDescription> absentNow = mesh.hasJoined() ? mesh.absentPeers() : null;
         NameHistory newest = mesh.history(); // read last, so that it is no older
         boolean hasChanged =
-                followNodes(newest)
+                updateNodes(newest)
                         || newest.table().descriptions() != state.peers()
                         || !Objects.equals(absentNow, absent);
         absent = absentNow;
@@ -159,17 +159,17 @@ final class HostsKeeper {
             isStale = false;
             select(newest.table());
         }
-        if (!areStartsDue) {
+        if (!hasQueuedChecks) {
             startChecks();
         }
     }
 
     /// Returns whether the nodes of any host have changed.
-    private boolean followNodes(NameHistory newest) {
+    private boolean updateNodes(NameHistory newest) {
         NameTable table = newest.table();
         Optional<Set<FullName>> names =
-                Optional.ofNullable(followed).flatMap(it -> newest.changedSince(it.version()));
-        followed = newest;
+                Optional.ofNullable(lastHistory).flatMap(it -> newest.changedSince(it.version()));
+        lastHistory = newest;
         boolean hasChanged = names.isEmpty();
         nodes = hasChanged ? HashTreePMap.empty() : nodes;
         for (String host : hosts(names.orElseGet(table::names))) {
@@ -199,7 +199,7 @@ final class HostsKeeper {
                         .select();
         checks.endRound();
         long end = System.nanoTime();
-        restsUntil = end + REST_FACTOR * (end - start);
+        pausedUntil = end + PAUSE_FACTOR * (end - start);
         writer.accept(selection.file().text());
         state = new State(selection, nodes, table.descriptions());
     }
@@ -217,8 +217,8 @@ final class HostsKeeper {
     }
 
     private void startChecks() {
-        areStartsDue = checks.start(STARTS);
-        if (areStartsDue) {
+        hasQueuedChecks = checks.start(MAX_STARTS_PER_PAUSE);
+        if (hasQueuedChecks) {
             var _ = thread.schedule(this::startChecks, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

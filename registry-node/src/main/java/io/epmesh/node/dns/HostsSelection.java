@@ -77,7 +77,7 @@ final class HostsSelection {
     private final Set<String> seen = new HashSet<>();
     private final Set<String> resolved = new HashSet<>();
     private final Set<String> pending = new HashSet<>();
-    private int room = MAX_HOSTS;
+    private int freeSlots = MAX_HOSTS;
     private int omitted;
 
     /// @param before the file as it is
@@ -162,7 +162,7 @@ final class HostsSelection {
         String name = DomainNames.firstLabel(host) + REVERSE_NAMES;
         String key = DomainNames.lower(name);
         seen.add(key);
-        if (listed.containsKey(DomainNames.lower(host)) || room == 0) {
+        if (listed.containsKey(DomainNames.lower(host)) || freeSlots == 0) {
             return;
         }
         Optional<Boolean> hasName =
@@ -176,7 +176,7 @@ final class HostsSelection {
         }
         boolean isDecided = hasName.isPresent() && !pending.contains(DomainNames.lower(host));
         if (isDecided ? !hasName.get() : before.addresses(key).contains(address)) {
-            room--;
+            freeSlots--;
             HostsFile.add(reverseNames, name, address);
         }
     }
@@ -198,7 +198,7 @@ final class HostsSelection {
         if (!isCandidate(name) || !seen.add(key)) {
             return;
         }
-        if (room == 0) {
+        if (freeSlots == 0) {
             omitted++;
             return;
         }
@@ -208,7 +208,7 @@ final class HostsSelection {
             resolved.add(key);
             return;
         }
-        room--;
+        freeSlots--;
         if (isKnown.isEmpty()) {
             pending.add(key);
         }

@@ -22,7 +22,7 @@ final class MappedHosts {
 
     private final HostAliases aliases;
     private final int epmdPort;
-    private final Cache<HostRoute.Mapped, Boolean> direct = Responder.shortMemory();
+    private final Cache<HostRoute.Mapped, Boolean> direct = Responder.shortLivedCache();
 
     /// @param epmdPort of all hosts
     MappedHosts(HostAliases aliases, int epmdPort) {

@@ -26,7 +26,7 @@ record MeshZone(NameIndex index, boolean isJoined) {
     static final String DOMAIN = "epmesh.internal";
 
     private static final String NODES = "." + DOMAIN;
-    private static final String NODES_AND_MORE = NODES + ".";
+    private static final String NODES_WITH_SUFFIX = NODES + ".";
     private static final String OLDEST = ".oldest" + NODES;
     private static final String ADDRESSES = ".ip" + NODES;
     private static final Set<String> PARENTS = Set.of(NODES, OLDEST, ADDRESSES);
@@ -40,8 +40,8 @@ record MeshZone(NameIndex index, boolean isJoined) {
 
     /// Whether a client has added a search domain to a name of the zone, after an empty answer. A
     /// wildcard in that domain would answer with an address that is no node's.
-    static boolean isWithSearchDomain(String name) {
-        return name.contains(NODES_AND_MORE);
+    static boolean hasSearchSuffix(String name) {
+        return name.contains(NODES_WITH_SUFFIX);
     }
 
     /// Answers a query for a name that the zone [#contains].
@@ -74,12 +74,12 @@ record MeshZone(NameIndex index, boolean isJoined) {
 
     private Collection<NodeEntry> nodes(String name) {
         if (name.endsWith(OLDEST)) {
-            return index.called(before(OLDEST, name)).stream()
+            return index.named(before(OLDEST, name)).stream()
                     .min(Comparator.comparing(NodeEntry::since))
                     .stream()
                     .toList();
         }
-        return name.equals(DOMAIN) ? List.of() : index.called(before(NODES, name));
+        return name.equals(DOMAIN) ? List.of() : index.named(before(NODES, name));
     }
 
     /// Clients make `NAME@ADDRESS` of the answer, so an address in the node's name has priority.

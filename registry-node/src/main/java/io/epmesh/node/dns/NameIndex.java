@@ -58,7 +58,7 @@ final class NameIndex {
         return indexed.table();
     }
 
-    Collection<NodeEntry> called(String name) {
+    Collection<NodeEntry> named(String name) {
         return byName.get(name);
     }
 

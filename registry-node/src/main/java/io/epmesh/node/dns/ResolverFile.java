@@ -46,15 +46,15 @@ public record ResolverFile(Path path) {
         }
         boolean exists = Files.exists(path);
         Path target = exists ? path.toRealPath() : path;
-        Path draft =
+        Path temporary =
                 target.resolveSibling(
                         target.getFileName() + "." + Long.toHexString(System.nanoTime()));
         try {
             if (exists) {
-                Files.copy(target, draft, StandardCopyOption.COPY_ATTRIBUTES);
+                Files.copy(target, temporary, StandardCopyOption.COPY_ATTRIBUTES);
             }
             Files.writeString(
-                    draft,
+                    temporary,
                     text,
                     StandardCharsets.ISO_8859_1,
                     StandardOpenOption.CREATE,
@@ -62,10 +62,10 @@ public record ResolverFile(Path path) {
                     StandardOpenOption.DSYNC);
             // A copy that may not set the owner, as under systemd, skips the permissions too.
             Files.setPosixFilePermissions(
-                    draft, exists ? Files.getPosixFilePermissions(target) : PUBLIC);
-            Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+                    temporary, exists ? Files.getPosixFilePermissions(target) : PUBLIC);
+            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
         } finally {
-            Files.deleteIfExists(draft);
+            Files.deleteIfExists(temporary);
         }
     }
 

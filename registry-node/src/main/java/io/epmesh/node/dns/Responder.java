@@ -25,22 +25,22 @@ final class Responder {
 
     /// How long a host of the mesh waits for the system's servers: long enough for a second one,
     /// and shorter than Erlang waits.
-    private static final long SYSTEM_MILLIS = Forwarder.HEDGE_MILLIS + 80;
+    private static final long SYSTEM_TIMEOUT_MILLIS = Forwarder.HEDGE_MILLIS + 80;
 
     private final PeerDns.View mesh;
     private final Supplier<HostsSelection.Result> hosts;
     private final Forwarder system;
     private final MappedHosts mapped;
     private final NameIndex index;
-    private final Semaphore turns = new Semaphore(MAX_WAITING);
-    private final Cache<Question, Boolean> unknownToSystem = shortMemory();
+    private final Semaphore permits = new Semaphore(MAX_WAITING);
+    private final Cache<Question, Boolean> unknownToSystem = shortLivedCache();
 
     private record Question(String name, int type) {}
 
     /// The mesh's answer for a host.
     ///
     /// @param mayBlock whether it needs the network
-    private record Own(Supplier<Answer> answer, boolean mayBlock) {}
+    private record MeshAnswer(Supplier<Answer> answer, boolean mayBlock) {}
 
     /// @param hosts what the system's resolver has said about the hosts of the mesh
     Responder(
@@ -56,7 +56,7 @@ final class Responder {
     }
 
     /// A cache for what the network said. It lasts long enough to serve a client's next attempt.
-    static <K, V> Cache<K, V> shortMemory() {
+    static <K, V> Cache<K, V> shortLivedCache() {
         return Caffeine.newBuilder()
                 .executor(Runnable::run)
                 .maximumSize(4_096)
@@ -68,60 +68,62 @@ final class Responder {
     /// timeout as it would without this peer. A stage that fails reports a bug.
     CompletableFuture<Optional<ByteBuf>> respond(Query query, Query.Transport transport) {
         if (!query.isStandard()) {
-            return now(query, Answer.REFUSED, transport);
+            return respondNow(query, Answer.REFUSED, transport);
         }
         if (query.edns().filter(edns -> edns.version() != 0).isPresent()) {
-            return now(query, Answer.UNKNOWN_EDNS, transport);
+            return respondNow(query, Answer.UNKNOWN_EDNS, transport);
         }
         boolean isJoined = mesh.hasJoined(); // first, so that the index is no older
         index.follow(mesh.history());
         if (MeshZone.contains(query.name())) {
             MeshZone zone = new MeshZone(index, isJoined);
-            return now(query, zone.answer(query.name(), query.type()), transport);
+            return respondNow(query, zone.answer(query.name(), query.type()), transport);
         }
-        if (MeshZone.isWithSearchDomain(query.name())) {
-            return now(query, Answer.NO_SUCH_NAME, transport);
+        if (MeshZone.hasSearchSuffix(query.name())) {
+            return respondNow(query, Answer.NO_SUCH_NAME, transport);
         }
-        Optional<Own> own = own(query);
-        boolean skipsSystem = own.isPresent() && isUnknownToSystem(query);
-        if (skipsSystem && !own.get().mayBlock()) {
-            return now(query, own.get().answer().get(), transport);
+        Optional<MeshAnswer> meshAnswer = meshAnswer(query);
+        boolean skipsSystem = meshAnswer.isPresent() && isUnknownToSystem(query);
+        if (skipsSystem && !meshAnswer.get().mayBlock()) {
+            return respondNow(query, meshAnswer.get().answer().get(), transport);
         }
-        if (!turns.tryAcquire()) {
-            return now(query, Answer.REFUSED, transport);
+        if (!permits.tryAcquire()) {
+            return respondNow(query, Answer.REFUSED, transport);
         }
         CompletableFuture<Forwarder.Outcome> outcome =
                 skipsSystem
                         ? CompletableFuture.completedFuture(new Forwarder.Failed())
                         : system.forward(query, transport);
         CompletableFuture<Optional<ByteBuf>> response =
-                own.isPresent()
-                        ? systemBeforeMesh(query, transport, outcome, own.get())
-                        : outcome.thenApply(it -> systemAlone(query, transport, it));
-        var _ = CompletableFuture.allOf(outcome, response).whenComplete((_, _) -> turns.release());
+                meshAnswer.isPresent()
+                        ? systemBeforeMesh(query, transport, outcome, meshAnswer.get())
+                        : outcome.thenApply(it -> systemOnly(query, transport, it));
+        var _ =
+                CompletableFuture.allOf(outcome, response)
+                        .whenComplete((_, _) -> permits.release());
         return response;
     }
 
-    private static CompletableFuture<Optional<ByteBuf>> now(
+    private static CompletableFuture<Optional<ByteBuf>> respondNow(
             Query query, Answer answer, Query.Transport transport) {
         return CompletableFuture.completedFuture(
                 Optional.of(DnsCodec.encode(query, answer, transport)));
     }
 
-    private Optional<Own> own(Query query) {
+    private Optional<MeshAnswer> meshAnswer(Query query) {
         HostNames names = new HostNames(index);
         Optional<InetAddress> reverse = DomainNames.fromReverse(query.name());
         if (reverse.isPresent()) {
             return names.nameOf(reverse.get())
                     .map(host -> List.of(new Answer.Pointer(host)))
-                    .map(records -> new Own(() -> Answer.of(query.type(), records), false));
+                    .map(records -> new MeshAnswer(() -> Answer.of(query.type(), records), false));
         }
         // The file also has the hosts of peers that this run has not met.
         List<InetAddress> listed = hosts.get().file().addresses(query.name());
         return names.route(query.name())
                 .or(() -> Optional.of(new HostRoute.Direct(listed)).filter(_ -> !listed.isEmpty()))
                 .map(route ->
-                        new Own(
+                        new MeshAnswer(
                                 () -> Answer.ofAddresses(query.type(), addresses(route)),
                                 route instanceof HostRoute.Mapped));
     }
@@ -142,13 +144,13 @@ final class Responder {
         return new Question(query.name(), query.type().intValue());
     }
 
-    private static Optional<ByteBuf> systemAlone(
+    private static Optional<ByteBuf> systemOnly(
             Query query, Query.Transport transport, Forwarder.Outcome outcome) {
         return switch (outcome) {
             case Forwarder.Answered(ByteBuf response) ->
                     Optional.of(DnsCodec.asResponseTo(query, response));
-            case Forwarder.Silent _ when transport == Query.Transport.UDP -> Optional.empty();
-            case Forwarder.Silent _, Forwarder.Failed _ ->
+            case Forwarder.TimedOut _ when transport == Query.Transport.UDP -> Optional.empty();
+            case Forwarder.TimedOut _, Forwarder.Failed _ ->
                     Optional.of(DnsCodec.encode(query, Answer.REFUSED, transport));
         };
     }
@@ -157,12 +159,12 @@ final class Responder {
             Query query,
             Query.Transport transport,
             CompletableFuture<Forwarder.Outcome> outcome,
-            Own own) {
+            MeshAnswer meshAnswer) {
         CompletableFuture<Forwarder.Outcome> inTime = outcome.copy();
         if (!hosts.get().resolved().contains(query.name())) {
             var _ =
                     inTime.completeOnTimeout(
-                            new Forwarder.Silent(), SYSTEM_MILLIS, TimeUnit.MILLISECONDS);
+                            new Forwarder.TimedOut(), SYSTEM_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         }
         return inTime.thenApplyAsync(
                 it -> {
@@ -171,7 +173,8 @@ final class Responder {
                         return Optional.of(DnsCodec.asResponseTo(query, response));
                     }
                     unknownToSystem.asMap().putIfAbsent(question(query), true);
-                    return Optional.of(DnsCodec.encode(query, own.answer().get(), transport));
+                    return Optional.of(
+                            DnsCodec.encode(query, meshAnswer.answer().get(), transport));
                 },
                 Forwarder.THREADS);
     }

@@ -19,20 +19,20 @@ public final class ChangeNotifier {
     static final long PAUSE_NANOS = 2_000_000;
 
     /// Sessions notified before the loop serves others.
-    private static final int AT_ONCE = 64;
+    private static final int BATCH_SIZE = 64;
 
     private final Mesh mesh;
     private final long pauseNanos;
     private final Set<Runnable> sessions = new LinkedHashSet<>();
 
     /// Set from the first change until its notification.
-    private final AtomicBoolean noticed = new AtomicBoolean();
+    private final AtomicBoolean pending = new AtomicBoolean();
 
     /// Null while nobody watches.
     private @Nullable Runnable unsubscribe;
 
     /// By the loop's clock.
-    private long toldAt;
+    private long notifiedAt;
 
     /// Creates a notifier.
     ///
@@ -50,7 +50,7 @@ public final class ChangeNotifier {
     public void add(Runnable session, EventExecutor loop) {
         sessions.add(session);
         if (unsubscribe == null) {
-            toldAt = loop.ticker().nanoTime() - pauseNanos;
+            notifiedAt = loop.ticker().nanoTime() - pauseNanos;
             unsubscribe = mesh.onChange(() -> changed(loop));
         }
     }
@@ -67,36 +67,36 @@ public final class ChangeNotifier {
     }
 
     private void changed(EventExecutor loop) {
-        if (!noticed.getAndSet(true)) {
+        if (!pending.getAndSet(true)) {
             try {
-                loop.execute(() -> tellSoon(loop));
+                loop.execute(() -> scheduleNotification(loop));
             } catch (RejectedExecutionException ended) {
                 // the sessions ended too
             }
         }
     }
 
-    private void tellSoon(EventExecutor loop) {
-        long pause = toldAt + pauseNanos - loop.ticker().nanoTime();
+    private void scheduleNotification(EventExecutor loop) {
+        long pause = notifiedAt + pauseNanos - loop.ticker().nanoTime();
         if (pause > 0) {
-            Future<?> _ = loop.schedule(() -> tell(loop), pause, TimeUnit.NANOSECONDS);
+            Future<?> _ = loop.schedule(() -> notifySessions(loop), pause, TimeUnit.NANOSECONDS);
         } else {
-            tell(loop);
+            notifySessions(loop);
         }
     }
 
-    private void tell(EventExecutor loop) {
-        noticed.set(false); // first, so that changes from now on notify again
-        toldAt = loop.ticker().nanoTime();
-        tell(List.copyOf(sessions).iterator(), loop);
+    private void notifySessions(EventExecutor loop) {
+        pending.set(false); // first, so that changes from now on notify again
+        notifiedAt = loop.ticker().nanoTime();
+        notifySessions(List.copyOf(sessions).iterator(), loop);
     }
 
-    private void tell(Iterator<Runnable> rest, EventExecutor loop) {
-        for (int i = 0; i < AT_ONCE && rest.hasNext(); i++) {
+    private void notifySessions(Iterator<Runnable> rest, EventExecutor loop) {
+        for (int i = 0; i < BATCH_SIZE && rest.hasNext(); i++) {
             rest.next().run();
         }
         if (rest.hasNext()) {
-            Turns.afterSockets(() -> tell(rest, loop), loop);
+            Turns.afterSockets(() -> notifySessions(rest, loop), loop);
         }
     }
 }

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 /// @param <T> elements of the list
 /// @param <P> the parts
 public final class ListParts<T, P> implements Supplier<Optional<P>> {
-    private static final int MAX_LOOKS = 2_000;
+    private static final int MAX_SCANNED = 2_000;
 
     private final Iterator<T> all;
-    private final Predicate<T> wanted;
+    private final Predicate<T> filter;
     private final int max;
     private final BiFunction<Boolean, List<T>, P> part;
     private boolean ended;
@@ -25,13 +25,13 @@ public final class ListParts<T, P> implements Supplier<Optional<P>> {
     /// Splits a list.
     ///
     /// @param all the list
-    /// @param wanted which elements to include
+    /// @param filter which elements to include
     /// @param max elements per part
     /// @param part makes a part from "more" and its elements
     public ListParts(
-            Iterator<T> all, Predicate<T> wanted, int max, BiFunction<Boolean, List<T>, P> part) {
+            Iterator<T> all, Predicate<T> filter, int max, BiFunction<Boolean, List<T>, P> part) {
         this.all = all;
-        this.wanted = wanted;
+        this.filter = filter;
         this.max = max;
         this.part = part;
     }
@@ -48,9 +48,11 @@ public final class ListParts<T, P> implements Supplier<Optional<P>> {
             return Optional.empty();
         }
         List<T> elements = new ArrayList<>();
-        for (int looks = 0; looks < MAX_LOOKS && elements.size() < max && all.hasNext(); looks++) {
+        for (int scanned = 0;
+                scanned < MAX_SCANNED && elements.size() < max && all.hasNext();
+                scanned++) {
             T element = all.next();
-            if (wanted.test(element)) {
+            if (filter.test(element)) {
                 elements.add(element);
             }
         }

@@ -52,7 +52,7 @@ public final class MeshClient implements AutoCloseable {
         this.socket = socket;
         this.deadline = Optional.of(deadline);
         this.in = new DataInputStream(new DeadlineStream(socket, () -> this.deadline));
-        this.welcome = greet(isOnThisHost() ? token : "");
+        this.welcome = handshake(isOnThisHost() ? token : "");
     }
 
     /// Opens a session without a token.
@@ -122,7 +122,7 @@ public final class MeshClient implements AutoCloseable {
     /// @return the names
     /// @throws MeshClientException if there is no answer
     public List<NodeEntry> names(Scope scope, Optional<String> glob) throws MeshClientException {
-        return all(
+        return queryList(
                 new Request.Names(scope, glob),
                 Answer.Nodes.class,
                 Answer.Nodes::more,
@@ -135,16 +135,16 @@ public final class MeshClient implements AutoCloseable {
     /// @return the node, if there is one
     /// @throws MeshClientException if there is no answer
     public Optional<NodeEntry> lookup(String node) throws MeshClientException {
-        return one(new Request.Lookup(node), Answer.Found.class).node();
+        return queryOne(new Request.Lookup(node), Answer.Found.class).node();
     }
 
     public List<PeerEntry> peers() throws MeshClientException {
-        return all(
+        return queryList(
                 new Request.Peers(), Answer.Peers.class, Answer.Peers::more, Answer.Peers::peers);
     }
 
     public List<MappingEntry> mappings() throws MeshClientException {
-        return all(
+        return queryList(
                 new Request.Mappings(),
                 Answer.Mappings.class,
                 Answer.Mappings::more,
@@ -153,7 +153,7 @@ public final class MeshClient implements AutoCloseable {
 
     /// {@return all values of the peer's configuration, with their origins}
     public List<Setting> settings() throws MeshClientException {
-        return all(
+        return queryList(
                 new Request.ShowConfig(),
                 Answer.Settings.class,
                 Answer.Settings::more,
@@ -162,7 +162,7 @@ public final class MeshClient implements AutoCloseable {
 
     /// Asks whether all peers agree.
     public Status status() throws MeshClientException {
-        return one(new Request.AskStatus(), Answer.StatusIs.class).status();
+        return queryOne(new Request.GetStatus(), Answer.StatusIs.class).status();
     }
 
     /// Asks whether the peer has joined. An older peer cannot say, and the result is empty.
@@ -171,7 +171,7 @@ public final class MeshClient implements AutoCloseable {
     public Optional<Readiness> readiness(Optional<String> host) throws MeshClientException {
         try {
             return Optional.of(
-                    one(new Request.AskReadiness(host), Answer.ReadinessIs.class).readiness());
+                    queryOne(new Request.GetReadiness(host), Answer.ReadinessIs.class).readiness());
         } catch (MeshClientException.Refused unknownType) {
             return Optional.empty();
         }
@@ -185,14 +185,14 @@ public final class MeshClient implements AutoCloseable {
     public void watch(Optional<String> glob, Predicate<NameUpdate> more)
             throws MeshClientException {
         deadline = Optional.empty();
-        ask(
+        query(
                 new Request.Watch(glob, Optional.empty()),
                 answer -> more.test(expect(Answer.Watched.class, answer).update()));
     }
 
     /// {@return the events that the peer has kept, oldest first}
     public List<Event> events() throws MeshClientException {
-        return all(
+        return queryList(
                 new Request.Events(Optional.empty(), false),
                 Answer.Events.class,
                 Answer.Events::more,
@@ -206,7 +206,7 @@ public final class MeshClient implements AutoCloseable {
     /// @throws MeshClientException if the session ends, also by [#close] from another thread
     public void events(Predicate<List<Event>> more) throws MeshClientException {
         deadline = Optional.empty();
-        ask(
+        query(
                 new Request.Events(Optional.empty(), true),
                 answer -> more.test(expect(Answer.Events.class, answer).events()));
     }
@@ -215,7 +215,7 @@ public final class MeshClient implements AutoCloseable {
     ///
     /// @throws MeshClientException if not
     public void ping() throws MeshClientException {
-        one(new Request.Ping(), Answer.Done.class);
+        queryOne(new Request.Ping(), Answer.Done.class);
     }
 
     /// Adds a mapping.
@@ -261,7 +261,7 @@ public final class MeshClient implements AutoCloseable {
     /// Asks for the cables and their orders.
     public CableList cables() throws MeshClientException {
         return CableRow.list(
-                all(
+                queryList(
                         new Request.Cables(),
                         Answer.Cables.class,
                         Answer.Cables::more,
@@ -270,27 +270,27 @@ public final class MeshClient implements AutoCloseable {
 
     /// Cuts or slows cables.
     ///
-    /// @param wish between which nodes, and how
+    /// @param request between which nodes, and how
     /// @return the outcome
-    public CutResult cut(CutRequest wish) {
-        Request.Sides sides = sides(wish.sides());
-        Optional<Long> lasts = wish.lasts().map(Duration::toMillis);
+    public CutResult cut(CutRequest request) {
+        Request.Sides sides = sides(request.sides());
+        Optional<Long> lasts = request.lasts().map(Duration::toMillis);
         return order(
-                switch (wish.effect()) {
+                switch (request.effect()) {
                     case Effect.Open _ -> throw new IllegalStateException("a cut is not open");
                     case Effect.Slow(Duration latency, Duration jitter) ->
                             new Request.Slow(
                                     sides,
-                                    wish.oneWay(),
+                                    request.oneWay(),
                                     latency.toMillis(),
                                     jitter.toMillis(),
                                     lasts);
                     case Effect.Stall _ ->
                             new Request.Cut(
-                                    sides, wish.oneWay(), Request.Cut.Treatment.STALL, lasts);
+                                    sides, request.oneWay(), Request.Cut.Treatment.STALL, lasts);
                     case Effect.Reset _ ->
                             new Request.Cut(
-                                    sides, wish.oneWay(), Request.Cut.Treatment.RESET, lasts);
+                                    sides, request.oneWay(), Request.Cut.Treatment.RESET, lasts);
                 });
     }
 
@@ -345,7 +345,7 @@ public final class MeshClient implements AutoCloseable {
         return peer.isLoopbackAddress() || peer.equals(socket.getLocalAddress());
     }
 
-    private Welcome greet(String token) throws IOException, MeshClientException {
+    private Welcome handshake(String token) throws IOException, MeshClientException {
         socket.getOutputStream().write(MeshCodec.encodeHello(SessionHello.of(token)));
         Frame frame = read();
         if (frame.type() == MessageType.ERROR) {
@@ -370,7 +370,7 @@ public final class MeshClient implements AutoCloseable {
 
     private WriteOutcome write(Request request, Predicate<Answer> parts) {
         try {
-            return exchanged(request, parts)
+            return exchangeUntilFailure(request, parts)
                     .<WriteOutcome>map(error ->
                             error.definite()
                                     ? new WriteOutcome.Refused(error.text())
@@ -381,9 +381,10 @@ public final class MeshClient implements AutoCloseable {
         }
     }
 
-    private <A extends Answer> A one(Request request, Class<A> type) throws MeshClientException {
+    private <A extends Answer> A queryOne(Request request, Class<A> type)
+            throws MeshClientException {
         List<A> answers = new ArrayList<>();
-        ask(
+        query(
                 request,
                 answer -> {
                     answers.add(expect(type, answer));
@@ -393,11 +394,11 @@ public final class MeshClient implements AutoCloseable {
     }
 
     /// Asks for a list that comes in parts.
-    private <A extends Answer, T> List<T> all(
+    private <A extends Answer, T> List<T> queryList(
             Request request, Class<A> type, Predicate<A> more, Function<A, List<T>> part)
             throws MeshClientException {
         List<T> all = new ArrayList<>();
-        ask(
+        query(
                 request,
                 answer -> {
                     A expected = expect(type, answer);
@@ -410,10 +411,10 @@ public final class MeshClient implements AutoCloseable {
     /// Sends a read request.
     ///
     /// @param more takes an answer and says whether another one follows
-    private void ask(Request request, Predicate<Answer> more) throws MeshClientException {
+    private void query(Request request, Predicate<Answer> more) throws MeshClientException {
         Optional<Answer.Failure> failure;
         try {
-            failure = exchanged(request, more);
+            failure = exchangeUntilFailure(request, more);
         } catch (IOException e) {
             throw new MeshClientException.Unreachable(
                     "no answer from %s: %s".formatted(where, reason(e)));
@@ -427,7 +428,7 @@ public final class MeshClient implements AutoCloseable {
     }
 
     /// Returns the error that ended the answer, if any.
-    private Optional<Answer.Failure> exchanged(Request request, Predicate<Answer> more)
+    private Optional<Answer.Failure> exchangeUntilFailure(Request request, Predicate<Answer> more)
             throws IOException {
         List<Answer.Failure> failures = new ArrayList<>();
         exchange(
@@ -445,14 +446,14 @@ public final class MeshClient implements AutoCloseable {
     private void exchange(Request request, Predicate<Answer> more) throws IOException {
         long number = ++lastRequest;
         socket.getOutputStream().write(MeshCodec.encodeRequest(number, request).encode());
-        boolean goesOn = true;
-        while (goesOn) {
+        boolean hasMore = true;
+        while (hasMore) {
             Frame frame = read();
             if (frame.request() != number) {
                 throw new MalformedException(
                         "request: %d (expected: %d)".formatted(frame.request(), number));
             }
-            goesOn = more.test(MeshCodec.decodeAnswer(frame));
+            hasMore = more.test(MeshCodec.decodeAnswer(frame));
         }
     }
 
@@ -482,7 +483,7 @@ public final class MeshClient implements AutoCloseable {
     private static void closeQuietly(Socket socket) {
         try {
             socket.close();
-        } catch (IOException nothingLeftToLose) {
+        } catch (IOException _) {
             // The answers are complete, or an earlier failure is being reported.
         }
     }

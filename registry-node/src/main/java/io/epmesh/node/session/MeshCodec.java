@@ -100,7 +100,7 @@ final class MeshCodec {
                 address.ifPresent(body::string);
             }
             case Request.RemoveMapping(String node) -> body.string(node);
-            case Request.AskReadiness(var host) -> body.optional(host, FieldWriter::string);
+            case Request.GetReadiness(var host) -> body.optional(host, FieldWriter::string);
             case Request.Forget(String peer) -> body.string(peer);
             case Request.Watch(var glob, var since) ->
                     body.optional(glob, FieldWriter::string).optional(since, EntryCodec::version);
@@ -123,7 +123,7 @@ final class MeshCodec {
             case Request.Peers _,
                     Request.Cables _,
                     Request.Mappings _,
-                    Request.AskStatus _,
+                    Request.GetStatus _,
                     Request.Leave _,
                     Request.ShowConfig _,
                     Request.Ping _ -> {}
@@ -154,9 +154,9 @@ final class MeshCodec {
                                             : Optional.empty());
                     case MessageType.REMOVE_MAPPING ->
                             new Request.RemoveMapping(fields.string("node"));
-                    case MessageType.STATUS -> new Request.AskStatus();
+                    case MessageType.STATUS -> new Request.GetStatus();
                     case MessageType.READINESS ->
-                            new Request.AskReadiness(
+                            new Request.GetReadiness(
                                     fields.optional("host", f -> f.string("host")));
                     case MessageType.FORGET -> new Request.Forget(fields.string("peer"));
                     case MessageType.LEAVE -> new Request.Leave();
@@ -304,8 +304,8 @@ final class MeshCodec {
             case Request.AddMapping add ->
                     add.override() ? MessageType.OVERRIDE_MAPPING : MessageType.ADD_MAPPING;
             case Request.RemoveMapping _ -> MessageType.REMOVE_MAPPING;
-            case Request.AskStatus _ -> MessageType.STATUS;
-            case Request.AskReadiness _ -> MessageType.READINESS;
+            case Request.GetStatus _ -> MessageType.STATUS;
+            case Request.GetReadiness _ -> MessageType.READINESS;
             case Request.Forget _ -> MessageType.FORGET;
             case Request.Leave _ -> MessageType.LEAVE;
             case Request.ShowConfig _ -> MessageType.CONFIG;

@@ -65,12 +65,12 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     private @Nullable SessionRegistration registration;
 
     /// Requests without a complete answer.
-    private int working;
+    private int inFlight;
 
     private boolean ended;
 
     /// Number of the request being decoded, for its error.
-    private long decoding;
+    private long decodingRequest;
 
     MeshSessionHandler(
             Mesh mesh,
@@ -104,14 +104,14 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         if (in.readableBytes() < Frame.LENGTH_BYTES) {
             return;
         }
-        decoding = 0;
+        decodingRequest = 0;
         int length = Frame.checkLength(in.getInt(in.readerIndex()), Frame.MAX_REQUEST);
         if (in.readableBytes() < Frame.LENGTH_BYTES + length) {
             return;
         }
         in.skipBytes(Frame.LENGTH_BYTES);
         Frame frame = Frame.decode(in.readSlice(length).nioBuffer());
-        decoding = frame.request();
+        decodingRequest = frame.request();
         Optional<Request> request = MeshCodec.decodeRequest(frame);
         if (request.isEmpty()) {
             String text =
@@ -119,7 +119,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             .formatted(frame.type());
             output.write(frame, Answer.Failure.of(ErrorCode.UNKNOWN_TYPE, text));
         } else {
-            rights.objection(request.get())
+            rights.denial(request.get())
                     .ifPresentOrElse(
                             text ->
                                     output.write(
@@ -179,10 +179,10 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             }
             case Request.Leave _ -> await(ctx, frame, mesh.leave(), MeshSessionHandler::answer);
             // It is long in a large mesh, so it waits for the client to read.
-            case Request.AskStatus _ ->
-                    awaitHeld(
+            case Request.GetStatus _ ->
+                    awaitRetained(
                             ctx, frame, mesh.status(), status -> one(new Answer.StatusIs(status)));
-            case Request.AskReadiness(var host) ->
+            case Request.GetReadiness(var host) ->
                     output.write(frame, new Answer.ReadinessIs(mesh.readiness(host)));
             case Request.Cut cut ->
                     order(
@@ -212,7 +212,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             case Request.Fix(var sides) ->
                     order(ctx, frame, cuts.fix(sides.map(MeshSessionHandler::sides)));
             case Request.Cables _ ->
-                    awaitHeld(
+                    awaitRetained(
                             ctx,
                             frame,
                             cuts.cables(),
@@ -292,12 +292,12 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             Frame frame,
             CompletionStage<T> stage,
             Function<T, Answer> toAnswer) {
-        working++;
+        inFlight++;
         stage.handle((value, failure) -> failure == null ? toAnswer.apply(value) : failed(failure))
                 .whenComplete((answer, failure) ->
                         ctx.executor()
                                 .execute(() -> {
-                                    working--;
+                                    inFlight--;
                                     output.write(frame, failure == null ? answer : bug(failure));
                                     resume(ctx);
                                 }));
@@ -309,24 +309,24 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             Frame frame,
             CompletionStage<T> stage,
             Function<T, Supplier<Optional<Answer>>> toParts) {
-        working++;
+        inFlight++;
         stage.handle((value, failure) ->
                         failure == null ? toParts.apply(value) : one(failed(failure)))
                 .whenComplete((parts, failure) ->
                         ctx.executor()
                                 .execute(() -> {
-                                    working--;
+                                    inFlight--;
                                     send(ctx, frame, failure == null ? parts : one(bug(failure)));
                                 }));
     }
 
     /// The same for a long answer, which is held in memory.
-    private <T> void awaitHeld(
+    private <T> void awaitRetained(
             ChannelHandlerContext ctx,
             Frame frame,
             CompletionStage<T> stage,
             Function<T, Supplier<Optional<Answer>>> toParts) {
-        working++;
+        inFlight++;
         stage.whenComplete((value, failure) ->
                 ctx.executor()
                         .execute(() -> {
@@ -352,12 +352,12 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
 
     /// Answers with a list, in parts.
     private void send(ChannelHandlerContext ctx, Frame frame, Supplier<Optional<Answer>> parts) {
-        working++;
+        inFlight++;
         output.send(frame, parts, () -> answered(ctx));
     }
 
     private void answered(ChannelHandlerContext ctx) {
-        working--;
+        inFlight--;
         resume(ctx);
     }
 
@@ -396,12 +396,12 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             }
                         });
         registration = claim;
-        working++;
+        inFlight++;
         claim.claim();
     }
 
     private void registered(ChannelHandlerContext ctx, Frame frame, Answer answer) {
-        working--;
+        inFlight--;
         if (answer instanceof Answer.Failure) {
             registration = null;
         }
@@ -410,7 +410,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     }
 
     private boolean isFull(ChannelHandlerContext ctx) {
-        return working >= MAX_IN_FLIGHT || !ctx.channel().isWritable();
+        return inFlight >= MAX_IN_FLIGHT || !ctx.channel().isWritable();
     }
 
     /// Decodes the backlog and reads on.
@@ -461,7 +461,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         } else {
             failure = (Answer.Failure) bug(cause);
         }
-        output.close(decoding, failure);
+        output.close(decodingRequest, failure);
     }
 
     private void end() {

@@ -34,26 +34,26 @@ public final class MeshSessions {
     private static final int MAX_LOCAL = 20_000;
 
     /// Maximum sessions from other hosts that may register nodes.
-    private static final int MAX_GUESTS = 8_192;
+    private static final int MAX_REGISTRANTS = 8_192;
 
     /// As many as the nodes that one source may register.
-    private static final int MAX_GUESTS_OF_A_SOURCE = 1_024;
+    private static final int MAX_REGISTRANTS_PER_SOURCE = 1_024;
 
     /// Maximum from hosts that may only read.
     private static final int MAX_READERS = 256;
 
-    private static final int MAX_READERS_OF_A_SOURCE = 64;
+    private static final int MAX_READERS_PER_SOURCE = 64;
 
     /// Bytes of answers that may be in flight to all sessions of this host before further parts
     /// wait.
-    private static final long MAX_UNTAKEN = 32 << 20;
+    private static final long MAX_UNREAD_LOCAL = 32 << 20;
 
     /// The same for all other hosts: clients there that do not read delay each other, but never
     /// this host's.
-    private static final long MAX_UNTAKEN_ELSEWHERE = 16 << 20;
+    private static final long MAX_UNREAD_REMOTE = 16 << 20;
 
     /// Unread bytes at which a session gets no more until it has read half of them.
-    private static final int MAX_UNTAKEN_OF_ONE = 32 << 10;
+    private static final int MAX_UNREAD_PER_SESSION = 32 << 10;
 
     /// Bytes that the kernel buffers for a client. By default it buffers megabytes, which count
     /// towards a service's memory limit and take time to make.
@@ -68,10 +68,11 @@ public final class MeshSessions {
     private final Optional<PeerRelay> relay;
     private final ChangeNotifier notifier;
     private final LongAdder open = new LongAdder();
-    private final SourceShares guests = new SourceShares(MAX_GUESTS, MAX_GUESTS_OF_A_SOURCE);
-    private final SourceShares readers = new SourceShares(MAX_READERS, MAX_READERS_OF_A_SOURCE);
-    private final Turns turns = new Turns(MAX_UNTAKEN);
-    private final Turns turnsElsewhere = new Turns(MAX_UNTAKEN_ELSEWHERE);
+    private final SourceShares registrants =
+            new SourceShares(MAX_REGISTRANTS, MAX_REGISTRANTS_PER_SOURCE);
+    private final SourceShares readers = new SourceShares(MAX_READERS, MAX_READERS_PER_SOURCE);
+    private final Turns localScheduler = new Turns(MAX_UNREAD_LOCAL);
+    private final Turns remoteScheduler = new Turns(MAX_UNREAD_REMOTE);
     private int localSessions;
 
     /// @param relay empty if it is configured off
@@ -111,7 +112,8 @@ public final class MeshSessions {
         channel.config().setOption(ChannelOption.SO_SNDBUF, SEND_BUFFER);
         channel.config()
                 .setWriteBufferWaterMark(
-                        new WriteBufferWaterMark(MAX_UNTAKEN_OF_ONE / 2, MAX_UNTAKEN_OF_ONE));
+                        new WriteBufferWaterMark(
+                                MAX_UNREAD_PER_SESSION / 2, MAX_UNREAD_PER_SESSION));
         SessionHello hello;
         try {
             hello = MeshCodec.decodeHello(firstBody.nioBuffer());
@@ -127,13 +129,13 @@ public final class MeshSessions {
                             .formatted(hello.minVersion(), hello.maxVersion(), MeshCodec.VERSION));
             return;
         }
-        boolean fromHere = local.test(channel);
-        Optional<String> crowd =
-                fromHere
+        boolean isLocal = local.test(channel);
+        Optional<String> refusal =
+                isLocal
                         ? countLocal(channel)
-                        : countRemote(channel, registrar.mayRegister() ? guests : readers);
-        if (crowd.isPresent()) {
-            refuse(channel, ErrorCode.BUSY, crowd.get());
+                        : countRemote(channel, registrar.mayRegister() ? registrants : readers);
+        if (refusal.isPresent()) {
+            refuse(channel, ErrorCode.BUSY, refusal.get());
             return;
         }
         open.increment();
@@ -145,11 +147,12 @@ public final class MeshSessions {
                                 mesh,
                                 cuts,
                                 settings.get(),
-                                rights(fromHere, hello.token()),
-                                endpoints(fromHere, hello.node()),
+                                rights(isLocal, hello.token()),
+                                endpoints(isLocal, hello.node()),
                                 notifier,
                                 registrar,
-                                new SessionOutput(channel, fromHere ? turns : turnsElsewhere)));
+                                new SessionOutput(
+                                        channel, isLocal ? localScheduler : remoteScheduler)));
         channel.writeAndFlush(
                         Unpooled.wrappedBuffer(MeshCodec.encodeWelcome(welcome.get()).encode()))
                 .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
@@ -184,16 +187,16 @@ public final class MeshSessions {
     }
 
     /// A token is sent in clear text, so it only counts on this host.
-    private Rights rights(boolean fromHere, String token) {
-        if (!fromHere) {
+    private Rights rights(boolean isLocal, String token) {
+        if (!isLocal) {
             return Rights.READER;
         }
         return operator.admits(token) ? Rights.OPERATOR : Rights.LOCAL;
     }
 
     /// Clients elsewhere cannot reach this host's loopback.
-    private EndpointFinder endpoints(boolean fromHere, String client) {
-        if (relay.isEmpty() || !fromHere) {
+    private EndpointFinder endpoints(boolean isLocal, String client) {
+        if (relay.isEmpty() || !isLocal) {
             return (node, _) ->
                     CompletableFuture.completedFuture(mesh.lookup(node).flatMap(Endpoint::of));
         }

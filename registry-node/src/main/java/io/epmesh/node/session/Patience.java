@@ -19,70 +19,71 @@ public final class Patience extends ChannelDuplexHandler {
     private static final long NANOS = TimeUnit.SECONDS.toNanos(SECONDS);
 
     /// When the client last read something, by the loop's clock.
-    private long tookAt;
+    private long lastProgressAt;
 
     /// How much of the current write it had read by then.
     private long progress;
 
-    private @Nullable ScheduledFuture<?> look;
+    private @Nullable ScheduledFuture<?> timer;
 
     /// For one connection.
     public Patience() {}
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        ChannelFuture _ = ctx.write(message, promise.unvoid()).addListener(_ -> tookAt = now(ctx));
+        ChannelFuture _ =
+                ctx.write(message, promise.unvoid()).addListener(_ -> lastProgressAt = now(ctx));
     }
 
     @Override
     public void flush(ChannelHandlerContext ctx) {
         ctx.flush();
-        watch(ctx);
+        startTimerIfNeeded(ctx);
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        watch(ctx);
+        startTimerIfNeeded(ctx);
         ctx.fireChannelWritabilityChanged();
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        if (look != null) {
-            look.cancel(false);
+        if (timer != null) {
+            timer.cancel(false);
         }
     }
 
-    private void watch(ChannelHandlerContext ctx) {
-        if (look == null && waits(ctx.channel())) {
-            tookAt = now(ctx);
-            look(ctx, NANOS);
+    private void startTimerIfNeeded(ChannelHandlerContext ctx) {
+        if (timer == null && hasPendingWrites(ctx.channel())) {
+            lastProgressAt = now(ctx);
+            scheduleCheck(ctx, NANOS);
         }
     }
 
-    private void look(ChannelHandlerContext ctx, long nanos) {
-        look = ctx.executor().schedule(() -> judge(ctx), nanos, TimeUnit.NANOSECONDS);
+    private void scheduleCheck(ChannelHandlerContext ctx, long nanos) {
+        timer = ctx.executor().schedule(() -> checkProgress(ctx), nanos, TimeUnit.NANOSECONDS);
     }
 
-    private void judge(ChannelHandlerContext ctx) {
-        look = null;
-        if (!waits(ctx.channel())) {
+    private void checkProgress(ChannelHandlerContext ctx) {
+        timer = null;
+        if (!hasPendingWrites(ctx.channel())) {
             return;
         }
         ChannelOutboundBuffer out = ctx.channel().unsafe().outboundBuffer();
         if (out != null && out.currentProgress() != progress) {
             progress = out.currentProgress();
-            tookAt = now(ctx);
+            lastProgressAt = now(ctx);
         }
-        long left = tookAt + NANOS - now(ctx);
+        long left = lastProgressAt + NANOS - now(ctx);
         if (left > 0) {
-            look(ctx, left);
+            scheduleCheck(ctx, left);
         } else {
             ChannelFuture _ = ctx.close();
         }
     }
 
-    private static boolean waits(Channel channel) {
+    private static boolean hasPendingWrites(Channel channel) {
         ChannelOutboundBuffer out = channel.unsafe().outboundBuffer();
         return channel.isActive()
                 && out != null

@@ -34,12 +34,12 @@ sealed interface Request {
 
     record RemoveMapping(String node) implements Request {}
 
-    record AskStatus() implements Request {}
+    record GetStatus() implements Request {}
 
     /// Asks whether the peer has joined, and how far its hosts file is.
     ///
     /// @param host whose line in the hosts file matters; empty: those of all peers
-    record AskReadiness(Optional<String> host) implements Request {}
+    record GetReadiness(Optional<String> host) implements Request {}
 
     record Forget(String peer) implements Request {}
 
@@ -145,8 +145,8 @@ sealed interface Request {
                     Lookup _,
                     Peers _,
                     Mappings _,
-                    AskStatus _,
-                    AskReadiness _,
+                    GetStatus _,
+                    GetReadiness _,
                     Ping _,
                     Watch _,
                     Events _,
@@ -166,8 +166,8 @@ sealed interface Request {
                     Lookup _,
                     Peers _,
                     Mappings _,
-                    AskStatus _,
-                    AskReadiness _,
+                    GetStatus _,
+                    GetReadiness _,
                     ShowConfig _,
                     Ping _,
                     Watch _,

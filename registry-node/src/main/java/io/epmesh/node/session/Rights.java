@@ -12,7 +12,7 @@ enum Rights {
     OPERATOR;
 
     /// Why a request is not allowed; empty if it is.
-    Optional<String> objection(Request request) {
+    Optional<String> denial(Request request) {
         if (this == READER && request.isLocalOnly()) {
             return Optional.of(
                     "not allowed from another host. Run the command on the peer's host.");

@@ -13,41 +13,41 @@ import java.util.function.Supplier;
 /// has room. Owned by the event loop of its channel.
 final class SessionOutput {
     private final Channel channel;
-    private final Turns turns;
-    private final Queue<Sending> sendings = new ArrayDeque<>();
+    private final Turns scheduler;
+    private final Queue<PendingAnswer> queue = new ArrayDeque<>();
     private boolean scheduled;
     private boolean ended;
 
-    /// @param held what the turns hold for it
+    /// @param retained what the turns hold for it
     /// @param parts still to be sent
     /// @param sent run after the last part
-    private record Sending(
+    private record PendingAnswer(
             Frame request,
-            Optional<Object> held,
+            Optional<Object> retained,
             Supplier<Optional<Answer>> parts,
             Runnable sent) {}
 
-    /// @param turns of the sessions that share a limit with this one
-    SessionOutput(Channel channel, Turns turns) {
+    /// @param scheduler of the sessions that share a limit with this one
+    SessionOutput(Channel channel, Turns scheduler) {
         this.channel = channel;
-        this.turns = turns;
+        this.scheduler = scheduler;
     }
 
     /// Sends an answer in parts, the first after this returns.
     void send(Frame request, Supplier<Optional<Answer>> parts, Runnable sent) {
-        sendings.add(new Sending(request, Optional.empty(), parts, sent));
+        queue.add(new PendingAnswer(request, Optional.empty(), parts, sent));
         schedule();
     }
 
     /// The same for an answer that stays in memory until all of it is sent.
     ///
-    /// @param held the answer
-    void send(Frame request, Object held, Supplier<Optional<Answer>> parts, Runnable sent) {
+    /// @param retained the answer
+    void send(Frame request, Object retained, Supplier<Optional<Answer>> parts, Runnable sent) {
         if (ended) {
             return;
         }
-        if (turns.hold(held)) {
-            sendings.add(new Sending(request, Optional.of(held), parts, sent));
+        if (scheduler.retain(retained)) {
+            queue.add(new PendingAnswer(request, Optional.of(retained), parts, sent));
             schedule();
         } else {
             write(
@@ -62,14 +62,14 @@ final class SessionOutput {
 
     /// Stops sending the answer to a request.
     void cancel(long request) {
-        sendings.removeIf(sending -> sending.request().request() == request);
+        queue.removeIf(pending -> pending.request().request() == request);
     }
 
     /// Continues if the socket has room.
     void schedule() {
-        if (!scheduled && !sendings.isEmpty() && channel.isWritable()) {
+        if (!scheduled && !queue.isEmpty() && channel.isWritable()) {
             scheduled = true;
-            turns.await(this::sendPart, channel.eventLoop());
+            scheduler.enqueue(this::sendPart, channel.eventLoop());
         }
     }
 
@@ -79,20 +79,20 @@ final class SessionOutput {
         if (!channel.isWritable()) {
             return;
         }
-        Sending sending = sendings.poll();
-        if (sending == null) {
+        PendingAnswer pending = queue.poll();
+        if (pending == null) {
             return;
         }
         try {
-            Optional<Answer> part = sending.parts().get();
-            if (part.isPresent() && write(sending.request(), part.get())) {
-                sendings.add(sending);
+            Optional<Answer> part = pending.parts().get();
+            if (part.isPresent() && write(pending.request(), part.get())) {
+                queue.add(pending);
             } else {
-                giveBack(sending);
-                sending.sent().run();
+                release(pending);
+                pending.sent().run();
             }
         } catch (RuntimeException bug) {
-            giveBack(sending);
+            release(pending);
             channel.pipeline()
                     .fireExceptionCaught(bug); // ends this session, not the turns of others
         }
@@ -118,7 +118,7 @@ final class SessionOutput {
         }
         byte[] bytes = frame.encode();
         ChannelFuture written = channel.writeAndFlush(Unpooled.wrappedBuffer(bytes));
-        turns.sent(bytes.length, written);
+        scheduler.sent(bytes.length, written);
         written.addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
         return fits;
     }
@@ -134,11 +134,11 @@ final class SessionOutput {
     /// Stops sending.
     void end() {
         ended = true;
-        sendings.forEach(this::giveBack);
-        sendings.clear();
+        queue.forEach(this::release);
+        queue.clear();
     }
 
-    private void giveBack(Sending sending) {
-        sending.held().ifPresent(turns::giveBack);
+    private void release(PendingAnswer pending) {
+        pending.retained().ifPresent(scheduler::release);
     }
 }

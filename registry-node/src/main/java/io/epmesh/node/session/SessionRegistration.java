@@ -143,11 +143,11 @@ final class SessionRegistration implements RegistrationHolder {
         }
     }
 
-    private boolean resumes(String its) {
+    private boolean resumes(String holderSecret) {
         return request.resume().isPresent()
                 && MessageDigest.isEqual(
                         request.resume().get().getBytes(StandardCharsets.UTF_8),
-                        its.getBytes(StandardCharsets.UTF_8));
+                        holderSecret.getBytes(StandardCharsets.UTF_8));
     }
 
     /// Gives up the name.

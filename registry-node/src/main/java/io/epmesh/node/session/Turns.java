@@ -13,24 +13,24 @@ import java.util.concurrent.TimeUnit;
 /// limit. Above it, further parts wait until some are read or their client is disconnected. Owned
 /// by the event loop of the sessions.
 ///
-/// After [#NANOS] the loop serves its sockets before it continues.
+/// After [#TIME_SLICE_NANOS] the loop serves its sockets before it continues.
 public final class Turns {
     private static final System.Logger LOG = System.getLogger(Turns.class.getName());
 
     /// How long lookups may have to wait for the turns of one group of sessions.
-    private static final long NANOS = 500_000;
+    private static final long TIME_SLICE_NANOS = 500_000;
 
     /// Maximum answers held at a time. In a large mesh one takes a few megabytes.
-    static final int HELD = 8;
+    static final int MAX_RETAINED = 8;
 
     private final long limit;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
     /// Answers that cannot be read again part by part, and how many requests each is being sent to:
     /// simultaneous requests share one.
-    private final IdentityHashMap<Object, Integer> held = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Integer> retained = new IdentityHashMap<>();
 
-    private long untaken;
+    private long unreadBytes;
     private boolean scheduled;
 
     /// @param limit unread bytes at which only short answers are still sent
@@ -39,16 +39,16 @@ public final class Turns {
     }
 
     /// Runs a turn later, after those that already wait.
-    void await(Runnable turn, EventExecutor loop) {
+    void enqueue(Runnable turn, EventExecutor loop) {
         waiting.add(turn);
         schedule(loop);
     }
 
     /// Counts an answer until it is written or its session ends.
     void sent(int bytes, ChannelFuture written) {
-        untaken += bytes;
+        unreadBytes += bytes;
         written.addListener(_ -> {
-            untaken -= bytes;
+            unreadBytes -= bytes;
             schedule(written.channel().eventLoop());
         });
     }
@@ -56,16 +56,16 @@ public final class Turns {
     /// Keeps an answer in memory until it is sent.
     ///
     /// @return whether there was room for it
-    boolean hold(Object answer) {
-        if (held.size() >= HELD && !held.containsKey(answer)) {
+    boolean retain(Object answer) {
+        if (retained.size() >= MAX_RETAINED && !retained.containsKey(answer)) {
             return false;
         }
-        held.merge(answer, 1, Integer::sum);
+        retained.merge(answer, 1, Integer::sum);
         return true;
     }
 
-    void giveBack(Object answer) {
-        held.computeIfPresent(answer, (_, requests) -> requests == 1 ? null : requests - 1);
+    void release(Object answer) {
+        retained.computeIfPresent(answer, (_, requests) -> requests == 1 ? null : requests - 1);
     }
 
     /// Runs a task after the loop has served its sockets. With `execute`, the loop may run such
@@ -90,7 +90,7 @@ public final class Turns {
     }
 
     private void run(EventExecutor loop) {
-        long end = loop.ticker().nanoTime() + NANOS;
+        long end = loop.ticker().nanoTime() + TIME_SLICE_NANOS;
         try {
             while (hasNext() && loop.ticker().nanoTime() - end < 0) {
                 waiting.remove().run();
@@ -102,6 +102,6 @@ public final class Turns {
     }
 
     private boolean hasNext() {
-        return untaken < limit && !waiting.isEmpty();
+        return unreadBytes < limit && !waiting.isEmpty();
     }
 }

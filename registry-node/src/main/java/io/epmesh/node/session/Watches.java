@@ -19,7 +19,7 @@ final class Watches {
     private final Map<Long, Subscription> watches = new LinkedHashMap<>();
 
     /// A single object, as the notifier compares identities.
-    private final Runnable tellAll = this::tellAll;
+    private final Runnable sendAllChanges = this::sendAllChanges;
 
     private static final class Subscription {
         /// The next message; empty while the client knows all, but never the first time.
@@ -28,7 +28,7 @@ final class Watches {
         /// Header of the answers.
         private final Frame request;
 
-        private boolean telling;
+        private boolean sending;
 
         Subscription(Supplier<Optional<Answer>> watch, Frame request) {
             this.watch = watch;
@@ -57,8 +57,8 @@ final class Watches {
         }
         Frame header = new Frame(frame.type(), frame.request(), ByteBuffer.allocate(0));
         watches.put(frame.request(), new Subscription(watch, header));
-        notifier.add(tellAll, loop);
-        tell(frame.request());
+        notifier.add(sendAllChanges, loop);
+        sendChanges(frame.request());
     }
 
     void end(long request) {
@@ -72,20 +72,20 @@ final class Watches {
 
     /// Ends all notifications.
     void close() {
-        notifier.remove(tellAll);
+        notifier.remove(sendAllChanges);
     }
 
-    private void tellAll() {
-        List.copyOf(watches.keySet()).forEach(this::tell);
+    private void sendAllChanges() {
+        List.copyOf(watches.keySet()).forEach(this::sendChanges);
     }
 
     /// Sends a watch's news until there are none.
-    private void tell(long request) {
+    private void sendChanges(long request) {
         Subscription subscription = watches.get(request);
-        if (subscription != null && !subscription.telling) {
-            subscription.telling = true;
+        if (subscription != null && !subscription.sending) {
+            subscription.sending = true;
             output.send(
-                    subscription.request, subscription.watch, () -> subscription.telling = false);
+                    subscription.request, subscription.watch, () -> subscription.sending = false);
         }
     }
 }

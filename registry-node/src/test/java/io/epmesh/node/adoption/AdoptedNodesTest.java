@@ -55,7 +55,7 @@ class AdoptedNodesTest {
 
     private static RecordedNode bySocket(ListeningNode node) {
         return node.remembered()
-                .listeningOn(
+                .withSocket(
                         ListeningSockets.read(Set.of(node.port()))
                                 .orElseThrow()
                                 .soleInodeAt(node.port()));
@@ -69,7 +69,7 @@ class AdoptedNodesTest {
     }
 
     @Test
-    void registrations_areThoseOfTheFormerLife() throws Exception {
+    void registrations_areThoseOfThePreviousRun() throws Exception {
         try (ListeningNode node = ListeningNode.silent()) {
             RecordedNode remembered = bySocket(node);
             assertThat(adopt(remembered).registrations())
@@ -85,7 +85,7 @@ class AdoptedNodesTest {
     }
 
     @Test
-    void contested_byItselfAnotherAndAfterItsEnd_isTold() throws Exception {
+    void contested_byItselfAnotherAndAfterItsEnd_isDistinguished() throws Exception {
         AdoptedNodes adopted;
         int port;
         try (ListeningNode node = ListeningNode.silent()) {
@@ -99,15 +99,15 @@ class AdoptedNodesTest {
     }
 
     @Test
-    void contested_silentHolder_isNotRobbed() throws Exception {
+    void contested_silentHolder_keepsItsName() throws Exception {
         try (ListeningNode node = ListeningNode.silent()) {
-            AdoptedNodes adopted = adoptSilent(node.remembered().saying(A));
+            AdoptedNodes adopted = adoptSilent(node.remembered().withDescription(A));
             assertThat(contest(adopted, node.port() ^ 1)).isEqualTo(Holder.LIVES);
         }
     }
 
     @Test
-    void add_isLookedAfterLikeTheOthers() throws Exception {
+    void add_isVerifiedLikeTheOthers() throws Exception {
         AdoptedNodes adopted =
                 new AdoptedNodes(
                         List.of(),
@@ -142,7 +142,7 @@ class AdoptedNodesTest {
     @Test
     void verify_silentNode_isDroppedAfterSomeRoundsOnly() throws Exception {
         try (ListeningNode node = ListeningNode.silent()) {
-            AdoptedNodes adopted = adoptSilent(node.remembered().saying(A));
+            AdoptedNodes adopted = adoptSilent(node.remembered().withDescription(A));
             for (int round = 0; round < 3; round++) {
                 adopted.verify(dropped::add);
             }
@@ -166,8 +166,8 @@ class AdoptedNodesTest {
     }
 
     @Test
-    void learn_provesByTheNodesWordFromThenOn() throws Exception {
-        try (ListeningNode node = ListeningNode.saying(A)) {
+    void learn_provesByHandshakeFromThenOn() throws Exception {
+        try (ListeningNode node = ListeningNode.withDescription(A)) {
             AdoptedNodes adopted = adopt(node.remembered());
             assertThat(contest(adopted, node.port())).isEqualTo(Holder.GONE);
             adopted.learn(_ -> Optional.of(A));

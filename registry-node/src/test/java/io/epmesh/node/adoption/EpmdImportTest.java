@@ -40,7 +40,7 @@ class EpmdImportTest {
 
     @Tag("integration")
     @Test
-    void run_epmdWithNodes_takesThemDownAndLeavesIt() throws Exception {
+    void run_epmdWithNodes_savesThemAndLeavesItRunning() throws Exception {
         try (ServerSocket node = new ServerSocket(0, 1, LOOPBACK)) {
             int port = freePort();
             Process epmd = startEpmd(port);
@@ -84,7 +84,7 @@ class EpmdImportTest {
     }
 
     @Test
-    void run_noEpmd_isWell() throws Exception {
+    void run_noEpmd_succeeds() throws Exception {
         assertThat(run(freePort())).isZero();
     }
 

@@ -35,7 +35,7 @@ public final class ListeningNode implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("listening-node").daemon().start(this::serve);
     }
 
-    static ListeningNode saying(SelfDescription self) throws IOException {
+    static ListeningNode withDescription(SelfDescription self) throws IOException {
         return at(new InetSocketAddress(LOOPBACK, 0), self);
     }
 

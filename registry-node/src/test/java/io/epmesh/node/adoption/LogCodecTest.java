@@ -74,7 +74,7 @@ class LogCodecTest {
     }
 
     @Test
-    void decode_bytesBehindTheFields_areSkipped() {
+    void decode_bytesAfterTheFields_areSkipped() {
         byte[] whole = LogCodec.encode(new LogRecord.Held(NODE));
         assertThat(LogCodec.decode(Arrays.copyOf(whole, whole.length + 3)))
                 .contains(new LogRecord.Held(NODE));

@@ -31,7 +31,7 @@ class OtherEpmdPortTest {
     private static final NodeName NAME = new NodeName("a");
     private static final SelfDescription SELF = new SelfDescription("a", "here", 1_000);
 
-    private final ListeningNode node = ListeningNode.saying(SELF);
+    private final ListeningNode node = ListeningNode.withDescription(SELF);
     private final int port = freePort();
 
     @TempDir private Path directory;

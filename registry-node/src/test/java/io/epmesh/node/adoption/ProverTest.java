@@ -47,9 +47,9 @@ class ProverTest {
     }
 
     @Test
-    void prove_sameSocketListens_needsNoWord() throws Exception {
+    void prove_sameSocketListens_needsNoHandshake() throws Exception {
         try (ListeningNode node = ListeningNode.silent()) {
-            assertThat(prove(prover, node.remembered().listeningOn(socket(node.port()))))
+            assertThat(prove(prover, node.remembered().withSocket(socket(node.port()))))
                     .isEqualTo(Proof.PROVEN);
         }
     }
@@ -59,30 +59,38 @@ class ProverTest {
         RecordedNode remembered;
         InetSocketAddress address;
         try (ListeningNode node = ListeningNode.silent()) {
-            remembered = node.remembered().listeningOn(socket(node.port()));
+            remembered = node.remembered().withSocket(socket(node.port()));
             address = node.address();
         }
         assertThat(prove(prover, remembered)).isEqualTo(Proof.NONE);
         try (ListeningNode _ = ListeningNode.at(address, new SelfDescription("b", "h", 78))) {
             assertThat(prove(prover, remembered)).isEqualTo(Proof.NONE);
-            assertThat(prove(prover, remembered.saying(A))).isEqualTo(Proof.NONE);
+            assertThat(prove(prover, remembered.withDescription(A))).isEqualTo(Proof.NONE);
         }
     }
 
     @Test
     void prove_sameNameAndCreation_isProof() throws Exception {
-        try (ListeningNode node = ListeningNode.saying(A)) {
-            assertThat(prove(prover, node.remembered().saying(A))).isEqualTo(Proof.PROVEN);
-            assertThat(prove(blind, node.remembered().saying(A))).isEqualTo(Proof.PROVEN);
+        try (ListeningNode node = ListeningNode.withDescription(A)) {
+            assertThat(prove(prover, node.remembered().withDescription(A))).isEqualTo(Proof.PROVEN);
+            assertThat(prove(blind, node.remembered().withDescription(A))).isEqualTo(Proof.PROVEN);
         }
     }
 
     @Test
-    void prove_sameNameOfAnotherLifeOrHost_isNoProof() throws Exception {
-        try (ListeningNode node = ListeningNode.saying(A)) {
-            assertThat(prove(prover, node.remembered().saying(new SelfDescription("a", "h", 76))))
+    void prove_sameNameOfAnotherCreationOrHost_isNoProof() throws Exception {
+        try (ListeningNode node = ListeningNode.withDescription(A)) {
+            assertThat(
+                            prove(
+                                    prover,
+                                    node.remembered()
+                                            .withDescription(new SelfDescription("a", "h", 76))))
                     .isEqualTo(Proof.NONE);
-            assertThat(prove(prover, node.remembered().saying(new SelfDescription("a", "g", 77))))
+            assertThat(
+                            prove(
+                                    prover,
+                                    node.remembered()
+                                            .withDescription(new SelfDescription("a", "g", 77))))
                     .isEqualTo(Proof.NONE);
         }
     }
@@ -91,46 +99,48 @@ class ProverTest {
     void prove_onAnotherOwnAddress_isFoundThere() throws Exception {
         InetSocketAddress elsewhere = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.9"), 0);
         try (ListeningNode node = ListeningNode.at(elsewhere, A)) {
-            assertThat(prove(prover, node.remembered().saying(A))).isEqualTo(Proof.PROVEN);
+            assertThat(prove(prover, node.remembered().withDescription(A))).isEqualTo(Proof.PROVEN);
         }
     }
 
     @Test
-    void prove_nothingSaidAndNoSocketKnown_isNoProof() throws Exception {
-        try (ListeningNode node = ListeningNode.saying(A)) {
+    void prove_noDescriptionAndNoSocketKnown_isNoProof() throws Exception {
+        try (ListeningNode node = ListeningNode.withDescription(A)) {
             assertThat(prove(prover, node.remembered())).isEqualTo(Proof.NONE);
         }
     }
 
     @Test
-    void prove_theSystemDoesNotTellNow_isNoVerdictOnWhoIsKnownByTheSocketAlone() throws Exception {
+    void prove_socketsUnreadable_leavesANodeKnownOnlyBySocketUnchecked() throws Exception {
         try (ListeningNode node = ListeningNode.silent()) {
-            assertThat(prove(blind, node.remembered().listeningOn(socket(node.port()))))
-                    .isEqualTo(Proof.UNASKED);
+            assertThat(prove(blind, node.remembered().withSocket(socket(node.port()))))
+                    .isEqualTo(Proof.UNCHECKED);
         }
     }
 
     @Test
     void prove_portZero_isNoProof() throws Exception {
-        assertThat(prove(prover, ListeningNode.remembered(0).saying(A))).isEqualTo(Proof.NONE);
+        assertThat(prove(prover, ListeningNode.remembered(0).withDescription(A)))
+                .isEqualTo(Proof.NONE);
     }
 
     @Test
-    void prove_silence_isToldFromAnEnd() throws Exception {
+    void prove_silence_differsFromAClosedPort() throws Exception {
         try (ListeningNode node = ListeningNode.silent();
                 DistributionHandshake brief = new DistributionHandshake(Duration.ofMillis(300))) {
             Prover impatient =
                     new Prover(brief, ListeningSockets::read, InetAddress::isLoopbackAddress);
-            assertThat(prove(impatient, node.remembered().saying(A))).isEqualTo(Proof.SILENT);
+            assertThat(prove(impatient, node.remembered().withDescription(A)))
+                    .isEqualTo(Proof.UNIDENTIFIED);
         }
     }
 
     @Test
-    void prove_pastTheEnd_countsAsSilent() throws Exception {
+    void prove_pastTheTimeout_countsAsUnidentified() throws Exception {
         try (ListeningNode node = ListeningNode.silent()) {
-            RecordedNode remembered = node.remembered().saying(A);
+            RecordedNode remembered = node.remembered().withDescription(A);
             assertThat(prover.prove(List.of(remembered), Duration.ofMillis(10)))
-                    .containsExactlyEntriesOf(Map.of(remembered, Proof.SILENT));
+                    .containsExactlyEntriesOf(Map.of(remembered, Proof.UNIDENTIFIED));
         }
     }
 
@@ -141,19 +151,24 @@ class ProverTest {
 
     @Test
     void contest_samePort_isTheSameNode() throws Exception {
-        try (ListeningNode node = ListeningNode.saying(A)) {
-            RecordedNode bySocket = node.remembered().listeningOn(socket(node.port()));
+        try (ListeningNode node = ListeningNode.withDescription(A)) {
+            RecordedNode bySocket = node.remembered().withSocket(socket(node.port()));
             assertThat(contest(prover, bySocket, node.port(), "127.0.0.1"))
                     .isEqualTo(new Contest(Proof.PROVEN, true));
-            assertThat(contest(blind, node.remembered().saying(A), node.port(), "127.0.0.1"))
+            assertThat(
+                            contest(
+                                    blind,
+                                    node.remembered().withDescription(A),
+                                    node.port(),
+                                    "127.0.0.1"))
                     .isEqualTo(new Contest(Proof.PROVEN, true));
         }
     }
 
     @Test
     void contest_anotherPortOrHost_isAnother() throws Exception {
-        try (ListeningNode node = ListeningNode.saying(A)) {
-            RecordedNode bySocket = node.remembered().listeningOn(socket(node.port()));
+        try (ListeningNode node = ListeningNode.withDescription(A)) {
+            RecordedNode bySocket = node.remembered().withSocket(socket(node.port()));
             assertThat(contest(prover, bySocket, node.port() ^ 1, "127.0.0.1"))
                     .isEqualTo(new Contest(Proof.PROVEN, false));
             assertThat(contest(prover, bySocket, node.port(), "192.0.2.1"))
@@ -165,8 +180,8 @@ class ProverTest {
 
     @Test
     void contest_twoListenAtThePort_cannotBeTheSameForSure() throws Exception {
-        try (ListeningNode node = ListeningNode.saying(A)) {
-            RecordedNode bySocket = node.remembered().listeningOn(socket(node.port()));
+        try (ListeningNode node = ListeningNode.withDescription(A)) {
+            RecordedNode bySocket = node.remembered().withSocket(socket(node.port()));
             InetSocketAddress beside =
                     new InetSocketAddress(InetAddress.ofLiteral("127.0.0.9"), node.port());
             try (ListeningNode _ = ListeningNode.at(beside, new SelfDescription("a", "h", 78))) {

@@ -30,7 +30,7 @@ class RecorderTest {
     private static final SelfDescription A = new SelfDescription("a", "h", 77);
 
     @TempDir private Path directory;
-    private final Map<Long, SelfDescription> said = new ConcurrentHashMap<>();
+    private final Map<Long, SelfDescription> description = new ConcurrentHashMap<>();
 
     private RegistrationLog log() throws IOException {
         return RegistrationLog.open(directory.resolve("log"), "boot");
@@ -45,7 +45,7 @@ class RecorderTest {
                 log(),
                 ListeningSockets::read,
                 InetAddress::isLoopbackAddress,
-                registration -> Optional.ofNullable(said.get(registration.id())),
+                registration -> Optional.ofNullable(description.get(registration.id())),
                 bug -> {
                     throw new AssertionError(bug);
                 },
@@ -79,8 +79,8 @@ class RecorderTest {
             }
             assertThat(written())
                     .containsExactly(
-                            RecordedNode.of(b).listeningOn(socket(node)),
-                            RecordedNode.of(a).listeningOn(socket(node)));
+                            RecordedNode.of(b).withSocket(socket(node)),
+                            RecordedNode.of(a).withSocket(socket(node)));
         }
     }
 
@@ -143,10 +143,11 @@ class RecorderTest {
         try (Recorder recorder = recorder()) {
             recorder.registered(a);
             recorder.registered(b);
-            said.put(1L, A);
+            description.put(1L, A);
             recorder.learnt();
         }
-        assertThat(written()).containsExactly(RecordedNode.of(a).saying(A), RecordedNode.of(b));
+        assertThat(written())
+                .containsExactly(RecordedNode.of(a).withDescription(A), RecordedNode.of(b));
     }
 
     @Test
@@ -157,13 +158,13 @@ class RecorderTest {
             recorder.registered(a);
             recorder.registered(b);
         }
-        said.put(7L, A);
+        description.put(7L, A);
         Registration again = registration(7, "a", 0, "127.0.0.1");
         try (Recorder recorder = recorder()) {
             recorder.begin(Map.of(again, RecordedNode.of(a)), List.of());
             recorder.learnt();
         }
-        assertThat(written()).containsExactly(RecordedNode.of(a).saying(A));
+        assertThat(written()).containsExactly(RecordedNode.of(a).withDescription(A));
     }
 
     @Test
@@ -196,14 +197,14 @@ class RecorderTest {
     }
 
     @Test
-    void adopted_late_isWrittenAnewOnceTheNodeHasSaidWhoItIs() throws Exception {
+    void adopted_late_isWrittenAgainOnceTheNodeHasSaidWhoItIs() throws Exception {
         Registration a = registration(1, "a", 0, "127.0.0.1");
         try (Recorder recorder = recorder()) {
             recorder.begin(Map.of(), List.of(RecordedNode.of(a)));
             recorder.adopted(registration(7, "a", 0, "127.0.0.1"), RecordedNode.of(a));
-            said.put(7L, A);
+            description.put(7L, A);
             recorder.learnt();
         }
-        assertThat(written()).containsExactly(RecordedNode.of(a).saying(A));
+        assertThat(written()).containsExactly(RecordedNode.of(a).withDescription(A));
     }
 }

@@ -72,7 +72,7 @@ class RegistrationLogTest {
     }
 
     @Test
-    void open_anotherBoot_holdsNothingForEver() throws IOException {
+    void open_anotherBoot_holdsNothingForever() throws IOException {
         write(node("a", 5));
         assertThat(read("boot-2")).isEmpty();
         assertThat(read("boot-2")).isEmpty();

@@ -94,7 +94,7 @@ class TakeoverTest {
     }
 
     @Test
-    void look_nothingListens_isNothing() throws Exception {
+    void inspect_nothingListens_isNothing() throws Exception {
         assertThat(takeover(freePort()).look()).isEqualTo(new Takeover.Found.Nothing());
     }
 
@@ -309,8 +309,8 @@ class TakeoverTest {
     }
 
     @Test
-    void look_whatIsNoEpmd_isNotTakenForOne() throws Exception {
-        try (ListeningNode node = ListeningNode.saying(new SelfDescription("a", "h", 1))) {
+    void inspect_whatIsNoEpmd_doesNotCountAsOne() throws Exception {
+        try (ListeningNode node = ListeningNode.withDescription(new SelfDescription("a", "h", 1))) {
             Takeover takeover = // cannot see that the port is ours
                     new Takeover(
                             node.port(), _ -> Optional.empty(), handshake, Duration.ofMillis(300));
@@ -319,7 +319,7 @@ class TakeoverTest {
     }
 
     @Test
-    void look_socketOfThisProcess_isNothingToTakeOver() throws Exception {
+    void inspect_socketOfThisProcess_isNothingToTakeOver() throws Exception {
         try (ListeningNode node = ListeningNode.silent()) {
             assertThat(takeover(node.port()).look()).isEqualTo(new Takeover.Found.Nothing());
         }

@@ -224,7 +224,8 @@ class DnsServerTest {
                         "h2");
         int answered = 0;
         for (int i = 0; i < 10_000; i++) {
-            ByteBuf bytes = DnsCodec.ask(seeds.get(i % seeds.size()), DnsRecordType.SRV).message();
+            ByteBuf bytes =
+                    DnsCodec.newQuery(seeds.get(i % seeds.size()), DnsRecordType.SRV).message();
             bytes.setShort(0, i).writeLong(random.nextInt()).writeInt(random.nextInt());
             for (int flips = random.nextInt(4); flips >= 0; flips--) {
                 bytes.setByte(random.nextInt(bytes.writerIndex()), random.nextInt());

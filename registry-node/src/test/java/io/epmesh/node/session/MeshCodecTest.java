@@ -58,8 +58,8 @@ class MeshCodecTest {
                                     "add-mapping-no-host",
                                     new Request.AddMapping("b@h2", Optional.empty(), 65535)),
                             Map.entry("remove-mapping", new Request.RemoveMapping("b@h2")),
-                            Map.entry("status", new Request.AskStatus()),
-                            Map.entry("readiness", new Request.AskReadiness(Optional.of("h3"))),
+                            Map.entry("status", new Request.GetStatus()),
+                            Map.entry("readiness", new Request.GetReadiness(Optional.of("h3"))),
                             Map.entry("forget", new Request.Forget("h3")),
                             Map.entry("leave", new Request.Leave()),
                             Map.entry("config", new Request.ShowConfig()),
@@ -296,7 +296,7 @@ class MeshCodecTest {
     }
 
     @Test
-    void decodeAnswer_statusOfAnEarlierVersion_tellsLess() throws IOException {
+    void decodeAnswer_statusOfAnEarlierVersion_hasFewerFields() throws IOException {
         Frame frame = frame(golden("answer-status-0.1", new byte[0]));
         Status full = Samples.DIVERGED;
         List<Status.Group> bare =

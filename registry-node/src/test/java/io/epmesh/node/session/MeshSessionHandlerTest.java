@@ -32,7 +32,7 @@ class MeshSessionHandlerTest extends SessionFixture {
 
     /// A peer that had to change its identity once still sent the former one in its welcome.
     @Test
-    void accepted_hello_isWelcomedByTheIdentityOfNow() {
+    void accepted_hello_isWelcomedWithTheCurrentIdentity() {
         MeshSessions sessions = sessions();
         peer = Samples.ID_2;
         accept(sessions, channel, SessionHello.OURS);
@@ -110,7 +110,7 @@ class MeshSessionHandlerTest extends SessionFixture {
                 .isEqualTo(new Answer.Peers(false, List.of(Samples.SELF, Samples.SILENT)));
         sendByteByByte(12, new Request.Mappings());
         assertThat(answer(12)).isEqualTo(new Answer.Mappings(false, List.of(Samples.MAPPING)));
-        sendByteByByte(13, new Request.AskStatus());
+        sendByteByByte(13, new Request.GetStatus());
         assertThat(answer(13)).isEqualTo(new Answer.StatusIs(Samples.DIVERGED));
         sendByteByByte(14, new Request.ShowConfig());
         assertThat(answer(14)).isEqualTo(new Answer.Settings(false, List.of(SETTING)));
@@ -208,7 +208,7 @@ class MeshSessionHandlerTest extends SessionFixture {
     }
 
     @Test
-    void localOnlyRequests_fromAfar_areNotAllowedAndTheSessionGoesOn() {
+    void localOnlyRequests_fromAnotherHost_areNotAllowedAndTheSessionGoesOn() {
         local = false;
         welcome();
         send(1, new Request.AddMapping("b@h2", Optional.empty(), 8002));
@@ -319,7 +319,7 @@ class MeshSessionHandlerTest extends SessionFixture {
     }
 
     @Test
-    void manyNames_noneMatches_looksAtThemInSteps() {
+    void manyNames_noneMatches_scansThemInSteps() {
         mesh.names = FakeMesh.many(5_000);
         welcome();
         send(1, new Request.Names(Scope.MESH, Optional.of("zzz")));

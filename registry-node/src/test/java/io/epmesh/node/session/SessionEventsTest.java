@@ -49,7 +49,7 @@ class SessionEventsTest {
     }
 
     @Test
-    void events_sinceAKnownOne_areThoseBehindIt() {
+    void events_sinceAKnownOne_areThoseAfterIt() {
         client.send(7, new Request.Events(EventId.parse("00000007-1"), true));
         assertThat(nodes(7)).containsExactly("b@h1");
         client.send(8, new Request.Events(EventId.parse("00000007-2"), true));

@@ -179,7 +179,7 @@ class SessionRegistrationTest {
     }
 
     @Test
-    void register_fromAnotherHost_isNotAllowedElse() {
+    void register_fromAnotherHost_isOtherwiseNotAllowed() {
         local = false;
         registrar.allowed = false;
         SessionClient remote = new SessionClient(sessions, registrar);

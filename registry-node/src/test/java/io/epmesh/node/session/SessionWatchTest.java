@@ -50,7 +50,7 @@ class SessionWatchTest {
     }
 
     @Test
-    void change_isToldAtOnce() {
+    void change_isSentAtOnce() {
         client.send(7, ALL);
         client.update(7);
         state.register(2, MeshState.verified("c@h2", 3));
@@ -63,7 +63,7 @@ class SessionWatchTest {
     }
 
     @Test
-    void changesOfABurst_areToldTogetherAfterThePause() {
+    void changesOfABurst_areSentTogetherAfterThePause() {
         client.send(7, ALL);
         client.update(7);
         register("c@h2", 3);
@@ -121,7 +121,7 @@ class SessionWatchTest {
     }
 
     @Test
-    void otherNames_areNotTold() {
+    void otherNames_areNotSent() {
         client.send(7, watch("a@*", Optional.empty()));
         assertUpdate(client.update(7), Kind.SNAPSHOT, "[a@h1 1] []");
         register("c@h2", 3);
@@ -134,7 +134,7 @@ class SessionWatchTest {
     }
 
     @Test
-    void resume_knownVersion_tellsWhatChangedSince() {
+    void resume_knownVersion_sendsWhatChangedSince() {
         client.send(7, ALL);
         NameVersion known = client.update(7).version();
         client.send(8, new Request.Unwatch(7));
@@ -146,7 +146,7 @@ class SessionWatchTest {
     }
 
     @Test
-    void resume_newestVersion_tellsThatNothingChanged() {
+    void resume_newestVersion_reportsThatNothingChanged() {
         NameVersion newest = mesh.history().version();
         client.send(9, new Request.Watch(Optional.empty(), Optional.of(newest)));
 

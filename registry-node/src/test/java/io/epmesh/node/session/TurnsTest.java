@@ -57,7 +57,7 @@ class TurnsTest {
 
     private static void again(Turns turns, EventExecutor loop) {
         if (!loop.isShuttingDown()) {
-            turns.await(() -> again(turns, loop), loop);
+            turns.enqueue(() -> again(turns, loop), loop);
         }
     }
 }

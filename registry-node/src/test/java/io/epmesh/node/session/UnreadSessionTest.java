@@ -21,7 +21,7 @@ class UnreadSessionTest {
     private static final Request NAMES = new Request.Names(Scope.MESH, Optional.empty());
 
     private final CountingMesh mesh = new CountingMesh();
-    private final DeafClient client = new DeafClient("192.0.2.1");
+    private final StalledClient client = new StalledClient("192.0.2.1");
 
     /// A mesh that counts the names read from it.
     private static final class CountingMesh {
@@ -55,7 +55,7 @@ class UnreadSessionTest {
     }
 
     @Test
-    void answers_clientTakesNothing_areNotMade() {
+    void answers_clientReadsNothing_areNotMade() {
         open(client);
         for (int i = 0; i < 100; i++) {
             send(client, i, NAMES);
@@ -69,7 +69,7 @@ class UnreadSessionTest {
     }
 
     @Test
-    void client_takesNothingForLong_isDisconnected() {
+    void client_readsNothingForLong_isDisconnected() {
         open(client);
         send(client, 1, NAMES);
         pass(Patience.SECONDS - 1);
@@ -79,7 +79,7 @@ class UnreadSessionTest {
     }
 
     @Test
-    void client_takesSomething_stays() {
+    void client_readsSomething_stays() {
         open(client);
         send(client, 1, new Request.Ping());
         pass(Patience.SECONDS - 1);
@@ -89,9 +89,9 @@ class UnreadSessionTest {
     }
 
     @Test
-    void sessions_beyondTheirCommonLimit_waitUntilOthersTakeTheirs() {
+    void sessions_beyondTheirCommonLimit_waitUntilOthersReadTheirs() {
         Turns turns = new Turns(1_000);
-        DeafClient other = new DeafClient("192.0.2.2");
+        StalledClient other = new StalledClient("192.0.2.2");
         other.takeAll();
         SessionOutput first = new SessionOutput(client, turns);
         SessionOutput second = new SessionOutput(other, turns);
@@ -110,14 +110,14 @@ class UnreadSessionTest {
 
     /// Answers from all peers cannot be read again part by part, so they are held whole.
     @Test
-    void answers_heldWhole_areFewUntilTheirClientsTakeThem() {
+    void answers_heldWhole_areFewUntilTheirClientsReadThem() {
         Turns turns = new Turns(Long.MAX_VALUE);
         SessionOutput unread = new SessionOutput(client, turns);
         unread.write(frame(), new Answer.Nodes(false, FakeMesh.many(2_000)));
-        for (int i = 0; i < Turns.HELD; i++) {
+        for (int i = 0; i < Turns.MAX_RETAINED; i++) {
             unread.send(frame(), new Object(), Optional::empty, () -> {});
         }
-        DeafClient other = new DeafClient("192.0.2.2");
+        StalledClient other = new StalledClient("192.0.2.2");
         other.takeAll();
         SessionOutput output = new SessionOutput(other, turns);
         List<String> sent = new ArrayList<>();
@@ -142,7 +142,7 @@ class UnreadSessionTest {
         Turns turns = new Turns(1_000);
         List<String> sent = new ArrayList<>();
         SessionOutput broken = new SessionOutput(client, turns);
-        DeafClient bystander = new DeafClient("192.0.2.2");
+        StalledClient bystander = new StalledClient("192.0.2.2");
         SessionOutput other = new SessionOutput(bystander, turns);
         broken.send(
                 frame(),

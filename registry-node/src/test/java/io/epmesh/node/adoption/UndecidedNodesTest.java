@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
-class LateNodesTest {
+class UndecidedNodesTest {
     private static final SelfDescription A = new SelfDescription("a", "h", 77);
 
     /// Enough rounds for a busy machine to answer in one of them.
@@ -48,16 +48,17 @@ class LateNodesTest {
                             return ListeningSockets.read(ports);
                         },
                         InetAddress::isLoopbackAddress);
-        LateNodes late =
-                new LateNodes(List.of(node), prover, Collections.nCopies(times, Duration.ZERO));
+        UndecidedNodes late =
+                new UndecidedNodes(
+                        List.of(node), prover, Collections.nCopies(times, Duration.ZERO));
         while (late.pause().isPresent()) {
-            late.ask(proven::add, givenUp::add);
+            late.runRound(proven::add, givenUp::add);
         }
     }
 
     @Test
-    void ask_nodeThatAnswersLate_isProvenOnceAndAskedNoMore() throws Exception {
-        try (ListeningNode node = ListeningNode.saying(A)) {
+    void runRound_nodeThatAnswersLate_isProvenOnceAndAskedNoMore() throws Exception {
+        try (ListeningNode node = ListeningNode.withDescription(A)) {
             node.freeze();
             beforeRound =
                     () -> {
@@ -65,7 +66,7 @@ class LateNodesTest {
                             node.thaw();
                         }
                     };
-            RecordedNode remembered = node.remembered().saying(A);
+            RecordedNode remembered = node.remembered().withDescription(A);
             ask(remembered, MANY);
             assertThat(proven).containsExactly(remembered);
             assertThat(givenUp).isEmpty();
@@ -74,9 +75,10 @@ class LateNodesTest {
     }
 
     @Test
-    void ask_nodeThatIsDisproven_isGivenUpAtOnce() throws Exception {
-        try (ListeningNode node = ListeningNode.saying(new SelfDescription("a", "h", 78))) {
-            RecordedNode remembered = node.remembered().saying(A);
+    void runRound_nodeThatIsDisproven_isGivenUpAtOnce() throws Exception {
+        try (ListeningNode node =
+                ListeningNode.withDescription(new SelfDescription("a", "h", 78))) {
+            RecordedNode remembered = node.remembered().withDescription(A);
             ask(remembered, MANY);
             assertThat(proven).isEmpty();
             assertThat(givenUp).containsExactly(remembered);
@@ -85,9 +87,9 @@ class LateNodesTest {
     }
 
     @Test
-    void ask_nodeThatStaysSilent_isGivenUpInTheEnd() throws Exception {
+    void runRound_nodeThatStaysSilent_isGivenUpInTheEnd() throws Exception {
         try (ListeningNode node = ListeningNode.silent()) {
-            RecordedNode remembered = node.remembered().saying(A);
+            RecordedNode remembered = node.remembered().withDescription(A);
             ask(remembered, 2);
             assertThat(proven).isEmpty();
             assertThat(givenUp).containsExactly(remembered);
@@ -97,8 +99,8 @@ class LateNodesTest {
 
     @Test
     void pauses_growAndEnd() {
-        assertThat(LateNodes.PAUSES).isSorted().doesNotHaveDuplicates();
-        assertThat(LateNodes.PAUSES.stream().reduce(Duration::plus))
+        assertThat(UndecidedNodes.PAUSES).isSorted().doesNotHaveDuplicates();
+        assertThat(UndecidedNodes.PAUSES.stream().reduce(Duration::plus))
                 .isEqualTo(Optional.of(Duration.ofSeconds(36)));
     }
 }

@@ -3,10 +3,10 @@ package io.epmesh.node.session;
 import io.netty.channel.ChannelOutboundBuffer;
 
 /// The channel of a client that reads nothing until it is told to.
-final class DeafClient extends AddressedChannel {
+final class StalledClient extends AddressedChannel {
     private boolean deaf = true;
 
-    DeafClient(String address) {
+    StalledClient(String address) {
         super(address);
     }
 

@@ -14,13 +14,13 @@ import java.util.stream.IntStream;
 
 /// Remembered nodes that were neither proven nor disproven during the start, because they are slow
 /// or suspended, or were not asked. They are asked for a while longer. For one thread at a time.
-public final class LateNodes {
+public final class UndecidedNodes {
     /// One before each round, each a second longer than the last: 36 s in total, plus the rounds.
     public static final List<Duration> PAUSES =
             IntStream.rangeClosed(1, 8).mapToObj(Duration::ofSeconds).toList();
 
     /// How long a round of proofs may take.
-    private static final Duration ROUND = Duration.ofSeconds(3);
+    private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(3);
 
     private final List<RecordedNode> waiting;
     private final Prover prover;
@@ -31,7 +31,7 @@ public final class LateNodes {
     /// @param nodes to be asked
     /// @param prover asks them
     /// @param pauses one before each round, usually [#PAUSES]
-    public LateNodes(Collection<RecordedNode> nodes, Prover prover, List<Duration> pauses) {
+    public UndecidedNodes(Collection<RecordedNode> nodes, Prover prover, List<Duration> pauses) {
         this.waiting = new ArrayList<>(nodes);
         this.prover = prover;
         this.pauses = new ArrayDeque<>(pauses);
@@ -48,14 +48,14 @@ public final class LateNodes {
     /// @param proven called for each node that is proven alive
     /// @param givenUp called for each that is disproven, or undecided to the end
     /// @throws InterruptedException if the calling thread is interrupted
-    public void ask(Consumer<RecordedNode> proven, Consumer<RecordedNode> givenUp)
+    public void runRound(Consumer<RecordedNode> proven, Consumer<RecordedNode> givenUp)
             throws InterruptedException {
         pauses.remove();
         Collections.shuffle(waiting); // so that silent ones are not always first
-        Map<RecordedNode, Proof> proofs = prover.prove(waiting, ROUND);
+        Map<RecordedNode, Proof> proofs = prover.prove(waiting, ROUND_TIMEOUT);
         boolean last = pauses.isEmpty();
         waiting.removeIf(node ->
-                switch (proofs.getOrDefault(node, Proof.SILENT)) {
+                switch (proofs.getOrDefault(node, Proof.UNIDENTIFIED)) {
                     case PROVEN -> {
                         proven.accept(node);
                         yield true;
@@ -64,7 +64,7 @@ public final class LateNodes {
                         givenUp.accept(node);
                         yield true;
                     }
-                    case SILENT, UNASKED -> {
+                    case UNIDENTIFIED, UNCHECKED -> {
                         if (last) {
                             givenUp.accept(node);
                         }
