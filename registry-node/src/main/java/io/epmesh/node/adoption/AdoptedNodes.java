@@ -18,13 +18,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The registrations that a peer keeps although no connection holds them, each until its node
-/// registers again or is no longer proven to be the same. Thread-safe.
+/// Registrations that a peer keeps without a connection from their node. Each lasts until its node
+/// registers again or can no longer be proven to be the same. Thread-safe.
 public final class AdoptedNodes implements Adoptions {
-    /// How long a round of proofs may take.
     private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(3);
 
-    /// How many times in a row a node may be silent. It may be suspended or busy.
+    /// Consecutive rounds in which a node may fail to identify itself. It may be suspended or busy.
     private static final int MAX_MISSES = 3;
 
     private final Prover prover;
@@ -32,10 +31,10 @@ public final class AdoptedNodes implements Adoptions {
     private final Listener listener;
     private final List<Registration> registrations = new ArrayList<>();
 
-    /// Invariant: nodes that have neither registered again nor been given up, by registration id.
+    /// Invariant: holds only nodes that have neither registered again nor been dropped.
     private final Map<Long, Adopted> adoptedById = new ConcurrentHashMap<>();
 
-    /// Used only by [#verify].
+    /// Consecutive misses by registration id. Used only by [#verify].
     private final Map<Long, Integer> misses = new HashMap<>();
 
     private record Adopted(Registration registration, RecordedNode node) {}
@@ -52,9 +51,7 @@ public final class AdoptedNodes implements Adoptions {
     /// Adopts nodes.
     ///
     /// @param nodes oldest first, each proven
-    /// @param prover proves them from now on
     /// @param executor for tasks that may block briefly
-    /// @param listener called when a node registers again
     public AdoptedNodes(
             List<RecordedNode> nodes, Prover prover, Executor executor, Listener listener) {
         this.prover = prover;
@@ -67,10 +64,7 @@ public final class AdoptedNodes implements Adoptions {
         }
     }
 
-    /// Adds a node that the server has adopted after the start.
-    ///
-    /// @param registration its registration
-    /// @param node proven
+    /// Adds a proven node that the server has adopted after startup.
     public void add(Registration registration, RecordedNode node) {
         adoptedById.put(registration.id(), new Adopted(registration, node));
     }
@@ -103,9 +97,9 @@ public final class AdoptedNodes implements Adoptions {
         listener.handedOver(holder, successor);
     }
 
-    /// Learns what nodes have said about themselves in the meantime, as proof from now on.
+    /// Stores the names and creations that nodes have reported since, for use as proof.
     ///
-    /// @param description what the node of a registration has said about itself, once it has
+    /// @param description a node's name and creation, once a handshake has revealed them
     public void learn(Function<Registration, Optional<SelfDescription>> description) {
         for (Adopted adopted : adoptedById.values()) {
             if (adopted.node().description().isEmpty()) {
@@ -125,7 +119,6 @@ public final class AdoptedNodes implements Adoptions {
     /// Proves all nodes again. For one thread at a time; blocks for a few seconds at most.
     ///
     /// @param drop called for each node that is not proven to be the same
-    /// @throws InterruptedException if the calling thread is interrupted
     public void verify(Consumer<Registration> drop) throws InterruptedException {
         Map<Long, Adopted> now = Map.copyOf(adoptedById);
         Map<RecordedNode, Proof> proofs =

@@ -18,13 +18,14 @@ import java.util.concurrent.TimeUnit;
 /// The two processes must not accept at the same time. An epmd can exit when another process takes
 /// a connection that woke it, and its other clients are then cut off.
 final class CopiedSockets {
-    /// A client that is silent for this long is not waited for.
+    /// A client that has been idle this long does not delay the takeover.
     private static final Duration CLIENT_IDLE_TIMEOUT = Duration.ofSeconds(2);
 
     /// A steady stream of slow clients must not prevent a takeover.
     private static final Duration DRAIN_TIMEOUT = CLIENT_IDLE_TIMEOUT.plusSeconds(1);
 
-    /// NAMES_REQ or DUMP_REQ, and a FIN. Only their replies take more than one write.
+    /// The size of NAMES_REQ or DUMP_REQ, plus one for a FIN. Only their replies take more than one
+    /// write, so only they can be partly sent.
     private static final int LISTING_BYTES = 4;
 
     private static final long PAUSE_MILLIS = 2;
@@ -98,8 +99,8 @@ final class CopiedSockets {
 
     /// Kills the other process.
     ///
-    /// @return whether it has ended, or will: after a SIGKILL it serves nobody, even if a busy
-    ///   system takes long to clear it away
+    /// @return whether it has ended or was sent SIGKILL. After that signal it serves nobody, even
+    ///   if a busy system is slow to remove it
     boolean endHolder() throws InterruptedException {
         try (process) {
             boolean signalled = process.signal(ForeignProcess.SIGKILL);
@@ -112,16 +113,16 @@ final class CopiedSockets {
         }
     }
 
-    /// Asks the sockets themselves. On a busy host the system's table has tens of thousands that
-    /// are closed, and the process is suspended while this looks.
+    /// Inspects the process' own sockets instead of the system's table. On a busy host that table
+    /// lists tens of thousands of closed sockets, and the process is suspended during this call.
     boolean hasWaitingClient() {
         return SocketHolders.descriptors(holder).values().stream()
                 .flatMap(descriptor -> process.connection(descriptor).stream())
                 .anyMatch(CopiedSockets::isWaiting);
     }
 
-    /// Unread bytes would not tell: a request may be on its way, or read and not yet answered. A
-    /// registered node has had its answer, and keeps the connection.
+    /// Unread bytes are not a reliable sign: a request may be in transit, or read and not yet
+    /// answered. A registered node keeps its connection, but has had its answer.
     private static boolean isWaiting(TcpInfo client) {
         boolean isAnswered = client.hasSent() && client.received() > LISTING_BYTES;
         return !isAnswered && client.idleTime().compareTo(CLIENT_IDLE_TIMEOUT) < 0;

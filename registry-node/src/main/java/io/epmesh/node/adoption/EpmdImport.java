@@ -12,10 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Saves the names of a running epmd in the data directory, where the peer's next start finds them
-/// and adopts those whose nodes are proven alive. For packages that replace an epmd whose socket
-/// the service manager holds: the peer's own takeover could not end it. With `takeover` this ends
-/// the epmd, which needs permission to signal it.
+/// Saves the names of a running epmd in the data directory. At its next start the peer adopts those
+/// whose nodes are proven alive. Packages use this when the service manager holds the epmd's
+/// socket, because the peer's own takeover could not end such an epmd. With `takeover` the import
+/// ends the epmd, which needs permission to signal it.
 public final class EpmdImport {
     private static final Logger LOG = System.getLogger(EpmdImport.class.getName());
 
@@ -23,10 +23,8 @@ public final class EpmdImport {
 
     /// Reads the names from the epmd and saves them.
     ///
-    /// @param configuration has the port and the data directory
     /// @return exit code: 0 if the names were saved or there is no epmd; 1 otherwise, with a
     ///   sentence in the log
-    /// @throws InterruptedException if the calling thread is interrupted
     public static int run(Configuration configuration) throws InterruptedException {
         int port = configuration.epmd().port();
         if (port == 0) {

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// What the data directory keeps about the EPMD port, in two files of one line.
+/// The state of the EPMD port that is saved in the data directory, in two files of one line each.
 ///
 /// - `epmd-port`: the port that the peer has served. It may take that port back from an epmd.
 /// - `epmd-address`: the addresses to which a replaced epmd was restricted. They are the default of
@@ -46,7 +46,7 @@ public final class KeptPort {
         this.addressFile = configuration.dataDir().resolve("epmd-address");
     }
 
-    /// The kept value of `epmd-address`, if the operator has given none.
+    /// The saved value of `epmd-address`, if the operator has given none.
     ///
     /// @throws ConfigurationException if it cannot be read: the port must not open by accident
     public Optional<Setting> keptAddresses() throws ConfigurationException {
@@ -168,7 +168,8 @@ public final class KeptPort {
         return Files.exists(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
     }
 
-    /// Replaces or removes a file, unless it is right already. A peer also runs without a disk.
+    /// Replaces or removes a file, unless it is up to date. Failures are only logged, because a
+    /// peer must also run without a writable disk.
     private static void write(Path file, Optional<String> line) {
         try {
             if (read(file).equals(line)) {

@@ -23,10 +23,11 @@ import java.util.OptionalLong;
 ///
 /// ```
 /// boot:  | 1 8 | boot id: text |
-/// held:  | 2 8 | flags 8: 1 socket known, 2 said | port 16 | nodeType 8 | protocol 8 |
+/// held:  | 2 8 | flags 8: 1 socket known, 2 described | port 16 | nodeType 8 | protocol 8 |
 ///        | highestVersion 16 | lowestVersion 16 | creation 32 | since, ms since 1970, 64 |
-///        | socket inode 64 | said creation 32 | name: text | source: length 16, 4 or 16 bytes |
-///        | Extra: length 16, bytes | said name: text | said host: text |
+///        | socket inode 64 | reported creation 32 | name: text |
+///        | source: length 16, 4 or 16 bytes |
+///        | Extra: length 16, bytes | reported name: text | reported host: text |
 /// freed: | 3 8 | name: text |
 /// floor: | 4 8 | creation 32 |
 /// port:  | 5 8 | EPMD port 16 |

@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Checks whether remembered nodes are still the ones that registered. There are two proofs: the
-/// node's socket still listens, on any address; or the node gives the same full name and creation
+/// Checks whether recorded nodes are still the ones that registered. There are two proofs: the
+/// node's socket still listens, on any address; or the node reports the same full name and creation
 /// in a distribution handshake. Thread-safe.
 public final class Prover {
     private static final int MAX_CONCURRENT = 64;
@@ -39,8 +39,7 @@ public final class Prover {
 
     /// Uses what the system reports at the time of each check.
     ///
-    /// @param handshake asks nodes
-    /// @param sockets what listens now; empty if the system does not say
+    /// @param sockets the current listening sockets; empty if the system does not list them
     /// @param isOwn whether an address is this host's
     public Prover(
             DistributionHandshake handshake,
@@ -54,10 +53,7 @@ public final class Prover {
     /// Checks all nodes, a few at a time. Blocks until all are decided, but no longer than
     /// `timeout`.
     ///
-    /// @param nodes to be checked
-    /// @param timeout after this time, undecided nodes count as silent
-    /// @return a proof for each
-    /// @throws InterruptedException if the calling thread is interrupted
+    /// @param timeout after which undecided nodes count as [Proof#UNIDENTIFIED]
     public Map<RecordedNode, Proof> prove(Collection<RecordedNode> nodes, Duration timeout)
             throws InterruptedException {
         if (nodes.isEmpty()) {
@@ -88,13 +84,11 @@ public final class Prover {
         return known;
     }
 
-    /// Whether a node that claims the name of a remembered one is that same node. It must be on the
-    /// same port of the same host, and only the remembered node may listen there.
+    /// Whether a node that claims a recorded name is the recorded node itself. It must be on the
+    /// same port of the same host, and only the recorded node may listen there.
     ///
-    /// @param node the remembered one
-    /// @param claim what the other says about itself
-    /// @param source the address of the other
-    /// @return the proof of the remembered one, and whether the claim is its own
+    /// @param claim the port and versions that the claimant sent
+    /// @param source the claimant's address
     public CompletableFuture<Contest> contest(
             RecordedNode node, PortInfo claim, InetAddress source) {
         Optional<ListeningSockets> now =
@@ -110,10 +104,10 @@ public final class Prover {
                         proof -> new Contest(proof, samePlace && alone && proof == Proof.PROVEN));
     }
 
-    /// The result of a contest.
+    /// The result of [#contest].
     ///
-    /// @param holder the proof of the remembered node
-    /// @param isSameNode whether the claim is the remembered node's
+    /// @param holder the proof of the recorded node
+    /// @param isSameNode whether the claimant is the recorded node
     public record Contest(Proof holder, boolean isSameNode) {}
 
     private CompletableFuture<Proof> prove(RecordedNode node, Optional<ListeningSockets> now) {
@@ -145,8 +139,9 @@ public final class Prover {
                                 .orElse(Proof.NONE));
     }
 
-    /// The addresses at which to ask the node: those where something listens on its port. For a
-    /// node of another host, or if the system does not say, the one from which it registered.
+    /// The addresses to try for a handshake: those where something listens on the node's port. For
+    /// a node on another host, or if the system does not list its sockets, the address from which
+    /// it registered.
     private Set<InetAddress> addresses(RecordedNode node, Optional<ListeningSockets> now) {
         if (now.isEmpty() || !isOwn.test(node.source())) {
             return Set.of(node.source());

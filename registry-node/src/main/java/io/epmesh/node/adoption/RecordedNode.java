@@ -9,16 +9,16 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A registration, as remembered for the peer's next start.
+/// A registration, as recorded for the peer's next start.
 ///
-/// @param name short name, unique among the remembered
+/// @param name short name, unique in the log
 /// @param info port, type, versions and Extra, as the node sent them
-/// @param creation as the node was told, 0..2^32-1; 0 if unknown
+/// @param creation as sent to the node, 0..2^32-1; 0 if unknown
 /// @param since when it registered
 /// @param source the address from which it registered
 /// @param socket the inode of its listening socket, which no other socket has until the next boot;
 ///   empty if it is not clear which one is the node's
-/// @param description what the node said about itself; empty if it never did
+/// @param description the node's name and creation from a handshake; empty if none has succeeded
 public record RecordedNode(
         NodeName name,
         PortInfo info,
@@ -27,10 +27,7 @@ public record RecordedNode(
         InetAddress source,
         OptionalLong socket,
         Optional<SelfDescription> description) {
-    /// Creates a record without proofs.
-    ///
-    /// @param registration to be remembered
-    /// @return the record
+    /// A record with neither socket nor description, which proves nothing yet.
     static RecordedNode of(Registration registration) {
         return new RecordedNode(
                 registration.name(),

@@ -31,9 +31,9 @@ import java.util.stream.Collectors;
 /// Keeps the registration log up to date, in the background: nothing waits for it. A new change of
 /// a name replaces a waiting one, so a slow disk delays the log but does not pile up changes.
 ///
-/// The end of a registration is written with a short delay. When an adopted node registers again,
-/// its adopted registration ends first, and a peer killed in between would forget the node. A node
-/// remembered for too long does no harm: it has to be proven alive.
+/// A removal is written after a short delay. When an adopted node registers again, its adopted
+/// registration ends first, and a peer killed in between would forget the node. A stale record does
+/// no harm, because adoption needs proof that the node is alive.
 ///
 /// The thread `registrations` owns the log. Any thread may call the methods.
 public final class Recorder implements RegistrationListener, AutoCloseable {
@@ -49,15 +49,14 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
     private final TaskThread thread;
     private final long removalDelayNanos;
 
-    /// What is to be written: a registration, or that the name is free.
+    /// The pending write for each name: a registration, or its removal.
     private final Map<NodeName, Change> changes = new ConcurrentHashMap<>();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
-    /// Whether a timer is running for names that are free.
     private final AtomicBoolean removalScheduled = new AtomicBoolean();
 
-    /// Registrations whose node has not said who it is, by name. Owned by the thread.
+    /// Registrations whose node has not identified itself yet. Owned by the thread.
     private final Map<NodeName, Unnamed> unnamed = new HashMap<>();
 
     private record Unnamed(Registration registration, RecordedNode node) {}
@@ -70,11 +69,11 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
 
     /// Starts the thread.
     ///
-    /// @param log owned by it from now on
-    /// @param sockets what listens now; empty if the system does not say
+    /// @param log owned by the recorder from now on
+    /// @param sockets the current listening sockets; empty if the system does not list them
     /// @param isOwn whether an address is this host's
-    /// @param description what the node of a registration has said about itself, once it has
-    /// @param onBug called when a broken invariant has stopped it: the peer must stop too
+    /// @param description a node's name and creation, once a handshake has revealed them
+    /// @param onBug called if a bug stops the recorder; the peer must then stop too
     public Recorder(
             RegistrationLog log,
             ListeningSockets.Source sockets,
@@ -84,7 +83,6 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
         this(log, sockets, isOwn, description, onBug, REMOVAL_DELAY);
     }
 
-    /// @param removalDelay delay for the end of a registration
     Recorder(
             RegistrationLog log,
             ListeningSockets.Source sockets,
@@ -113,7 +111,8 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
         writeLater();
     }
 
-    /// One timer for all. Separate ones would pile up if the disk hangs while nodes come and go.
+    /// All removals share one timer. Separate ones would pile up if the disk hangs while nodes come
+    /// and go.
     private void writeLater() {
         if (!removalScheduled.compareAndSet(false, true)) {
             return;
@@ -132,13 +131,12 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
         }
     }
 
-    /// Call this when a node has said who it is.
+    /// Call this when a node has identified itself.
     public void learnt() {
         schedule();
     }
 
-    /// Remembers the nodes that were adopted or still may be, with their proofs, and forgets all
-    /// others.
+    /// Resets the log to the nodes that were adopted or still may be, with their proofs.
     ///
     /// @param adopted registrations, and the records from which they were adopted
     /// @param undecided nodes that are not proven yet
@@ -164,9 +162,8 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
                         log::repair, REPAIR_SECONDS, REPAIR_SECONDS, TimeUnit.SECONDS);
     }
 
-    /// Keeps remembering a node that was adopted.
+    /// Tracks an adopted node, so that its description is recorded once it is known.
     ///
-    /// @param registration its registration
     /// @param node the record from which it was adopted
     public void adopted(Registration registration, RecordedNode node) {
         execute(() -> {
@@ -176,9 +173,8 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
         });
     }
 
-    /// Forgets a node that was not adopted after all. A later one of its name stays.
-    ///
-    /// @param node as it is remembered
+    /// Removes the record of a node that was not adopted after all. A later registration of its
+    /// name stays.
     public void forget(RecordedNode node) {
         execute(() -> {
             if (log.holds(node)) {
@@ -197,7 +193,7 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
         try {
             thread.execute(task);
         } catch (RejectedExecutionException closed) {
-            // the peer has stopped, and changes are no longer the nodes' doing
+            // The peer is stopping. Registrations now end because of that, and must stay recorded.
         }
     }
 

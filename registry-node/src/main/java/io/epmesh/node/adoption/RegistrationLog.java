@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// This host's registrations on disk. Never synced: a power failure starts another boot, which
-/// voids them anyway, and if only the process is killed, the kernel has the data. For one thread at
-/// a time.
+/// This host's registrations on disk. The file is never synced: a power failure causes a reboot,
+/// which voids them anyway, and if only the process is killed, the kernel has the data. For one
+/// thread at a time.
 public final class RegistrationLog implements AutoCloseable {
     private static final Logger LOG = System.getLogger(RegistrationLog.class.getName());
 
-    /// The log is rewritten when it is larger than this, and than four times what it must hold.
+    /// The log is compacted when it exceeds both this size and four times its last compacted size.
     private static final long COMPACT_BYTES = 1 << 20;
 
     private final Path file;
@@ -74,11 +74,11 @@ public final class RegistrationLog implements AutoCloseable {
         return new RegistrationLog(file, null, boot);
     }
 
-    /// Makes this the log of an EPMD port, and forgets registrations that were made at another.
-    /// Their nodes may be alive, but they belong to the epmd at that port.
+    /// Binds the log to an EPMD port, and drops registrations that were made at another. Their
+    /// nodes may be alive, but they belong to the epmd at that port.
     ///
     /// @param wanted 0 for any free one
-    /// @param served the port that counts if the log names none; 0 if that is unknown too
+    /// @param served the port to assume if the log names none; 0 if that is unknown too
     void usePort(int wanted, int served) {
         int before = port != 0 ? port : served;
         if (before != 0 && before != wanted && !nodes.isEmpty()) {
@@ -140,12 +140,12 @@ public final class RegistrationLog implements AutoCloseable {
         }
     }
 
-    /// {@return the remembered registrations of this boot, oldest first}
+    /// {@return the recorded registrations of this boot, oldest first}
     public List<RecordedNode> nodes() {
         return List.copyOf(nodes.values());
     }
 
-    /// Whether exactly this registration is remembered.
+    /// Whether exactly this registration is recorded.
     boolean holds(RecordedNode node) {
         return node.equals(nodes.get(node.name()));
     }
@@ -155,17 +155,14 @@ public final class RegistrationLog implements AutoCloseable {
         return floor;
     }
 
-    /// Remembers a registration instead of the last one of its name. That is a single record, so a
-    /// killed peer leaves either the old one or the new one. Another creation makes it the newest.
-    ///
-    /// @param node to be remembered
+    /// Records a registration in place of the last one of its name. This takes a single record, so
+    /// a killed peer leaves either the old one or the new one. A different creation moves it to the
+    /// end of [#nodes].
     public void put(RecordedNode node) {
         change(new LogRecord.Held(node));
     }
 
-    /// Forgets a name.
-    ///
-    /// @param name a short name, remembered or not
+    /// Removes the registration of a name, if there is one.
     public void remove(NodeName name) {
         if (nodes.containsKey(name)) {
             change(new LogRecord.Freed(name));

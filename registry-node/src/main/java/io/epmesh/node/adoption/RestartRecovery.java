@@ -28,13 +28,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Restart without loss: remembers this host's registrations while the peer runs, and at the next
-/// start adopts those whose nodes are proven to be the same. Call [#adopt] first, before EPMD
-/// listens. After that it is thread-safe.
+/// Records this host's registrations while the peer runs, and at the next start adopts those whose
+/// nodes are proven to be the same. Call [#adopt] first, before EPMD listens. After that it is
+/// thread-safe.
 public final class RestartRecovery implements AutoCloseable {
     private static final Logger LOG = System.getLogger(RestartRecovery.class.getName());
 
-    /// The longest that the start waits for proofs. Those by socket take a millisecond for all.
+    /// How long startup waits for proofs. All proofs by socket together take a millisecond.
     private static final Duration START_TIMEOUT = Duration.ofMillis(900);
 
     private static final String FILE = "registrations.journal";
@@ -50,15 +50,15 @@ public final class RestartRecovery implements AutoCloseable {
     private final Recorder recorder;
     private final AtomicBoolean verifying = new AtomicBoolean();
 
-    /// Nodes for which the start did not wait.
+    /// Nodes that were still undecided when startup stopped waiting.
     private final List<RecordedNode> undecided = new ArrayList<>();
 
     private volatile AdoptedNodes adopted;
 
-    /// Reads what is remembered. If the data directory cannot be used, nothing is.
+    /// Reads the registration log. Starts empty if the data directory cannot be used.
     ///
     /// @param mayRegister whether a source on another host may register nodes here
-    /// @param onBug called when a broken invariant has stopped it: the peer must stop too
+    /// @param onBug called if a bug stops a background task; the peer must then stop too
     public RestartRecovery(
             Configuration configuration,
             LocalNodes nodes,
@@ -153,7 +153,8 @@ public final class RestartRecovery implements AutoCloseable {
         return OwnAddresses.contains(node.source()) || mayRegister.test(node.source());
     }
 
-    /// For the same node, what is remembered says more than another epmd does.
+    /// Prefers the recorded entry if both describe the same node, because it has more detail than
+    /// another epmd provides.
     private static RecordedNode newer(RecordedNode remembered, RecordedNode imported) {
         boolean same =
                 remembered.socket().isPresent()
@@ -181,13 +182,13 @@ public final class RestartRecovery implements AutoCloseable {
         return recorder;
     }
 
-    /// Call this when a node has said who it is.
+    /// Call this when a node has identified itself.
     public void learnt() {
         recorder.learnt();
         adopted.learn(nodes::said);
     }
 
-    /// Starts to check the adopted nodes regularly, and asks the late ones.
+    /// Starts to verify the adopted nodes periodically, and to retry the undecided ones.
     public void start(EpmdServer epmd, ScheduledExecutorService scheduler) {
         if (adopted.registrations().isEmpty() && undecided.isEmpty()) {
             return;
@@ -266,8 +267,8 @@ public final class RestartRecovery implements AutoCloseable {
         nodes.announce(registration);
     }
 
-    /// Runs on the event loop. A stopping peer has ended that loop, so nodes whose questions it cut
-    /// short are not forgotten.
+    /// Forgets the node on the EPMD event loop. A stopping peer has shut that loop down, so it does
+    /// not forget nodes whose handshakes its own shutdown aborted.
     private void giveUp(EpmdServer epmd, RecordedNode node) {
         epmd.executor()
                 .execute(() -> {

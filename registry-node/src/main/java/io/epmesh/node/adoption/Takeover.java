@@ -30,9 +30,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Takes the place of another epmd on this host: reads its names while it runs and can vouch for
-/// them, then ends it. If the system allows it, this process serves that epmd's sockets before it
-/// ends, so no client is refused. For the thread that starts the peer; blocks.
+/// Replaces another epmd on this host: reads its names while it still runs, then ends it. If the
+/// system allows it, this process serves that epmd's sockets before it ends, so no client is
+/// refused. For the thread that starts the peer; blocks.
 public final class Takeover {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final Set<InetAddress> ALL =
@@ -56,8 +56,7 @@ public final class Takeover {
     /// Prepares a takeover.
     ///
     /// @param port where the other epmd listens, 1..65535
-    /// @param sockets what listens now; empty if the system does not say
-    /// @param handshake asks nodes
+    /// @param sockets the current listening sockets; empty if the system does not list them
     public Takeover(int port, ListeningSockets.Source sockets, DistributionHandshake handshake) {
         this(port, sockets, handshake, TIMEOUT);
     }
@@ -90,9 +89,7 @@ public final class Takeover {
         record Foreign(String reason) implements Found {}
     }
 
-    /// Looks at what listens on the port, and reads its registrations.
-    ///
-    /// @return what is there
+    /// Identifies the program on the port, and reads its registrations if it is an epmd.
     public Found look() {
         if (SocketHolders.isHeldByThisProcess(listening())) {
             return new Found.Nothing(); // it was passed to this process to listen on
@@ -197,7 +194,7 @@ public final class Takeover {
         return copied.get().descriptors();
     }
 
-    /// As Erlang's epmd binds them.
+    /// The addresses that Erlang's epmd would bind for this setting.
     private static Set<InetAddress> wanted(List<InetAddress> addresses) {
         Set<InetAddress> wanted = new HashSet<>(addresses);
         wanted.addAll(addresses.isEmpty() ? ALL : LOOPBACKS);
@@ -256,7 +253,7 @@ public final class Takeover {
                 : Optional.of("%s was killed, but the port is still in use".formatted(holders));
     }
 
-    /// Whether it was signalled, or has ended by itself.
+    /// Returns whether the process was signalled, or has already ended.
     private static boolean signal(Holder holder, Predicate<ProcessHandle> signal) {
         return ProcessHandle.of(holder.pid()).map(signal::test).orElse(true);
     }

@@ -10,14 +10,14 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
 
-/// Checks that this peer can start in place of another epmd, before it ends that one. Afterwards it
-/// must not fail for a reason that could have been seen.
+/// Checks that this peer can start before it ends another epmd, so that no foreseeable failure
+/// leaves the host without one.
 public sealed interface TakeoverCheck {
     /// The takeover can go ahead.
     ///
     /// @param takeover ends the other epmd
-    /// @param imported its registrations, none if there is no other
-    /// @param found whether there is one to end
+    /// @param imported that epmd's registrations; empty if no epmd runs
+    /// @param found whether an epmd runs
     record Ready(Takeover takeover, List<RecordedNode> imported, boolean found)
             implements TakeoverCheck {
         /// The other epmd's sockets, to be served while it is suspended. None if they cannot be

@@ -12,25 +12,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// Remembered nodes that were neither proven nor disproven during the start, because they are slow
-/// or suspended, or were not asked. They are asked for a while longer. For one thread at a time.
+/// Recorded nodes that were neither proven nor disproven during startup, because they are slow or
+/// suspended, or could not be checked. They are retried with backoff. For one thread at a time.
 public final class UndecidedNodes {
-    /// One before each round, each a second longer than the last: 36 s in total, plus the rounds.
+    /// The pause before each round, growing by a second: 36 s in total, plus the rounds.
     public static final List<Duration> PAUSES =
             IntStream.rangeClosed(1, 8).mapToObj(Duration::ofSeconds).toList();
 
-    /// How long a round of proofs may take.
     private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(3);
 
     private final List<RecordedNode> waiting;
     private final Prover prover;
     private final Deque<Duration> pauses;
 
-    /// Does not ask yet.
-    ///
-    /// @param nodes to be asked
-    /// @param prover asks them
-    /// @param pauses one before each round, usually [#PAUSES]
+    /// Prepares one round for each pause, usually [#PAUSES].
     public UndecidedNodes(Collection<RecordedNode> nodes, Prover prover, List<Duration> pauses) {
         this.waiting = new ArrayList<>(nodes);
         this.prover = prover;
@@ -42,16 +37,15 @@ public final class UndecidedNodes {
         return waiting.isEmpty() ? Optional.empty() : Optional.ofNullable(pauses.peek());
     }
 
-    /// Runs a round: asks all undecided nodes. The last round gives up those that remain. Blocks
-    /// for a few seconds at most.
+    /// Checks all undecided nodes. The last round gives up on those that remain. Blocks for a few
+    /// seconds at most.
     ///
     /// @param proven called for each node that is proven alive
     /// @param givenUp called for each that is disproven, or undecided to the end
-    /// @throws InterruptedException if the calling thread is interrupted
     public void runRound(Consumer<RecordedNode> proven, Consumer<RecordedNode> givenUp)
             throws InterruptedException {
         pauses.remove();
-        Collections.shuffle(waiting); // so that silent ones are not always first
+        Collections.shuffle(waiting); // so that unresponsive nodes cannot starve the others
         Map<RecordedNode, Proof> proofs = prover.prove(waiting, ROUND_TIMEOUT);
         boolean last = pauses.isEmpty();
         waiting.removeIf(node ->

@@ -37,7 +37,7 @@ record Answer(DnsResponseCode code, List<Data> records) {
 
     record Service(String target, int port) implements Data {}
 
-    /// The answer for a name that exists: those of its records that have the type.
+    /// The answer for a name that exists, with its records of the requested type.
     static Answer of(DnsRecordType type, Collection<? extends Data> all) {
         List<Data> records = new ArrayList<>(all);
         records.removeIf(data -> !data.answers(type));

@@ -11,15 +11,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Runs checks that block, and keeps their results. Owned by one thread.
+/// Runs blocking checks in the background, and caches their results. Owned by one thread.
 ///
-/// The owner works in rounds: it asks for the results that it needs, most urgent first. Checks that
-/// it no longer asks for are dropped. A result stays in use while its check is repeated.
+/// The owner works in rounds. In each it requests the results that it needs, most urgent first, and
+/// all other checks are dropped. A result stays in use while its check is repeated.
 final class BackgroundChecks {
-    /// Enough for a hundred hosts in a few of the resolver's timeouts, if a name server is dead.
+    /// If a name server is down, a hundred hosts then take only a few resolver timeouts.
     static final int MAX_RUNNING = 64;
 
-    /// A question to the outside. Equal checks are one check.
+    /// A query to the system or the network. Equal checks share one result.
     interface Check {
         /// May block for a long time.
         Result run();
@@ -28,7 +28,7 @@ final class BackgroundChecks {
     enum Result {
         YES,
         NO,
-        /// Counts as no. All of these are repeated as soon as one of them gets an answer.
+        /// Counts as [#NO]. All failed checks are repeated as soon as one of them gets an answer.
         FAILED;
 
         static Result of(boolean answer) {
@@ -52,7 +52,7 @@ final class BackgroundChecks {
     /// In the order in which they were last started.
     private final SequencedMap<Check, State> checks = new LinkedHashMap<>();
 
-    /// Checks without a result, which start before all repetitions.
+    /// Checks without a result. They start before any check is repeated.
     private final Deque<Check> unstarted = new ArrayDeque<>();
 
     private final Deque<Check> outdated = new ArrayDeque<>();
@@ -85,7 +85,7 @@ final class BackgroundChecks {
         checks.values().removeIf(state -> !state.isWanted);
     }
 
-    /// Makes the check with the oldest result due again, and the oldest one that has failed.
+    /// Queues the check with the oldest result for a repeat, and also the oldest failed one.
     void repeatOldest() {
         idle(_ -> true).limit(1).forEach(this::repeat);
         idle(it -> it == Result.FAILED).limit(1).forEach(this::repeat);
@@ -95,7 +95,7 @@ final class BackgroundChecks {
         checks.entrySet().forEach(this::repeat);
     }
 
-    /// The checks that have such a result and do not run, oldest first.
+    /// The idle checks with a matching result, oldest first.
     private Stream<Map.Entry<Check, State>> idle(Predicate<Result> which) {
         return checks.entrySet().stream()
                 .filter(it -> !it.getValue().isRunning)

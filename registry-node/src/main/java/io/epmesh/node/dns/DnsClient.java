@@ -37,7 +37,7 @@ public record DnsClient(InetSocketAddress server) {
         return DnsCodec.addresses(exchange(query, Query.Transport.UDP), query);
     }
 
-    /// Sends a query as it is, and returns the response as it is.
+    /// Sends a query and returns the response, both unmodified.
     ByteBuf exchange(Query query, Query.Transport transport) throws IOException {
         byte[] message = ByteBufUtil.getBytes(query.message());
         ByteBuf response =

@@ -199,7 +199,7 @@ final class DnsCodec {
         out.writeByte(0);
     }
 
-    /// Makes a query for a valid name.
+    /// Builds a query. The name must be valid.
     static Query newQuery(String name, DnsRecordType type) {
         ByteBuf out = Unpooled.buffer().writeShort(ThreadLocalRandom.current().nextInt());
         name(out.writeShort(RECURSION_DESIRED).writeShort(1).writeZero(3 * Short.BYTES), name);
@@ -213,12 +213,12 @@ final class DnsCodec {
                 && (message.getShort(FLAGS_AT) & RESPONSE) != 0;
     }
 
-    /// Copies a response to an equal query, with the id of this one.
+    /// Copies the response to an equal query, and gives it the id of `query`.
     static ByteBuf asResponseTo(Query query, ByteBuf response) {
         return Unpooled.copiedBuffer(response).setShort(0, query.message().getShort(0));
     }
 
-    /// Whether a response has an answer, or one that did not fit into it.
+    /// Whether a response has answer records, or would have them if it were not truncated.
     static boolean hasRecords(ByteBuf response) {
         return code(response).equals(DnsResponseCode.NOERROR)
                 && (response.getShort(ANSWERS_AT) != 0

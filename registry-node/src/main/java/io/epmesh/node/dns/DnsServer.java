@@ -116,7 +116,7 @@ final class DnsServer implements AutoCloseable {
 
     @Override
     public void close() {
-        // A loop that is shut down at the wrong moment leaves its channels open.
+        // Close the channels first: an event loop that shuts down can leave them open.
         listeners.close().awaitUninterruptibly(CLOSE_MILLIS);
         accepted.close().awaitUninterruptibly(CLOSE_MILLIS);
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MILLIS);

@@ -1,6 +1,6 @@
 package io.epmesh.node.dns;
 
-/// What has arrived at the DNS port since the start.
+/// Counters of the DNS port since the peer started.
 ///
 /// @param queries well-formed queries
 /// @param malformed other messages, which got no answer

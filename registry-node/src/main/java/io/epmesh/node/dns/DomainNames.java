@@ -23,8 +23,8 @@ final class DomainNames {
         return name.toLowerCase(Locale.ROOT);
     }
 
-    /// Whether a text is a name that DNS can carry, and not an address. It runs for each host of
-    /// the mesh, so it uses no pattern.
+    /// Whether a text is a valid DNS name, and not an address. This runs for each host of the mesh,
+    /// so it avoids regular expressions.
     static boolean isValid(String name) {
         int label = 0;
         for (int i = 0; i < name.length(); i++) {

@@ -22,9 +22,9 @@ import java.util.function.Supplier;
 /// Passes queries to the system's name servers, in the order in which Erlang would ask them.
 /// Thread-safe; the waiting is done on virtual threads.
 ///
-/// Erlang gives this peer 666 ms, then asks the system's servers itself, and later comes back. So
-/// the next server is asked a little before that, and a query that comes back shares the outcome of
-/// its first attempt.
+/// Erlang waits 666 ms for this peer, then queries the system's servers itself, and later retries
+/// here. So the query is hedged to the next server shortly before that, and a retry shares the
+/// outcome of its first attempt.
 final class Forwarder {
     /// How long one server may take before the next is asked too.
     static final long HEDGE_MILLIS = 500;
@@ -33,18 +33,17 @@ final class Forwarder {
 
     private static final System.Logger LOG = System.getLogger(Forwarder.class.getName());
 
-    /// What the servers said.
     sealed interface Outcome {}
 
-    /// The name exists, or it does not.
+    /// A server answered with NOERROR or NXDOMAIN.
     ///
     /// @param response may have the id of another query
     record Answered(ByteBuf response) implements Outcome {}
 
-    /// No server has such an answer, and at least one has reported an error.
+    /// No server answered, and at least one reported an error.
     record Failed() implements Outcome {}
 
-    /// No server has said anything.
+    /// All servers timed out.
     record TimedOut() implements Outcome {}
 
     private record Question(String bytesAfterId, Query.Transport transport) {}
@@ -53,12 +52,12 @@ final class Forwarder {
     private final Cache<Question, CompletableFuture<Outcome>> slowQueries =
             Responder.shortLivedCache();
 
-    /// @param servers as they are now; may block
+    /// @param servers supplies the system's current servers; may block
     Forwarder(Supplier<List<InetSocketAddress>> servers) {
         this.servers = servers;
     }
 
-    /// A stage that fails reports a bug.
+    /// The future fails only on a bug.
     CompletableFuture<Outcome> forward(Query query, Query.Transport transport) {
         ByteBuf message = query.message();
         Question question =

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// What the hosts file depends on, besides the mesh. The system's resolver is asked as a node asks
-/// it, so its hosts file, search domains and other sources all count.
+/// The inputs of the hosts file other than the mesh. These checks use the system's resolver as a
+/// node does, so its hosts file, search domains and other sources all count.
 sealed interface HostCheck extends BackgroundChecks.Check {
     /// Whether the system resolves a name.
     record Resolves(String name) implements HostCheck {
-        /// Only its message tells `EAI_AGAIN` apart: these are the words of glibc and of musl.
+        /// Java exposes `EAI_AGAIN` only in the message. These are the texts of glibc and musl.
         private static final Pattern OUTAGE = Pattern.compile("Temporary failure|Try again");
 
         @Override
@@ -30,12 +30,13 @@ sealed interface HostCheck extends BackgroundChecks.Check {
 
     /// Whether the system has a name for an address.
     ///
-    /// @param ownName this host's, if the address is its own. A node must then recognize itself by
-    ///   the answer, unless the system has both names for the address
+    /// @param ownName this host's name, if the address is local. The reverse name must then have
+    ///   the same first label, so that a node recognizes itself, unless `ownName` also resolves to
+    ///   the address
     record HasReverseName(InetAddress address, Optional<String> ownName) implements HostCheck {
         @Override
         public Result run() {
-            // A new object, since each one keeps its first answer.
+            // An InetAddress caches its canonical name, so use a new one.
             String name = InetAddress.ofLiteral(address.getHostAddress()).getCanonicalHostName();
             return Result.of(
                     DomainNames.literal(name).isEmpty()

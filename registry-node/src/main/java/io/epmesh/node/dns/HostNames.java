@@ -28,9 +28,9 @@ record HostNames(NameIndex index) {
         return byPreference(ofNodes, ofPeer).findFirst();
     }
 
-    /// Orders the names of a host for reverse lookups. RabbitMQ makes node names of the answer, so
-    /// a host part that nodes use has priority: first one of the peer's own names, then the longer
-    /// one, which it can shorten.
+    /// Orders the names of a host for reverse lookups. RabbitMQ builds node names from the answer,
+    /// so host parts that nodes use come first. Among these, the peer's own names win, then longer
+    /// names, which RabbitMQ can shorten.
     static Stream<String> byPreference(Stream<String> ofNodes, List<String> ofPeer) {
         Comparator<String> preferred =
                 Comparator.<String, Boolean>comparing(ofPeer::contains)

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 
-/// The content of the hosts file that nodes read. Nobody changes it.
+/// The content of the hosts file that nodes read. Treat it as immutable.
 ///
 /// Erlang also answers reverse lookups from this file, with the first name that it finds for an
 /// address.
@@ -26,7 +26,7 @@ record HostsFile(SequencedMap<String, Host> hosts) {
     private static final List<InetAddress> LOCALHOST =
             List.of(InetAddress.ofLiteral("127.0.0.1"), InetAddress.ofLiteral("::1"));
 
-    /// @param name as its nodes write it
+    /// @param name in the letter case that its nodes use
     record Host(String name, List<InetAddress> addresses) {}
 
     /// Lines that are not valid are left out.
@@ -62,7 +62,7 @@ record HostsFile(SequencedMap<String, Host> hosts) {
         List<Host> others = new ArrayList<>();
         hosts.values().forEach(it -> (named.addAll(it.addresses()) ? first : others).add(it));
         StringBuilder text = new StringBuilder(HEADER);
-        // Peers on one machine have these addresses, whose reverse name must stay.
+        // Peers on one machine use loopback addresses, which must still map back to localhost.
         LOCALHOST.stream().filter(named::contains).forEach(it -> line(text, it, "localhost"));
         for (List<Host> group : List.of(first, others)) {
             group.sort(Comparator.comparing(Host::name));

@@ -30,7 +30,8 @@ final class HostsKeeper {
     /// Changes within this time share one selection.
     private static final long PAUSE_MILLIS = 50;
 
-    /// A selection walks all hosts. With many, the pause is this many times as long as it took.
+    /// A selection visits all hosts. To bound its CPU share, the pause after it is this many times
+    /// its duration.
     private static final int PAUSE_FACTOR = 10;
 
     private static final long MAX_PAUSE_MILLIS = 5_000;
@@ -39,7 +40,7 @@ final class HostsKeeper {
     /// queries of applications.
     private static final int MAX_STARTS_PER_PAUSE = 16;
 
-    /// The file, and what it was made from. Immutable.
+    /// The file and its inputs. Immutable.
     ///
     /// @param nodes by host part
     record State(
@@ -81,7 +82,8 @@ final class HostsKeeper {
     private PMap<String, HostNodes> nodes = HashTreePMap.empty();
     private Set<String> excluded = Set.of();
 
-    /// Null while the peer has not joined: any host may be missing from the table then.
+    /// Peers that an earlier run knew and that the table lacks. Null until this peer has joined,
+    /// because any host may be missing until then.
     private @Nullable List<PeerDescription> absent;
 
     /// Whether the selection is older than a check's result, or than the fields above.
@@ -112,7 +114,7 @@ final class HostsKeeper {
         state = State.of(file);
     }
 
-    /// The table has changed.
+    /// Schedules an update after the name table has changed.
     void changed() {
         if (isUpdateDue.compareAndSet(false, true)) {
             long remaining = TimeUnit.NANOSECONDS.toMillis(pausedUntil - System.nanoTime());
@@ -121,7 +123,7 @@ final class HostsKeeper {
         }
     }
 
-    /// The system's settings have changed, so every result may be wrong.
+    /// Repeats all checks, because new resolver settings may change every result.
     ///
     /// @param names that never belong into the file, in lower case
     void systemChanged(Set<String> names) {
@@ -137,7 +139,8 @@ final class HostsKeeper {
         update();
     }
 
-    /// While thousands of checks wait for their start, their results are taken at each tick.
+    /// Handles a new result. While checks are queued, possibly thousands, results are applied only
+    /// at each tick.
     private void checked() {
         isStale = true;
         if (!hasQueuedChecks) {
@@ -149,7 +152,7 @@ final class HostsKeeper {
     private void update() {
         isUpdateDue.set(false);
         List<PeerDescription> absentNow = mesh.hasJoined() ? mesh.absentPeers() : null;
-        NameHistory newest = mesh.history(); // read last, so that it is no older
+        NameHistory newest = mesh.history(); // read last: it must not predate the join
         boolean hasChanged =
                 updateNodes(newest)
                         || newest.table().descriptions() != state.peers()

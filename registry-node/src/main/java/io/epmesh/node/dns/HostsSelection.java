@@ -23,10 +23,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// Chooses the content of the hosts file, once. It does no I/O.
+/// Chooses the content of the hosts file. Single use; does no I/O.
 ///
-/// Nodes ask the file before the system, so it must not have a name that the system resolves. A
-/// name whose check has no result yet keeps what the file had: nothing, if it is new.
+/// Nodes consult the file before the system, so it must not list a name that the system resolves.
+/// While a name's check is pending, the name stays listed or unlisted as it was.
 final class HostsSelection {
     /// Each node loads the whole file.
     static final int MAX_HOSTS = 10_000;
@@ -80,7 +80,7 @@ final class HostsSelection {
     private int freeSlots = MAX_HOSTS;
     private int omitted;
 
-    /// @param before the file as it is
+    /// @param before the current file
     /// @param checks gives the result of a check, if it has one
     HostsSelection(
             Input mesh,
@@ -125,8 +125,8 @@ final class HostsSelection {
         groups.computeIfAbsent(key, _ -> new ArrayList<>()).add(value);
     }
 
-    /// Each line changes the reverse name of its address. So a host that the system knows gets
-    /// further names only when nodes use them.
+    /// Each line changes the reverse name of its address. So if the system resolves a host, its
+    /// other names are listed only when nodes use them.
     private void addPeer(PeerId id, PeerDescription peer) {
         List<String> used = hostPartsByOwner.getOrDefault(id, List.of());
         List<String> names = HostNames.byPreference(used.stream().sorted(), peer.hosts()).toList();
@@ -138,7 +138,7 @@ final class HostsSelection {
             if (name.equals(main) || used.contains(name) || !isKnown.orElse(!wasListed(name))) {
                 add(name);
             } else if (isKnown.isEmpty() && isCandidate(name)) {
-                var _ = resolves(name); // at the same time, since each may take many seconds
+                var _ = resolves(name); // start in parallel: each check may take many seconds
             }
         }
         for (String literal : peer.advertise()) {
@@ -181,7 +181,8 @@ final class HostsSelection {
         }
     }
 
-    /// A peer that has restarted does not know the hosts of silent peers, or none at all yet.
+    /// Keeps a host from the previous file. After a restart the table lacks the hosts of dead
+    /// peers, and all hosts until this peer has joined.
     private void keepIfAbsent(Host host) {
         if (host.addresses().stream()
                 .anyMatch(it -> !HostAliases.isAlias(it) && mesh.isAbsent().test(it))) {
@@ -228,7 +229,8 @@ final class HostsSelection {
                 if (hasEpmd.isEmpty()) {
                     pending.add(key);
                 }
-                // After a restart, the peer must know an alias again before a node asks there.
+                // After a restart, assign the alias again at once, because nodes may already use
+                // it.
                 boolean hadAlias = before.addresses(key).stream().anyMatch(HostAliases::isAlias);
                 yield hasEpmd.isPresent() || hadAlias
                         ? List.of(mapped.address(host, hasEpmd.orElse(false)))

@@ -41,10 +41,10 @@ public final class Inetrc {
     private final Path hostsFile;
     private final SystemResolver system;
 
-    /// Settings that fit the system as it is now.
+    /// Settings for the system's current resolver configuration.
     ///
-    /// @param peer its DNS port
-    /// @param dataDir its data directory, absolute
+    /// @param peer the address of the peer's DNS port
+    /// @param dataDir the peer's data directory, absolute
     public Inetrc(InetSocketAddress peer, Path dataDir) {
         this(peer, dataDir, SystemResolver.read());
     }
@@ -86,8 +86,9 @@ public final class Inetrc {
         return OWN_SERVERS.matcher(withoutComments(own)).find();
     }
 
-    /// {@return whether an application needs the one hosts file that Erlang can follow} The peer's
-    /// is then read once, at the start. The method `native` makes up for `/etc/hosts`.
+    /// {@return whether an application needs its own hosts file} Erlang monitors only one, so it
+    /// then reads the peer's file just once, at startup. `/etc/hosts` does not count if the method
+    /// `native` covers it.
     public static boolean hasOwnHostsFile(String own) {
         String file = lastValue(HOSTS_FILE, own).orElse("/etc/hosts");
         String methods = methods(own);

@@ -24,7 +24,7 @@ final class MappedHosts {
     private final int epmdPort;
     private final Cache<HostRoute.Mapped, Boolean> direct = Responder.shortLivedCache();
 
-    /// @param epmdPort of all hosts
+    /// @param epmdPort the EPMD port, which is the same on all hosts
     MappedHosts(HostAliases aliases, int epmdPort) {
         this.aliases = aliases;
         this.epmdPort = epmdPort;

@@ -20,8 +20,9 @@ import java.util.Set;
 /// 10-0-0-2.ip.epmesh.internal   A or AAAA      the target of SRV where no host name fits
 /// ```
 ///
-/// @param isJoined whether the index has the whole mesh. Until then all lists are empty, since a
-///   node that finds only itself founds a cluster. An error would send it to other name servers
+/// @param isJoined whether the index has the whole mesh. Until then all lists are empty, because a
+///   node that finds only itself would start a new cluster. An error would make it try other name
+///   servers
 record MeshZone(NameIndex index, boolean isJoined) {
     static final String DOMAIN = "epmesh.internal";
 
@@ -31,15 +32,16 @@ record MeshZone(NameIndex index, boolean isJoined) {
     private static final String ADDRESSES = ".ip" + NODES;
     private static final Set<String> PARENTS = Set.of(NODES, OLDEST, ADDRESSES);
 
-    /// A message has no room for more.
+    /// A DNS message has no room for more records.
     private static final int MAX_RECORDS = 4_096;
 
     static boolean contains(String name) {
         return name.endsWith(NODES) || name.equals(DOMAIN);
     }
 
-    /// Whether a client has added a search domain to a name of the zone, after an empty answer. A
-    /// wildcard in that domain would answer with an address that is no node's.
+    /// Whether a client has appended a search domain to a name of the zone, after an empty answer.
+    /// Such a query is not forwarded: a wildcard in that domain would return an address that
+    /// belongs to no node.
     static boolean hasSearchSuffix(String name) {
         return name.contains(NODES_WITH_SUFFIX);
     }
@@ -82,7 +84,7 @@ record MeshZone(NameIndex index, boolean isJoined) {
         return name.equals(DOMAIN) ? List.of() : index.named(before(NODES, name));
     }
 
-    /// Clients make `NAME@ADDRESS` of the answer, so an address in the node's name has priority.
+    /// Clients build `NAME@ADDRESS` from the answer, so an address in the node's name has priority.
     private List<String> addresses(NodeEntry node) {
         if (DomainNames.literal(node.node().host()).isPresent()) {
             return List.of(node.node().host());

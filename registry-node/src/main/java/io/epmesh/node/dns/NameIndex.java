@@ -18,10 +18,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The winning entries and the peers of a name table, by what DNS asks for. Names are in lower
-/// case. Owned by the thread `dns`.
+/// Indexes the winning entries and the peers of a name table by name, host and address. Names are
+/// in lower case. Owned by the thread `dns`.
 ///
-/// It catches up when a query arrives, so a peer that nobody asks keeps no index.
+/// The index is updated when a query arrives, so a peer that gets no queries keeps none.
 final class NameIndex {
     private final Groups byName = new Groups(entry -> DomainNames.lower(entry.node().name()));
     private final Groups byHost = new Groups(entry -> DomainNames.lower(entry.node().host()));
@@ -75,7 +75,7 @@ final class NameIndex {
         return peers.getOrDefault(host, List.of());
     }
 
-    /// One of them. A living one is preferred.
+    /// One of [#peers], preferably a living one.
     Optional<PeerDescription> peer(String host) {
         return peers(host).stream()
                 .min(

@@ -15,8 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// What a peer does for Erlang's resolver: its name server, and the files that nodes read.
-/// Thread-safe.
+/// Runs the peer's name server, and maintains the resolver files that nodes read. Thread-safe.
 public final class PeerDns implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PeerDns.class.getName());
 
@@ -25,7 +24,7 @@ public final class PeerDns implements AutoCloseable {
         /// {@return the newest names}
         NameHistory history();
 
-        /// {@return whether these can be taken for the whole mesh}
+        /// {@return whether the peer has joined, so that the names cover the whole mesh}
         boolean hasJoined();
 
         /// {@return the peers that an earlier run knew, and that the names lack}
@@ -37,7 +36,7 @@ public final class PeerDns implements AutoCloseable {
     private final HostAliases aliases;
     private final Consumer<Throwable> onBug;
 
-    /// Empty until [#start]. The EPMD port opens earlier, and its sessions already ask.
+    /// Empty until [#start]. The EPMD port opens earlier, so sessions may call before that.
     private volatile Optional<Running> running = Optional.empty();
 
     private record Running(ResolverFiles files, Optional<DnsServer> server) {
@@ -59,8 +58,8 @@ public final class PeerDns implements AutoCloseable {
 
     /// Opens the DNS port, if it is configured and free, and starts to write the files.
     ///
-    /// @param epmdPort of all hosts
-    /// @throws IOException if a port that the operator chose is not free; says so in one sentence
+    /// @param epmdPort the EPMD port, which is the same on all hosts
+    /// @throws IOException with a sentence for the operator, if an explicitly set port is in use
     public void start(int epmdPort) throws IOException {
         MappedHosts mapped = new MappedHosts(aliases, epmdPort);
         ResolverFiles files = new ResolverFiles(configuration.dataDir(), mesh, mapped, onBug);
@@ -94,21 +93,21 @@ public final class PeerDns implements AutoCloseable {
         }
     }
 
-    /// The system may name this peer, which must not ask itself.
+    /// `resolv.conf` may list this peer, which must not forward to itself.
     private List<InetSocketAddress> systemServers() {
         return ResolvConf.read().servers().stream()
                 .filter(it -> !configuration.dns().equals(Optional.of(it)))
                 .toList();
     }
 
-    /// The names or the peers of the mesh have changed.
+    /// Call this when the names or the peers of the mesh have changed.
     public void changed() {
         running.filter(it -> it.server().isPresent()).ifPresent(it -> it.hosts().changed());
     }
 
     /// {@return whether the hosts file may still lack a host}
     ///
-    /// @param host empty: that of any peer or registered node
+    /// @param host empty: the host of any peer or registered node
     public boolean isPending(Optional<String> host) {
         return running.map(it ->
                         it.server().isPresent()
@@ -126,7 +125,7 @@ public final class PeerDns implements AutoCloseable {
         return running.flatMap(Running::server).map(DnsServer::address);
     }
 
-    /// {@return settings in which `dns` says where the port really is}
+    /// {@return the settings, with `dns` set to the address that is actually bound}
     public List<Setting> asBound(List<Setting> settings) {
         if (running.isEmpty()) {
             return settings;

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.util.Optional;
 
-/// A DNS query. Nobody changes its bytes.
+/// A DNS query. Treat its bytes as immutable.
 ///
 /// @param message as it arrived, without the length that TCP puts first
 /// @param questionEnd offset of the first byte after the question

@@ -19,7 +19,7 @@ record ResolvConf(List<InetSocketAddress> servers, List<String> search, Optional
     private static final Path FILE = Path.of("/etc/resolv.conf");
     private static final int DNS_PORT = 53;
 
-    /// {@return the system's settings as they are now}
+    /// Reads the current `/etc/resolv.conf`.
     static ResolvConf read() {
         try {
             return parse(Files.readAllLines(FILE, StandardCharsets.ISO_8859_1));

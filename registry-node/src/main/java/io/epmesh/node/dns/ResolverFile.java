@@ -11,8 +11,8 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/// Reads and writes a file of Erlang's resolver: an inetrc, or a hosts file. Its bytes are kept in
-/// any encoding.
+/// Reads and writes a file of Erlang's resolver: an inetrc, or a hosts file. Text is handled as ISO
+/// 8859-1, which preserves the bytes of any encoding.
 public record ResolverFile(Path path) {
     /// Enough for a full hosts file with the longest names and two addresses each.
     private static final int MAX_BYTES = 8 << 20;
@@ -38,7 +38,7 @@ public record ResolverFile(Path path) {
         return Files.isReadable(path) && Files.size(path) == text.length() && read().equals(text);
     }
 
-    /// Replaces the text in one step, unless it is the same. Every user may read a new file; an
+    /// Replaces the text atomically, unless it is the same. Every user may read a new file; an
     /// existing one keeps its owner and permissions.
     public void write(String text) throws IOException {
         if (has(text)) {

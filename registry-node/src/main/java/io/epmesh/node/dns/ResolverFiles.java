@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 final class ResolverFiles implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ResolverFiles.class.getName());
 
-    /// Erlang itself looks at its files this often.
+    /// Erlang checks its resolver files at the same interval.
     private static final int REFRESH_SECONDS = 5;
 
     private final Path directory;
@@ -47,7 +47,7 @@ final class ResolverFiles implements AutoCloseable {
         return hosts;
     }
 
-    /// Starts to keep both files. Call it before the first [HostsKeeper#changed].
+    /// Starts to maintain both files. Call it before the first [HostsKeeper#changed].
     ///
     /// @param server the peer's DNS port. Without one the files are empty, so nodes that name them
     ///   resolve as usual

@@ -13,8 +13,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Decides who answers a query: the mesh, or the system's name servers. Called on the thread `dns`;
-/// whatever waits for the network runs on a virtual thread.
+/// Decides whether the mesh or the system's name servers answer a query. Called on the thread
+/// `dns`; anything that waits for the network runs on a virtual thread.
 ///
 /// A node that has this peer as its name server no longer follows `/etc/resolv.conf`. So its
 /// queries outside [MeshZone] go to the servers that the file names now, and the mesh only fills in
@@ -23,8 +23,8 @@ final class Responder {
     /// Queries that may wait for the network at a time. Further ones are refused.
     static final int MAX_WAITING = 128;
 
-    /// How long a host of the mesh waits for the system's servers: long enough for a second one,
-    /// and shorter than Erlang waits.
+    /// How long a query for a host of the mesh waits for the system's servers: long enough to try a
+    /// second server, and shorter than Erlang's timeout.
     private static final long SYSTEM_TIMEOUT_MILLIS = Forwarder.HEDGE_MILLIS + 80;
 
     private final PeerDns.View mesh;
@@ -42,7 +42,7 @@ final class Responder {
     /// @param mayBlock whether it needs the network
     private record MeshAnswer(Supplier<Answer> answer, boolean mayBlock) {}
 
-    /// @param hosts what the system's resolver has said about the hosts of the mesh
+    /// @param hosts the current hosts file, and the hosts of the mesh that the system resolves
     Responder(
             PeerDns.View mesh,
             Supplier<HostsSelection.Result> hosts,
@@ -55,7 +55,7 @@ final class Responder {
         this.index = new NameIndex(mesh.history());
     }
 
-    /// A cache for what the network said. It lasts long enough to serve a client's next attempt.
+    /// A cache for network results, which live long enough to serve a client's retry.
     static <K, V> Cache<K, V> shortLivedCache() {
         return Caffeine.newBuilder()
                 .executor(Runnable::run)
@@ -64,8 +64,8 @@ final class Responder {
                 .build();
     }
 
-    /// Returns the response; none if the system's servers are silent, so that the client reports a
-    /// timeout as it would without this peer. A stage that fails reports a bug.
+    /// Returns the response, or empty if the system's servers time out: the client then reports a
+    /// timeout as it would without this peer. The future fails only on a bug.
     CompletableFuture<Optional<ByteBuf>> respond(Query query, Query.Transport transport) {
         if (!query.isStandard()) {
             return respondNow(query, Answer.REFUSED, transport);
@@ -73,7 +73,7 @@ final class Responder {
         if (query.edns().filter(edns -> edns.version() != 0).isPresent()) {
             return respondNow(query, Answer.UNKNOWN_EDNS, transport);
         }
-        boolean isJoined = mesh.hasJoined(); // first, so that the index is no older
+        boolean isJoined = mesh.hasJoined(); // read first: the index must not be older
         index.follow(mesh.history());
         if (MeshZone.contains(query.name())) {
             MeshZone zone = new MeshZone(index, isJoined);
@@ -118,7 +118,7 @@ final class Responder {
                     .map(host -> List.of(new Answer.Pointer(host)))
                     .map(records -> new MeshAnswer(() -> Answer.of(query.type(), records), false));
         }
-        // The file also has the hosts of peers that this run has not met.
+        // The file also lists hosts of peers that have not been seen since this peer started.
         List<InetAddress> listed = hosts.get().file().addresses(query.name());
         return names.route(query.name())
                 .or(() -> Optional.of(new HostRoute.Direct(listed)).filter(_ -> !listed.isEmpty()))

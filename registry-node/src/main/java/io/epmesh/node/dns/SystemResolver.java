@@ -28,7 +28,7 @@ record SystemResolver(ResolvConf conf, String hostName, Optional<String> canonic
         }
     }
 
-    /// A value that changes with the settings, and costs less to read: `/etc/hosts` may be long.
+    /// A fingerprint of the settings. It is cheaper than [#read], because `/etc/hosts` may be long.
     static List<Object> version() {
         return List.of(ResolvConf.read(), HostName.read(), HOSTS.toFile().lastModified());
     }

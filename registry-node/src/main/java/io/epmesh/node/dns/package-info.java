@@ -1,4 +1,5 @@
-/// Answers DNS from the names of the mesh, and configures ordinary nodes to ask.
+/// Answers DNS queries from the names of the mesh, and writes the resolver files for ordinary
+/// nodes.
 @NullMarked
 package io.epmesh.node.dns;
 

@@ -37,7 +37,8 @@ sealed interface Answer {
     /// The client is registered.
     ///
     /// @param creation its creation, 0..2^32-1
-    /// @param resume secret to continue from another session, 32 hexadecimal digits
+    /// @param resume secret that lets another session resume the registration, 32 hexadecimal
+    ///   digits
     record Registered(long creation, String resume) implements Answer {}
 
     /// A cable order was accepted.
@@ -51,9 +52,9 @@ sealed interface Answer {
     /// Success without further data.
     record Done() implements Answer {}
 
-    /// An error; its code may be a later version's.
+    /// An error. A newer peer may send a code that this version does not know.
     ///
-    /// @param code what went wrong
+    /// @param code the number of an [ErrorCode]
     /// @param definite whether the request certainly had no effect
     /// @param text one sentence for people
     record Failure(int code, boolean definite, String text) implements Answer {

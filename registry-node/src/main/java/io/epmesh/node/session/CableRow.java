@@ -13,10 +13,10 @@ sealed interface CableRow {
 
     record Cable(CableEntry entry) implements CableRow {}
 
-    /// A peer that did not say which cables it has.
+    /// A peer that did not report its cables.
     record Silent(String peer) implements CableRow {}
 
-    /// The rows of a list, each made when it is read.
+    /// A lazy view of a list as rows.
     static List<CableRow> rows(CableList list) {
         int cables = list.cuts().size();
         int silent = cables + list.cables().size();

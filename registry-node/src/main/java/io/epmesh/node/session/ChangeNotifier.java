@@ -12,13 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Notifies watching clients of changes: of the first at once, of further ones after a pause, so
-/// that a burst goes out together. Owned by the event loop of all these clients; the mesh calls it
-/// from its own threads.
+/// Notifies watching clients of changes. The first change is sent at once and further ones after a
+/// pause, so that a burst goes out together. Owned by the event loop of these clients; the mesh
+/// calls it from its own threads.
 public final class ChangeNotifier {
     static final long PAUSE_NANOS = 2_000_000;
 
-    /// Sessions notified before the loop serves others.
+    /// How many sessions are notified before the loop serves its sockets again.
     private static final int BATCH_SIZE = 64;
 
     private final Mesh mesh;
@@ -31,13 +31,10 @@ public final class ChangeNotifier {
     /// Null while nobody watches.
     private @Nullable Runnable unsubscribe;
 
-    /// By the loop's clock.
+    /// When the last notification began, by the loop's clock.
     private long notifiedAt;
 
-    /// Creates a notifier.
-    ///
-    /// @param mesh reports the changes
-    /// @param pauseNanos pause after each notification
+    /// A notifier that waits at least `pauseNanos` between two notifications.
     public ChangeNotifier(Mesh mesh, long pauseNanos) {
         this.mesh = mesh;
         this.pauseNanos = pauseNanos;
@@ -46,7 +43,7 @@ public final class ChangeNotifier {
     /// Adds a listener.
     ///
     /// @param session called on the loop when something has changed
-    /// @param loop always the same
+    /// @param loop the same in every call
     public void add(Runnable session, EventExecutor loop) {
         sessions.add(session);
         if (unsubscribe == null) {
@@ -55,9 +52,6 @@ public final class ChangeNotifier {
         }
     }
 
-    /// Removes a listener.
-    ///
-    /// @param session as it was added
     public void remove(Runnable session) {
         sessions.remove(session);
         if (sessions.isEmpty() && unsubscribe != null) {
@@ -71,7 +65,7 @@ public final class ChangeNotifier {
             try {
                 loop.execute(() -> scheduleNotification(loop));
             } catch (RejectedExecutionException ended) {
-                // the sessions ended too
+                // The loop has shut down, so no session is left to notify.
             }
         }
     }

@@ -4,7 +4,7 @@ import io.epmesh.node.cables.Endpoint;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/// Tells the client of one session where to connect.
+/// Finds the address at which the client of one session can reach a node.
 @FunctionalInterface
 interface EndpointFinder {
     /// Looks up a node.

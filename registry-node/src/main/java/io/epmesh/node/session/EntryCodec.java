@@ -379,7 +379,7 @@ final class EntryCodec {
         };
     }
 
-    /// Reads a record whose constructor checks its values.
+    /// Reads a record, and reports values that its constructor rejects as malformed.
     private static <T> T entry(FieldReader in, String what, Function<FieldReader, T> fields) {
         try {
             return in.record(what, fields);

@@ -14,10 +14,10 @@ final class EventWatch implements Supplier<Optional<Answer>> {
 
     private final Mesh mesh;
 
-    /// The last event of the batch.
+    /// The id of the last event in [#batch].
     private EventId known;
 
-    /// What is being sent; never empty the first time.
+    /// The parts being sent. The first batch has at least one, even without events.
     private Supplier<Optional<Answer>> batch;
 
     EventWatch(Mesh mesh, Optional<EventId> since) {
@@ -39,7 +39,7 @@ final class EventWatch implements Supplier<Optional<Answer>> {
         return batch.get();
     }
 
-    /// The events kept now that follow a known one.
+    /// The retained events after `since`, in parts.
     static Supplier<Optional<Answer>> parts(Mesh mesh, Optional<EventId> since) {
         return parts(mesh.events(), since, mesh);
     }

@@ -46,7 +46,7 @@ final class FieldReader {
         return choice(field, List.of(false, true));
     }
 
-    /// Reads a value by its number, which is its place among the values.
+    /// Reads one byte as an index into `values`.
     <T> T choice(String field, List<T> values) {
         int number = u8(field);
         if (number >= values.size()) {
@@ -87,7 +87,7 @@ final class FieldReader {
         return elements;
     }
 
-    /// Whether fields are left, which earlier versions do not send.
+    /// Whether more fields follow. Earlier versions omit the newer ones.
     boolean hasMore() {
         return bytes.hasRemaining();
     }

@@ -40,7 +40,7 @@ final class FieldWriter {
         return u8(value ? 1 : 0);
     }
 
-    /// Writes the number of a value, which is its place among the values.
+    /// Writes the index of `value` in `values` as one byte.
     <T> FieldWriter choice(T value, List<T> values) {
         int number = values.indexOf(value);
         if (number < 0) {

@@ -19,15 +19,14 @@ record Frame(int type, long request, ByteBuffer body) {
     /// Type and request number.
     static final int MIN_LENGTH = 5;
 
-    /// Longest frame to a peer. No request comes close, and strangers must not fill its memory.
+    /// Longest frame to a peer. No request comes close; the limit keeps untrusted clients from
+    /// filling the peer's memory.
     static final int MAX_REQUEST = 1 << 16;
 
     /// Longest frame from a peer.
     static final int MAX_ANSWER = 1 << 20;
 
-    /// Checks a length field.
-    ///
-    /// @throws MalformedException if no frame has that length
+    /// @throws MalformedException unless `length` is between [#MIN_LENGTH] and `max`
     static int checkLength(int length, int max) {
         if (length < MIN_LENGTH || length > max) {
             throw new MalformedException(

@@ -8,8 +8,8 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Splits a list into parts, each made on demand. A part has a bounded number of elements and takes
-/// a bounded number of looks, so the event loop serves others in between.
+/// Splits a list into parts, each built on demand. A part holds and scans a bounded number of
+/// elements, so that the event loop can serve other clients in between.
 ///
 /// @param <T> elements of the list
 /// @param <P> the parts
@@ -22,12 +22,10 @@ public final class ListParts<T, P> implements Supplier<Optional<P>> {
     private final BiFunction<Boolean, List<T>, P> part;
     private boolean ended;
 
-    /// Splits a list.
+    /// Prepares the parts of those elements that pass `filter`.
     ///
-    /// @param all the list
-    /// @param filter which elements to include
     /// @param max elements per part
-    /// @param part makes a part from "more" and its elements
+    /// @param part builds a part from whether more follow, and its elements
     public ListParts(
             Iterator<T> all, Predicate<T> filter, int max, BiFunction<Boolean, List<T>, P> part) {
         this.all = all;
@@ -41,7 +39,7 @@ public final class ListParts<T, P> implements Supplier<Optional<P>> {
         return !ended;
     }
 
-    /// {@return the next part, at least one; empty after the last}
+    /// {@return the next part, or empty after the last} Even an empty list has one part.
     @Override
     public Optional<P> get() {
         if (ended) {

@@ -1,6 +1,6 @@
 package io.epmesh.node.session;
 
-/// Bytes that break the mesh protocol: the other side's fault.
+/// The other side sent bytes that violate the mesh protocol.
 final class MalformedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

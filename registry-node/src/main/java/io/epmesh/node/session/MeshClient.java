@@ -55,13 +55,11 @@ public final class MeshClient implements AutoCloseable {
         this.welcome = handshake(isOnThisHost() ? token : "");
     }
 
-    /// Opens a session without a token.
+    /// Opens a session without the operator's token.
     ///
     /// @param host name or address literal
     /// @param port EPMD port of the peer, 1..65535
     /// @param timeout for this and all later requests together
-    /// @return the session
-    /// @throws MeshClientException if nothing answers, or something other than epmesh
     public static MeshClient connect(String host, int port, Duration timeout)
             throws MeshClientException {
         return connect(host, port, timeout, "");
@@ -72,9 +70,7 @@ public final class MeshClient implements AutoCloseable {
     /// @param host name or address literal
     /// @param port EPMD port of the peer, 1..65535
     /// @param timeout for this and all later requests together
-    /// @param token the operator's, only sent to peers on this host; empty: none
-    /// @return the session
-    /// @throws MeshClientException if nothing answers, or something other than epmesh
+    /// @param token the operator's token, sent only to peers on this host; empty: none
     public static MeshClient connect(String host, int port, Duration timeout, String token)
             throws MeshClientException {
         String where = (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
@@ -116,11 +112,9 @@ public final class MeshClient implements AutoCloseable {
         return welcome;
     }
 
-    /// Asks for names.
+    /// Lists the nodes that match a pattern.
     ///
     /// @param glob a pattern as in [io.epmesh.node.naming.Glob]
-    /// @return the names
-    /// @throws MeshClientException if there is no answer
     public List<NodeEntry> names(Scope scope, Optional<String> glob) throws MeshClientException {
         return queryList(
                 new Request.Names(scope, glob),
@@ -132,8 +126,6 @@ public final class MeshClient implements AutoCloseable {
     /// Looks up one node.
     ///
     /// @param node full name, or short name of the peer's host
-    /// @return the node, if there is one
-    /// @throws MeshClientException if there is no answer
     public Optional<NodeEntry> lookup(String node) throws MeshClientException {
         return queryOne(new Request.Lookup(node), Answer.Found.class).node();
     }
@@ -160,14 +152,14 @@ public final class MeshClient implements AutoCloseable {
                 Answer.Settings::settings);
     }
 
-    /// Asks whether all peers agree.
+    /// Reports whether all peers agree.
     public Status status() throws MeshClientException {
         return queryOne(new Request.GetStatus(), Answer.StatusIs.class).status();
     }
 
-    /// Asks whether the peer has joined. An older peer cannot say, and the result is empty.
+    /// Reports whether the peer has joined; empty if the peer is too old to know the request.
     ///
-    /// @param host whose line in the hosts file matters; empty: those of all peers
+    /// @param host the host to check in the hosts file; empty: the hosts of all peers
     public Optional<Readiness> readiness(Optional<String> host) throws MeshClientException {
         try {
             return Optional.of(
@@ -211,9 +203,6 @@ public final class MeshClient implements AutoCloseable {
                 answer -> more.test(expect(Answer.Events.class, answer).events()));
     }
 
-    /// Checks that the peer answers.
-    ///
-    /// @throws MeshClientException if not
     public void ping() throws MeshClientException {
         queryOne(new Request.Ping(), Answer.Done.class);
     }
@@ -221,9 +210,8 @@ public final class MeshClient implements AutoCloseable {
     /// Adds a mapping.
     ///
     /// @param node full name
-    /// @param host where it listens; empty: the peer finds out
+    /// @param host where the node listens; empty: the peer derives it
     /// @param port distribution port, 1..65535
-    /// @return the outcome
     public WriteOutcome addMapping(String node, Optional<String> host, int port) {
         return write(new Request.AddMapping(node, host, port));
     }
@@ -238,7 +226,7 @@ public final class MeshClient implements AutoCloseable {
         deadline = Optional.of(System.nanoTime() + Duration.ofSeconds(30).toNanos());
     }
 
-    /// Adds a mapping that may have its address already.
+    /// Adds a mapping whose host may already be resolved to an address.
     public WriteOutcome importMapping(MappingRequest it) {
         String node = it.node().toString();
         return write(
@@ -253,12 +241,11 @@ public final class MeshClient implements AutoCloseable {
     /// Forgets a peer.
     ///
     /// @param peer id, unique prefix of an id, or host name
-    /// @return the outcome
     public WriteOutcome forget(String peer) {
         return write(new Request.Forget(peer));
     }
 
-    /// Asks for the cables and their orders.
+    /// Lists the cables, and the cuts in force.
     public CableList cables() throws MeshClientException {
         return CableRow.list(
                 queryList(
@@ -269,9 +256,6 @@ public final class MeshClient implements AutoCloseable {
     }
 
     /// Cuts or slows cables.
-    ///
-    /// @param request between which nodes, and how
-    /// @return the outcome
     public CutResult cut(CutRequest request) {
         Request.Sides sides = sides(request.sides());
         Optional<Long> lasts = request.lasts().map(Duration::toMillis);
@@ -297,7 +281,6 @@ public final class MeshClient implements AutoCloseable {
     /// Opens cables.
     ///
     /// @param sides which ones; empty: all that are cut or slowed
-    /// @return the outcome
     public CutResult fix(Optional<CutSides> sides) {
         return order(new Request.Fix(sides.map(MeshClient::sides)));
     }
@@ -321,7 +304,7 @@ public final class MeshClient implements AutoCloseable {
         return new CutResult(outcome, remarks);
     }
 
-    /// Makes the peer leave.
+    /// Makes the peer leave the mesh and shut down.
     public WriteOutcome leave() {
         return write(new Request.Leave());
     }
@@ -331,7 +314,7 @@ public final class MeshClient implements AutoCloseable {
         try {
             var _ = in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException _) {
-            // ended, or out of time: either way the wait is over
+            // A reset or a timeout ends the wait too.
         }
     }
 
@@ -393,7 +376,7 @@ public final class MeshClient implements AutoCloseable {
         return answers.getFirst();
     }
 
-    /// Asks for a list that comes in parts.
+    /// Requests a list, and joins its parts.
     private <A extends Answer, T> List<T> queryList(
             Request request, Class<A> type, Predicate<A> more, Function<A, List<T>> part)
             throws MeshClientException {

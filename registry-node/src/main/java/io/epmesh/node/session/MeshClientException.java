@@ -14,7 +14,7 @@ public abstract sealed class MeshClientException extends Exception {
                 : new Refused(failure.text());
     }
 
-    /// Nothing answers there, or not in time.
+    /// No peer answers at the address, or not in time.
     public static final class Unreachable extends MeshClientException {
         private static final long serialVersionUID = 1;
 
@@ -23,7 +23,7 @@ public abstract sealed class MeshClientException extends Exception {
         }
     }
 
-    /// What answers is not epmesh, or breaks its protocol.
+    /// The server is not epmesh, or violates its protocol.
     public static final class NotEpmesh extends MeshClientException {
         private static final long serialVersionUID = 1;
 

@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One session after its hello; owned by the event loop of its channel.
 ///
-/// Requests beyond [#MAX_IN_FLIGHT] wait undecoded, as do all while the client does not read its
-/// answers. The channel is not read then, so that TCP slows the client down.
+/// Backpressure: with [#MAX_IN_FLIGHT] requests open, or while the client does not read its
+/// answers, further requests stay undecoded and the channel is not read. TCP then slows the client
+/// down.
 final class MeshSessionHandler extends ByteToMessageDecoder {
     static final int MAX_IN_FLIGHT = 16;
 
@@ -178,7 +179,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                 await(ctx, frame, mesh.forget(peer), MeshSessionHandler::answer);
             }
             case Request.Leave _ -> await(ctx, frame, mesh.leave(), MeshSessionHandler::answer);
-            // It is long in a large mesh, so it waits for the client to read.
+            // The status of a large mesh is long, so it is sent only when the socket has room.
             case Request.GetStatus _ ->
                     awaitRetained(
                             ctx, frame, mesh.status(), status -> one(new Answer.StatusIs(status)));
@@ -303,7 +304,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                                 }));
     }
 
-    /// The same for an answer in parts.
+    /// Like [#await], for an answer in parts.
     private <T> void awaitParts(
             ChannelHandlerContext ctx,
             Frame frame,
@@ -320,7 +321,8 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                                 }));
     }
 
-    /// The same for a long answer, which is held in memory.
+    /// Like [#awaitParts], for a large result that stays in memory until it is sent. The number of
+    /// such results is limited.
     private <T> void awaitRetained(
             ChannelHandlerContext ctx,
             Frame frame,
@@ -413,7 +415,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         return inFlight >= MAX_IN_FLIGHT || !ctx.channel().isWritable();
     }
 
-    /// Decodes the backlog and reads on.
+    /// Decodes the buffered requests and resumes reading, if there is room again.
     private void resume(ChannelHandlerContext ctx) {
         if (!ended && !isFull(ctx) && !ctx.channel().config().isAutoRead()) {
             ctx.channel().config().setAutoRead(true);

@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Takes over connections of the EPMD port that start with a hello, and serves the mesh on them.
-/// Owned by the event loop of these connections.
+/// Serves the mesh protocol on connections to the EPMD port that start with a hello. Owned by the
+/// event loop of these connections.
 public final class MeshSessions {
     /// Opcode of the first frame, for the EPMD server's hook.
     public static final int OPCODE = MeshCodec.OPCODE;
@@ -36,10 +36,10 @@ public final class MeshSessions {
     /// Maximum sessions from other hosts that may register nodes.
     private static final int MAX_REGISTRANTS = 8_192;
 
-    /// As many as the nodes that one source may register.
+    /// Matches the number of nodes that one source may register.
     private static final int MAX_REGISTRANTS_PER_SOURCE = 1_024;
 
-    /// Maximum from hosts that may only read.
+    /// Maximum sessions from other hosts that may only read.
     private static final int MAX_READERS = 256;
 
     private static final int MAX_READERS_PER_SOURCE = 64;
@@ -48,15 +48,15 @@ public final class MeshSessions {
     /// wait.
     private static final long MAX_UNREAD_LOCAL = 32 << 20;
 
-    /// The same for all other hosts: clients there that do not read delay each other, but never
-    /// this host's.
+    /// The limit for all other hosts together. It is separate so that stalled remote clients cannot
+    /// delay local ones.
     private static final long MAX_UNREAD_REMOTE = 16 << 20;
 
     /// Unread bytes at which a session gets no more until it has read half of them.
     private static final int MAX_UNREAD_PER_SESSION = 32 << 10;
 
-    /// Bytes that the kernel buffers for a client. By default it buffers megabytes, which count
-    /// towards a service's memory limit and take time to make.
+    /// The kernel's send buffer for a client, in bytes. The default is megabytes, which count
+    /// towards a service's memory limit and take time to fill.
     public static final int SEND_BUFFER = 128 << 10;
 
     private final Mesh mesh;
@@ -76,7 +76,7 @@ public final class MeshSessions {
     private int localSessions;
 
     /// @param relay empty if it is configured off
-    /// @param welcome has the current id of this peer
+    /// @param welcome supplies the welcome with this peer's current id
     /// @param settings what `config show` prints now
     /// @param local whether a connection comes from this host; called on its event loop
     /// @param operator decides who may write
@@ -105,7 +105,7 @@ public final class MeshSessions {
     /// @param firstBody body of the first frame, opcode first; neither released nor kept
     /// @param registrar where clients register as nodes
     public void accepted(Channel channel, ByteBuf firstBody, Registrar registrar) {
-        // The end of the input ends the session: nobody reads its answers.
+        // A client that has closed its side will not read answers, so end the session.
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
@@ -158,12 +158,12 @@ public final class MeshSessions {
                 .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
-    /// {@return how many sessions there are; any thread}
+    /// {@return the number of open sessions} Any thread may call this.
     public long open() {
         return open.sum();
     }
 
-    /// Counts a session, or says why there are too many.
+    /// Admits a local session, or returns the reason for refusing it.
     private Optional<String> countLocal(Channel channel) {
         if (localSessions >= MAX_LOCAL) {
             return Optional.of("too many sessions from this host (limit: %d)".formatted(MAX_LOCAL));
@@ -194,13 +194,13 @@ public final class MeshSessions {
         return operator.admits(token) ? Rights.OPERATOR : Rights.LOCAL;
     }
 
-    /// Clients elsewhere cannot reach this host's loopback.
+    /// The relay listens on loopback, so clients on other hosts get a node's own address.
     private EndpointFinder endpoints(boolean isLocal, String client) {
         if (relay.isEmpty() || !isLocal) {
             return (node, _) ->
                     CompletableFuture.completedFuture(mesh.lookup(node).flatMap(Endpoint::of));
         }
-        // If it is not a name, the handshake gives it.
+        // Without a valid name in the hello, the relay learns it from the distribution handshake.
         Optional<String> source = FullName.read(client).map(FullName::toString);
         return (node, family) -> relay.get().endpoint(node, source, loopback(family));
     }

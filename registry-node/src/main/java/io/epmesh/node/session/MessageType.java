@@ -1,6 +1,6 @@
 package io.epmesh.node.session;
 
-/// Type numbers of frames. An answer has that of its request + [#ANSWER].
+/// Type numbers of frames. An answer's type is its request's type plus [#ANSWER].
 final class MessageType {
     static final int NAMES = 1;
     static final int LOOKUP = 2;

@@ -10,8 +10,9 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Closes a connection if data waits for its client, but it reads nothing for [#SECONDS]. Slow
-/// reading is fine. Nothing is scheduled while nothing waits. Owned by its channel's event loop.
+/// Closes a connection whose client reads nothing for [#SECONDS] while writes are pending. Unlike
+/// Netty's `WriteTimeoutHandler`, it tolerates slow readers. No timer runs while nothing is
+/// pending. Owned by its channel's event loop.
 public final class Patience extends ChannelDuplexHandler {
     /// How long a client may read nothing.
     public static final long SECONDS = 30;
@@ -21,12 +22,11 @@ public final class Patience extends ChannelDuplexHandler {
     /// When the client last read something, by the loop's clock.
     private long lastProgressAt;
 
-    /// How much of the current write it had read by then.
+    /// Bytes of the current write that had been sent at [#lastProgressAt].
     private long progress;
 
     private @Nullable ScheduledFuture<?> timer;
 
-    /// For one connection.
     public Patience() {}
 
     @Override

@@ -36,9 +36,9 @@ sealed interface Request {
 
     record GetStatus() implements Request {}
 
-    /// Asks whether the peer has joined, and how far its hosts file is.
+    /// Asks whether the peer has joined, and whether its hosts file is complete.
     ///
-    /// @param host whose line in the hosts file matters; empty: those of all peers
+    /// @param host the host to check in the hosts file; empty: the hosts of all peers
     record GetReadiness(Optional<String> host) implements Request {}
 
     record Forget(String peer) implements Request {}
@@ -52,7 +52,7 @@ sealed interface Request {
     /// Asks for all matching names, and then for their changes.
     ///
     /// @param glob which names; empty: all
-    /// @param since what the client knows from an earlier watch of the same names
+    /// @param since the version that the client got from an earlier watch of the same names
     record Watch(Optional<String> glob, Optional<NameVersion> since) implements Request {}
 
     /// Asks for events.
@@ -101,7 +101,7 @@ sealed interface Request {
 
     /// Opens the cables between two groups.
     ///
-    /// @param sides empty: all that is cut or slowed
+    /// @param sides empty: all cables that are cut or slowed
     record Fix(Optional<Sides> sides) implements Request {}
 
     /// Slows the cables between two groups.
@@ -115,7 +115,7 @@ sealed interface Request {
             Optional<Long> lastsMillis)
             implements Request {}
 
-    /// Asks for the cables of the mesh and their orders.
+    /// Asks for the cables of the mesh, and the cuts in force.
     record Cables() implements Request {}
 
     /// Asks where to connect to reach a node.
@@ -129,7 +129,7 @@ sealed interface Request {
         IPV6
     }
 
-    /// Whether only the peer's own host may ask.
+    /// Whether only clients on the peer's host may send this request.
     default boolean isLocalOnly() {
         return switch (this) {
             case AddMapping _,

@@ -4,11 +4,11 @@ import java.util.Optional;
 
 /// What a session may do.
 enum Rights {
-    /// Read, and register where that is allowed, from another host.
+    /// A client on another host. It may read, and register if `register-allow` permits it.
     READER,
-    /// Also see the configuration, from this host but without the operator's token.
+    /// A client on this host without the operator's token. It may also see the configuration.
     LOCAL,
-    /// Everything.
+    /// A client on this host with the operator's token. It may also write.
     OPERATOR;
 
     /// Why a request is not allowed; empty if it is.

@@ -11,7 +11,6 @@ record SessionHello(int minVersion, int maxVersion, String node, String token, l
     /// This version's hello, without a token.
     static final SessionHello OURS = of("");
 
-    /// This version's hello.
     static SessionHello of(String token) {
         return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, 0);
     }

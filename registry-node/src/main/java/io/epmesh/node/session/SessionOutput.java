@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Supplier;
 
-/// Writes one session's answers: short ones at once, long ones in parts, by turns, while the socket
-/// has room. Owned by the event loop of its channel.
+/// Writes one session's answers. Short ones go out at once. Long ones go out in parts, round-robin
+/// with other sessions, while the socket has room. Owned by the event loop of its channel.
 final class SessionOutput {
     private final Channel channel;
     private final Turns scheduler;
@@ -18,7 +18,7 @@ final class SessionOutput {
     private boolean scheduled;
     private boolean ended;
 
-    /// @param retained what the turns hold for it
+    /// @param retained the result that counts against the scheduler's limit, if any
     /// @param parts still to be sent
     /// @param sent run after the last part
     private record PendingAnswer(
@@ -27,21 +27,20 @@ final class SessionOutput {
             Supplier<Optional<Answer>> parts,
             Runnable sent) {}
 
-    /// @param scheduler of the sessions that share a limit with this one
+    /// @param scheduler shared by the sessions that have a common limit
     SessionOutput(Channel channel, Turns scheduler) {
         this.channel = channel;
         this.scheduler = scheduler;
     }
 
-    /// Sends an answer in parts, the first after this returns.
+    /// Queues an answer in parts. No part is sent before this method returns.
     void send(Frame request, Supplier<Optional<Answer>> parts, Runnable sent) {
         queue.add(new PendingAnswer(request, Optional.empty(), parts, sent));
         schedule();
     }
 
-    /// The same for an answer that stays in memory until all of it is sent.
-    ///
-    /// @param retained the answer
+    /// Queues an answer whose result, `retained`, stays in memory until all parts are sent. Refuses
+    /// the request if too many results are retained.
     void send(Frame request, Object retained, Supplier<Optional<Answer>> parts, Runnable sent) {
         if (ended) {
             return;
@@ -65,7 +64,7 @@ final class SessionOutput {
         queue.removeIf(pending -> pending.request().request() == request);
     }
 
-    /// Continues if the socket has room.
+    /// Schedules the next part if the socket has room.
     void schedule() {
         if (!scheduled && !queue.isEmpty() && channel.isWritable()) {
             scheduled = true;
@@ -93,8 +92,7 @@ final class SessionOutput {
             }
         } catch (RuntimeException bug) {
             release(pending);
-            channel.pipeline()
-                    .fireExceptionCaught(bug); // ends this session, not the turns of others
+            channel.pipeline().fireExceptionCaught(bug); // ends this session, not the others
         }
         schedule();
     }
@@ -123,7 +121,7 @@ final class SessionOutput {
         return fits;
     }
 
-    /// Sends this and closes the channel.
+    /// Sends a final error, and closes the channel.
     void close(long request, Answer.Failure failure) {
         end();
         Frame error = MeshCodec.encodeAnswer(0, request, failure);

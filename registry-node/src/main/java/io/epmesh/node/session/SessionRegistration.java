@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// The registration of a session's client, which ends with the session. On the event loop.
+/// The registration of a session's client, which ends with the session. Owned by the session's
+/// event loop.
 ///
 /// It has no grace period: the end of a connection is the first sign that a node has died. Its
 /// secret lets the client take the name back from a session that ended unnoticed.
@@ -37,13 +38,12 @@ final class SessionRegistration implements RegistrationHolder {
     private boolean ended;
 
     interface Client {
-        /// Receives the answer.
+        /// Receives the answer to the request to register.
         void answered(Answer answer);
 
         /// Ends the session, and the registration with it.
         void ended();
 
-        /// The connection of its session.
         Optional<Connection> connection();
     }
 

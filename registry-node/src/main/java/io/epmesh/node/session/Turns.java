@@ -9,25 +9,25 @@ import java.util.IdentityHashMap;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
-/// Lets several sessions send the parts of long answers in turn. Their unread bytes share one
-/// limit. Above it, further parts wait until some are read or their client is disconnected. Owned
-/// by the event loop of the sessions.
+/// Schedules the parts of long answers round-robin across sessions. Their unread bytes share one
+/// limit. Above it, further parts wait until a client reads or is disconnected. Owned by the event
+/// loop of the sessions.
 ///
 /// After [#TIME_SLICE_NANOS] the loop serves its sockets before it continues.
 public final class Turns {
     private static final System.Logger LOG = System.getLogger(Turns.class.getName());
 
-    /// How long lookups may have to wait for the turns of one group of sessions.
+    /// Bounds how long one scheduler delays lookups on the same loop.
     private static final long TIME_SLICE_NANOS = 500_000;
 
-    /// Maximum answers held at a time. In a large mesh one takes a few megabytes.
+    /// Maximum answers retained at a time. In a large mesh one takes a few megabytes.
     static final int MAX_RETAINED = 8;
 
     private final long limit;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
-    /// Answers that cannot be read again part by part, and how many requests each is being sent to:
-    /// simultaneous requests share one.
+    /// Answers that cannot be built part by part, each with its reference count: concurrent
+    /// requests share one answer.
     private final IdentityHashMap<Object, Integer> retained = new IdentityHashMap<>();
 
     private long unreadBytes;
@@ -38,13 +38,13 @@ public final class Turns {
         this.limit = limit;
     }
 
-    /// Runs a turn later, after those that already wait.
+    /// Queues a task that sends one part.
     void enqueue(Runnable turn, EventExecutor loop) {
         waiting.add(turn);
         schedule(loop);
     }
 
-    /// Counts an answer until it is written or its session ends.
+    /// Counts bytes as unread until their write completes or fails.
     void sent(int bytes, ChannelFuture written) {
         unreadBytes += bytes;
         written.addListener(_ -> {
@@ -53,7 +53,7 @@ public final class Turns {
         });
     }
 
-    /// Keeps an answer in memory until it is sent.
+    /// Counts a reference to an answer until [#release].
     ///
     /// @return whether there was room for it
     boolean retain(Object answer) {

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// The watches of one session, which send changes as fast as the socket takes them. A watch only
-/// stores what its client knows. What comes next follows from that and the history, so nothing is
-/// queued. Owned by the session's event loop.
+/// The watches of one session, which send changes as fast as the socket takes them. A watch stores
+/// only its client's position and reads the next message from the history, so nothing is queued.
+/// Owned by the session's event loop.
 final class Watches {
     static final int MAX = 256;
 
@@ -22,7 +22,8 @@ final class Watches {
     private final Runnable sendAllChanges = this::sendAllChanges;
 
     private static final class Subscription {
-        /// The next message; empty while the client knows all, but never the first time.
+        /// Supplies the next message, or empty while the client is up to date. There is always a
+        /// first message.
         private final Supplier<Optional<Answer>> watch;
 
         /// Header of the answers.
@@ -79,7 +80,7 @@ final class Watches {
         List.copyOf(watches.keySet()).forEach(this::sendChanges);
     }
 
-    /// Sends a watch's news until there are none.
+    /// Sends changes until the watch's client is up to date.
     private void sendChanges(long request) {
         Subscription subscription = watches.get(request);
         if (subscription != null && !subscription.sending) {

@@ -8,7 +8,8 @@ package io.epmesh.node.session;
 /// @param software its software version
 /// @param features bits: [#ASK_THE_WAY], and no others in this version
 public record Welcome(int version, String peer, String mesh, String software, long features) {
-    /// Nodes of the peer's host must ask the way before they connect to others.
+    /// Nodes on the peer's host must send [Request.Way] before they connect to another node,
+    /// because the relay may apply.
     static final long ASK_THE_WAY = 1;
 
     /// {@return the welcome of this protocol version, without features}
@@ -16,9 +17,7 @@ public record Welcome(int version, String peer, String mesh, String software, lo
         return new Welcome(MeshCodec.VERSION, peer, mesh, software, 0);
     }
 
-    /// {@return a copy with one more feature}
-    ///
-    /// @param feature its bit
+    /// A copy with one more feature bit.
     Welcome with(long feature) {
         return new Welcome(version, peer, mesh, software, features | feature);
     }
