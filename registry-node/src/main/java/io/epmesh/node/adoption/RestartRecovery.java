@@ -255,7 +255,7 @@ public final class RestartRecovery implements AutoCloseable {
                 adopted,
                 registration ->
                         registration.ifPresentOrElse(
-                                each -> adoptedLate(each, node), () -> forget(node)));
+                                each -> adoptedLate(each, node), () -> recorder.forget(node)));
     }
 
     /// Called on the EPMD event loop.
@@ -276,12 +276,8 @@ public final class RestartRecovery implements AutoCloseable {
                             Level.INFO,
                             "not adopted, no proof that its node is alive: {0}",
                             node.name());
-                    forget(node);
+                    recorder.forget(node);
                 });
-    }
-
-    private void forget(RecordedNode node) {
-        recorder.forget(node);
     }
 
     private static void drop(EpmdServer epmd, Registration registration) {

@@ -353,7 +353,7 @@ public final class MeshClient implements AutoCloseable {
 
     private WriteOutcome write(Request request, Predicate<Answer> parts) {
         try {
-            return exchangeUntilFailure(request, parts)
+            return exchange(request, parts)
                     .<WriteOutcome>map(error ->
                             error.definite()
                                     ? new WriteOutcome.Refused(error.text())
@@ -397,7 +397,7 @@ public final class MeshClient implements AutoCloseable {
     private void query(Request request, Predicate<Answer> more) throws MeshClientException {
         Optional<Answer.Failure> failure;
         try {
-            failure = exchangeUntilFailure(request, more);
+            failure = exchange(request, more);
         } catch (IOException e) {
             throw new MeshClientException.Unreachable(
                     "no answer from %s: %s".formatted(where, reason(e)));
@@ -411,32 +411,23 @@ public final class MeshClient implements AutoCloseable {
     }
 
     /// Returns the error that ended the answer, if any.
-    private Optional<Answer.Failure> exchangeUntilFailure(Request request, Predicate<Answer> more)
+    private Optional<Answer.Failure> exchange(Request request, Predicate<Answer> more)
             throws IOException {
-        List<Answer.Failure> failures = new ArrayList<>();
-        exchange(
-                request,
-                answer -> {
-                    if (answer instanceof Answer.Failure failure) {
-                        failures.add(failure);
-                        return false;
-                    }
-                    return more.test(answer);
-                });
-        return failures.stream().findFirst();
-    }
-
-    private void exchange(Request request, Predicate<Answer> more) throws IOException {
         long number = ++lastRequest;
         socket.getOutputStream().write(MeshCodec.encodeRequest(number, request).encode());
-        boolean hasMore = true;
-        while (hasMore) {
+        while (true) {
             Frame frame = read();
             if (frame.request() != number) {
                 throw new MalformedException(
                         "request: %d (expected: %d)".formatted(frame.request(), number));
             }
-            hasMore = more.test(MeshCodec.decodeAnswer(frame));
+            Answer answer = MeshCodec.decodeAnswer(frame);
+            if (answer instanceof Answer.Failure failure) {
+                return Optional.of(failure);
+            }
+            if (!more.test(answer)) {
+                return Optional.empty();
+            }
         }
     }
 

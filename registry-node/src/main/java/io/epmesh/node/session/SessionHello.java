@@ -8,9 +8,6 @@ package io.epmesh.node.session;
 /// @param token proof that it may write; empty: none
 /// @param features reserved bits, 0 in this version
 record SessionHello(int minVersion, int maxVersion, String node, String token, long features) {
-    /// This version's hello, without a token.
-    static final SessionHello OURS = of("");
-
     static SessionHello of(String token) {
         return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, 0);
     }

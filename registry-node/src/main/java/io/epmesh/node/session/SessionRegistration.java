@@ -138,8 +138,7 @@ final class SessionRegistration implements RegistrationHolder {
     @Override
     public void contested(Alive2 claim, InetAddress source, RegistrationHolder newcomer) {
         if (newcomer instanceof SessionRegistration other && other.resumes(secret)) {
-            client.ended();
-            end();
+            stopped();
         }
     }
 

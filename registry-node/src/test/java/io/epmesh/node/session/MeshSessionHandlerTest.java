@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MeshSessionHandlerTest extends SessionFixture {
     @Test
     void accepted_hello_isWelcomed() {
-        open(SessionHello.OURS);
+        open(SessionHello.of(""));
 
         assertThat(MeshCodec.decodeWelcome(read()))
                 .isEqualTo(new Welcome(1, Samples.ID_1, "epmesh", "0.1.0", 0));
@@ -35,7 +35,7 @@ class MeshSessionHandlerTest extends SessionFixture {
     void accepted_hello_isWelcomedWithTheCurrentIdentity() {
         MeshSessions sessions = sessions();
         peer = Samples.ID_2;
-        accept(sessions, channel, SessionHello.OURS);
+        accept(sessions, channel, SessionHello.of(""));
 
         assertThat(MeshCodec.decodeWelcome(read()).peer()).isEqualTo(Samples.ID_2);
     }
@@ -76,9 +76,9 @@ class MeshSessionHandlerTest extends SessionFixture {
         List<EmbeddedChannel> channels = new ArrayList<>();
         for (int i = 0; i < 256; i++) {
             channels.add(new AddressedChannel("192.0.2." + (2 + i % 4)));
-            accept(sessions, channels.getLast(), SessionHello.OURS);
+            accept(sessions, channels.getLast(), SessionHello.of(""));
         }
-        accept(sessions, channel, SessionHello.OURS);
+        accept(sessions, channel, SessionHello.of(""));
         assertFailure(
                 read(),
                 0,
@@ -88,7 +88,7 @@ class MeshSessionHandlerTest extends SessionFixture {
 
         channels.getFirst().finishAndReleaseAll();
         EmbeddedChannel next = new AddressedChannel("192.0.2.2");
-        accept(sessions, next, SessionHello.OURS);
+        accept(sessions, next, SessionHello.of(""));
         assertThat(next.isOpen()).isTrue();
         channels.add(next);
         channels.forEach(EmbeddedChannel::finishAndReleaseAll);

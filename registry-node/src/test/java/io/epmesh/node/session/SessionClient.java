@@ -52,7 +52,7 @@ final class SessionClient {
 
     private void greet(MeshSessions sessions, Registrar registrar) {
         channel.freezeTime();
-        ByteBuf first = Unpooled.wrappedBuffer(MeshCodec.encodeHello(SessionHello.OURS));
+        ByteBuf first = Unpooled.wrappedBuffer(MeshCodec.encodeHello(SessionHello.of("")));
         sessions.accepted(channel, first.slice(2, first.readableBytes() - 2), registrar);
         first.release();
     }

@@ -56,7 +56,7 @@ abstract class SessionFixture {
                         _ -> true,
                         operator),
                 channel,
-                SessionHello.OURS);
+                SessionHello.of(""));
     }
 
     MeshSessions sessions() {
@@ -83,7 +83,7 @@ abstract class SessionFixture {
     }
 
     void welcome() {
-        open(SessionHello.OURS);
+        open(SessionHello.of(""));
         MeshCodec.decodeWelcome(read());
     }
 

@@ -173,7 +173,7 @@ class UnreadSessionTest {
                         _ -> false,
                         io.epmesh.node.config.Operator.ANY_USER),
                 channel,
-                SessionHello.OURS);
+                SessionHello.of(""));
     }
 
     private static void send(EmbeddedChannel channel, long number, Request request) {
