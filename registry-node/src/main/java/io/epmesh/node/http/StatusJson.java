@@ -15,6 +15,8 @@ import java.util.Optional;
 public final class StatusJson {
     private StatusJson() {}
 
+    /// Writes the status together with the queried peer's own state.
+    ///
     /// @param joined whether the queried peer has joined its mesh
     /// @param orphaned see [Status#orphaned]
     public static void write(
