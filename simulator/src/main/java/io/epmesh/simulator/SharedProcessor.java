@@ -87,25 +87,31 @@ final class SharedProcessor {
     private void dispatch() {
         while (idleCores > 0 && !runnable.isEmpty()) {
             idleCores--;
-            Queue<Task> thread = runnable.remove();
-            Task task = thread.element();
-            long slice = Math.min(task.remaining, TIME_SLICE);
-            task.remaining -= slice;
-            time.after(slice, () -> endSlice(thread, task));
+            work(runnable.remove(), TIME_SLICE);
         }
     }
 
-    private void endSlice(Queue<Task> thread, Task task) {
-        idleCores++;
-        if (task.remaining == 0) {
-            thread.remove();
-        }
-        if (!thread.isEmpty()) {
-            runnable.add(thread);
-        }
-        if (task.remaining == 0) {
-            task.done.run();
-        }
-        dispatch();
+    /// A thread keeps its core until its slice is used up or it has no more tasks.
+    private void work(Queue<Task> thread, long slice) {
+        Task task = thread.element();
+        long nanos = Math.min(task.remaining, slice);
+        task.remaining -= nanos;
+        time.after(
+                nanos,
+                () -> {
+                    if (task.remaining == 0) {
+                        task.done.run();
+                        thread.remove();
+                    }
+                    if (!thread.isEmpty() && nanos < slice) {
+                        work(thread, slice - nanos);
+                        return;
+                    }
+                    if (!thread.isEmpty()) {
+                        runnable.add(thread);
+                    }
+                    idleCores++;
+                    dispatch();
+                });
     }
 }
