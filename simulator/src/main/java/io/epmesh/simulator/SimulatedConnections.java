@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// unacknowledged, or one of its peers ends.
 final class SimulatedConnections {
     private static final long CONNECT_TIMEOUT = 2_500 * MILLI;
-    private static final long HANDSHAKE_TIMEOUT = 5 * SECOND;
-    private static final long LONGEST_HANDSHAKE_TIMEOUT = 30 * SECOND;
+    private static final long HANDSHAKE_TIMEOUT = 30 * SECOND;
     private static final long RETRANSMISSION = 400 * MILLI;
     private static final long USER_TIMEOUT = 3 * SECOND;
     private static final long IDLE = 30 * SECOND;
@@ -45,7 +44,6 @@ final class SimulatedConnections {
         final Map<SimulatedPeer, Link> links = new HashMap<>();
         final long run;
         int handshakes;
-        long lastHandshake;
         boolean isWarm;
 
         Port(SimulatedPeer peer) {
@@ -254,17 +252,13 @@ final class SimulatedConnections {
         }
         Port caller = link.from;
         Port called = port(link.to);
-        long connectedAt = mesh.now();
-        long timeout =
-                Math.clamp(4 * caller.lastHandshake, HANDSHAKE_TIMEOUT, LONGEST_HANDSHAKE_TIMEOUT);
         dial.isConnected = true;
         caller.handshakes++;
         mesh.time.after(
-                timeout,
+                HANDSHAKE_TIMEOUT,
                 () -> {
                     if (link.dial == dial) {
                         caller.handshakes--;
-                        caller.lastHandshake = timeout;
                         fail(link, dial, Failure.SLOW);
                     }
                 });
@@ -272,7 +266,6 @@ final class SimulatedConnections {
                 () -> {
                     if (link.dial == dial) {
                         caller.handshakes--;
-                        caller.lastHandshake = mesh.now() - connectedAt;
                         open(link, dial, new Connection(caller, called));
                     }
                 };

@@ -113,7 +113,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /// Fills the pipeline. Until TCP has connected, an attempt costs only a socket.
-    void connected(Channel connected, Optional<Tls> tls, DialTimeouts timeouts) {
+    void connected(Channel connected, Optional<Tls> tls, AnswerTimeout answerTimeout) {
         channel = connected;
         state = State.SECURING;
         shown = tls.map(Tls::key).orElse(null);
@@ -121,6 +121,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 .config()
                 .setWriteBufferWaterMark(
                         new WriteBufferWaterMark(MAX_FRAME_BYTES / 2, MAX_FRAME_BYTES));
+        if (connected instanceof EpollSocketChannel socket && socket.isActive()) {
+            int roundTripMillis = (int) (socket.tcpInfo().rtt() / 1_000);
+            socket.config()
+                    .setTcpNotSentLowAt(UNSENT_BYTES)
+                    .setTcpUserTimeout(UNACKNOWLEDGED_MILLIS + 4 * roundTripMillis);
+        }
         connected
                 .pipeline()
                 .addLast(new FlushConsolidationHandler(MAX_UNFLUSHED, true))
@@ -134,7 +140,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             SslHandler handler =
                     dialled == null
                             ? tls.get().accepting(connected)
-                            : tls.get().opening(connected, timeouts);
+                            : tls.get().opening(connected, answerTimeout);
             connected.pipeline().addFirst(handler);
         } else {
             open();
@@ -160,6 +166,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     boolean hasBeenOpenFor(long nanos) {
         return isOpen() && System.nanoTime() - openedAt > nanos;
+    }
+
+    /// Whether the other side has been due to answer in TLS for this long.
+    boolean hasBeenSecuringFor(long nanos) {
+        return state == State.SECURING && System.nanoTime() - waitingSince.orElseThrow() > nanos;
     }
 
     /// Whether this peer has proved itself here as it would with that key.
@@ -252,12 +263,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void greet() {
-        if (channel() instanceof EpollSocketChannel socket && socket.isActive()) {
-            int roundTripMillis = (int) (socket.tcpInfo().rtt() / 1_000);
-            socket.config()
-                    .setTcpNotSentLowAt(UNSENT_BYTES)
-                    .setTcpUserTimeout(UNACKNOWLEDGED_MILLIS + 4 * roundTripMillis);
-        }
         ByteBuf hello = channel().alloc().buffer(Hello.LENGTH);
         own.encode(hello);
         var _ = channel().writeAndFlush(hello);

@@ -36,6 +36,9 @@ final class Connections implements Connection.Owner {
     /// From the first to the second attempt to reopen a connection.
     private static final long REOPEN_MILLIS = 50;
 
+    /// A seed is reported as a problem after this time, although its handshake goes on.
+    private static final long SLOW_HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final Hello hello;
     private final Bootstrap connector;
     private final Backlog backlog;
@@ -44,7 +47,7 @@ final class Connections implements Connection.Owner {
     private final PendingHellos pendingHellos = new PendingHellos(System::nanoTime);
     private final PeerWarnings warnings = new PeerWarnings();
     private final Routes routes = new Routes();
-    private final DialTimeouts timeouts = new DialTimeouts();
+    private final AnswerTimeout answerTimeout = new AnswerTimeout();
     private final RandomGenerator random = new SplittableRandom();
     private final DialBudget budget = new DialBudget(random, System.nanoTime());
     private final Set<Connection> dialling = new HashSet<>();
@@ -128,6 +131,9 @@ final class Connections implements Connection.Owner {
                 before.retire();
             }
         }
+        if (link.opening != null && link.opening.hasBeenSecuringFor(SLOW_HANDSHAKE_NANOS)) {
+            listener.failed(address, DialFailure.SILENCE);
+        }
         if (link.open == null) {
             dial(address, null);
         }
@@ -136,7 +142,7 @@ final class Connections implements Connection.Owner {
 
     /// A seed that is slow to answer would only get slower by more handshakes.
     private boolean isWorthRedialling(Link link, Connection open) {
-        if (!open.hasBeenOpenFor(timeouts.answerNanos())) {
+        if (!open.hasBeenOpenFor(answerTimeout.nanos())) {
             return false;
         }
         if (!open.isTwoWay() || open.isUnacknowledged()) {
@@ -146,7 +152,7 @@ final class Connections implements Connection.Owner {
         return !link.hasOwner
                 && (leadsHere
                         || open.hasReceived()
-                        || open.hasBeenOpenFor(DialTimeouts.LONGEST_NANOS));
+                        || open.hasBeenOpenFor(AnswerTimeout.LONGEST_NANOS));
     }
 
     /// The peer that listens at an address has sent something.
@@ -169,7 +175,7 @@ final class Connections implements Connection.Owner {
                                 pendingHellos.spoke(channel);
                                 channel.pipeline().remove(this);
                                 new Connection(hello, null, backlog, Connections.this)
-                                        .connected(channel, tls, timeouts);
+                                        .connected(channel, tls, answerTimeout);
                                 channel.pipeline().fireChannelRead(first);
                             }
 
@@ -230,7 +236,7 @@ final class Connections implements Connection.Owner {
         var _ =
                 attempt.addListener(_ -> {
                     if (attempt.isSuccess()) {
-                        connection.connected(attempt.channel(), tls, timeouts);
+                        connection.connected(attempt.channel(), tls, answerTimeout);
                     } else {
                         connection.end(attempt.cause());
                     }

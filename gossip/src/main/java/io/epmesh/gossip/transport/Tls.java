@@ -3,11 +3,9 @@ package io.epmesh.gossip.transport;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /// TLS 1.3 with one key: both sides prove that they hold a trusted key. Immutable and thread-safe.
@@ -29,16 +27,17 @@ record Tls(MeshKey key, SslContext server, SslContext client, Executor computing
         return handler;
     }
 
-    SslHandler opening(Channel channel, DialTimeouts timeouts) {
+    /// Waits as long as the other side does. A busy host would otherwise spend its time on
+    /// handshakes that are given up half done.
+    SslHandler opening(Channel channel, AnswerTimeout timeout) {
         SslHandler handler = client.newHandler(channel.alloc(), computing);
-        handler.setHandshakeTimeout(timeouts.handshakeNanos(), TimeUnit.NANOSECONDS);
+        handler.setHandshakeTimeoutMillis(PendingHellos.DEADLINE_MILLIS);
         long startedAt = System.nanoTime();
         var _ =
                 handler.handshakeFuture()
                         .addListener(done -> {
-                            if (done.isSuccess()
-                                    || done.cause() instanceof SslHandshakeTimeoutException) {
-                                timeouts.measured(System.nanoTime() - startedAt);
+                            if (done.isSuccess()) {
+                                timeout.measured(System.nanoTime() - startedAt);
                             }
                         });
         return handler;

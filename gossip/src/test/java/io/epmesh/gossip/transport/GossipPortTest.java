@@ -244,28 +244,6 @@ class GossipPortTest {
         }
     }
 
-    /// Hosts that started together gave up two of three handshakes after 5 s, and began them again.
-    @Tag("integration")
-    @Test
-    void handshake_afterOneTimedOut_getsMoreTime(@TempDir Path directory) throws Exception {
-        Path key = directory.resolve("mesh.key");
-        MeshKey.create(key);
-        try (GossipPort keyed = open(CALLER, Optional.of(MeshKey.read(key)), events);
-                ServerSocket first = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-                ServerSocket second = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            keyed.send(at((InetSocketAddress) first.getLocalSocketAddress()), new byte[] {'c'});
-            assertThat(events.next()).isEqualTo("missed " + CALLED);
-
-            keyed.send(at((InetSocketAddress) second.getLocalSocketAddress()), new byte[] {'c'});
-
-            try (Socket busy = second.accept()) {
-                busy.setSoTimeout(6_000);
-                assertThatThrownBy(busy.getInputStream()::readAllBytes)
-                        .isInstanceOf(SocketTimeoutException.class);
-            }
-        }
-    }
-
     /// Closes a connection once it is old enough to count as useful.
     private static void closeOnceOld(Socket socket) throws IOException {
         socket.setSoTimeout(2 * 250);

@@ -14,6 +14,8 @@ final class PortEvents implements GossipPort.Listener {
     /// The reports about single frames, which most tests ignore.
     final BlockingQueue<String> obstacles = new LinkedBlockingQueue<>();
 
+    final BlockingQueue<DialFailure> failures = new LinkedBlockingQueue<>();
+
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     String next() throws InterruptedException {
@@ -58,7 +60,9 @@ final class PortEvents implements GossipPort.Listener {
     public void answered(InetSocketAddress address) {}
 
     @Override
-    public void failed(InetSocketAddress address, DialFailure failure) {}
+    public void failed(InetSocketAddress address, DialFailure failure) {
+        failures.add(failure);
+    }
 
     @Override
     public void refused() {

@@ -20,7 +20,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +70,27 @@ class SlowPeerTest {
 
         assertThat(List.of(events.nextObstacle(), events.nextObstacle()))
                 .containsOnly("connecting");
+    }
+
+    /// Hosts that started together used to give up most handshakes after 5 s, and begin them again.
+    @Tag("integration")
+    @Test
+    void seed_inAVerySlowHandshake_isReportedButNotGivenUp(@TempDir Path directory)
+            throws Exception {
+        MeshKey.create(directory.resolve("key"));
+        GossipPort port = port(Optional.of(MeshKey.read(directory.resolve("key"))));
+        ServerSocket busy = server();
+        port.explore(at(busy).listens(), FRAME);
+        try (Socket socket = busy.accept()) {
+            socket.setSoTimeout(6_000);
+            assertThatThrownBy(socket.getInputStream()::readAllBytes)
+                    .isInstanceOf(SocketTimeoutException.class);
+
+            port.explore(at(busy).listens(), FRAME);
+
+            assertThat(events.failures.poll(1, TimeUnit.MINUTES)).isEqualTo(DialFailure.SILENCE);
+            assertThat(events.counters.dials()).isOne();
+        }
     }
 
     @Test
