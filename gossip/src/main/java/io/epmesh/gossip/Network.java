@@ -34,7 +34,7 @@ public interface Network extends AutoCloseable {
     /// none is due.
     ///
     /// @param message owned by the network from now on, must not be changed
-    void sendToStranger(byte[] message);
+    void sendToVacantAddresses(byte[] message);
 
     /// Tells the network which peers count as running, so that it looks for others elsewhere.
     ///
@@ -55,7 +55,7 @@ public interface Network extends AutoCloseable {
     /// They must only enqueue, and must not call the network.
     interface Listener {
         /// This peer can be reached now, or at a new address. What it sent just before is lost.
-        void listens();
+        void listening();
 
         /// A message arrived.
         ///
@@ -65,7 +65,7 @@ public interface Network extends AutoCloseable {
         /// A peer looks for the mesh by JGroups' own discovery, as peers of version 1 do.
         ///
         /// @param peer never this peer
-        void asked(PeerId peer);
+        void discoveryRequested(PeerId peer);
 
         /// A message to a peer waits for a connection, so its silence means nothing yet. Reported
         /// for each such message.
@@ -79,13 +79,13 @@ public interface Network extends AutoCloseable {
         /// living peers too.
         ///
         /// @param peer never this peer
-        void missed(PeerId peer);
+        void disconnected(PeerId peer);
 
         /// Strong evidence that a peer's process has ended: its host refuses connections. May be
         /// repeated. May be wrong, since packet filters refuse too, and is not revoked.
         ///
         /// @param peer never this peer
         /// @param incarnation the run that was dialled; a clone with a later one may be running
-        void suspected(PeerId peer, long incarnation);
+        void connectionRefused(PeerId peer, long incarnation);
     }
 }

@@ -102,7 +102,7 @@ final class SimulatedConnections {
 
         void reportLoss() {
             report(Replica::unreachable);
-            report((core, id) -> core.missed(id, from.peer.gossipClock(mesh.now())));
+            report((core, id) -> core.disconnected(id, from.peer.gossipClock(mesh.now())));
         }
     }
 
@@ -303,6 +303,6 @@ final class SimulatedConnections {
         if (failure == Failure.UNREACHABLE) {
             link.report(Replica::unreachable);
         }
-        link.report((core, id) -> core.missed(id, link.from.peer.gossipClock(mesh.now())));
+        link.report((core, id) -> core.disconnected(id, link.from.peer.gossipClock(mesh.now())));
     }
 }

@@ -276,7 +276,7 @@ final class SimulatedMesh {
             step(
                     observer,
                     replica ->
-                            replica.suspected(
+                            replica.connectionRefused(
                                     id, accused.incarnation(), observer.gossipClock(now())));
         }
     }
@@ -323,7 +323,7 @@ final class SimulatedMesh {
 
     private void miss(SimulatedPeer observer, SimulatedPeer missed) {
         PeerId id = missed.id();
-        step(observer, replica -> replica.missed(id, observer.gossipClock(now())));
+        step(observer, replica -> replica.disconnected(id, observer.gossipClock(now())));
     }
 
     void step(SimulatedPeer peer, Consumer<Replica> step) {

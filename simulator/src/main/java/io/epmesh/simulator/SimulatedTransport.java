@@ -126,8 +126,10 @@ final class SimulatedTransport {
                                 : book.find(to.peer()).map(it -> host(it.listens()));
                 send(from, to.peer(), host, transmit);
             }
-            case Packet.ToStranger _ ->
-                    (book == null ? anyStranger(from) : book.strangers().stream().map(this::host))
+            case Packet.ToVacantAddresses _ ->
+                    (book == null
+                                    ? anyUnknownHost(from)
+                                    : book.dueAddresses().stream().map(this::host))
                             .filter(to -> to != from)
                             .forEach(to ->
                                     mesh.connections.explore(from, to, () -> transmit.accept(to)));
@@ -148,7 +150,7 @@ final class SimulatedTransport {
         });
     }
 
-    private Stream<SimulatedPeer> anyStranger(SimulatedPeer from) {
+    private Stream<SimulatedPeer> anyUnknownHost(SimulatedPeer from) {
         SimulatedPeer host = mesh.peers.get(random.nextInt(mesh.peers.size()));
         OwnerView known = from.shown().owners().get(host.id());
         return known != null && known.phase() == Phase.LIVING ? Stream.empty() : Stream.of(host);

@@ -11,7 +11,7 @@ final class Traffic {
         "",
         "Alive",
         "Ping",
-        "Witness",
+        "Report",
         "Summary",
         "OwnersPull",
         "OwnerDelta",

@@ -36,9 +36,9 @@ public final class AddressBook {
     /// The addresses of the members that were lost last are tried like those of a source, forever.
     /// Others are tried rarely, and for a week, since a fleet of containers leaves thousands
     /// behind.
-    static final int LASTING = 6;
+    static final int RETRIED_FOREVER = 6;
 
-    private static final long FORGOTTEN = TimeUnit.DAYS.toNanos(7);
+    private static final long FORGET_AFTER = TimeUnit.DAYS.toNanos(7);
     private static final long LEAST_PAUSE = TimeUnit.MILLISECONDS.toNanos(400);
     private static final long LONGEST_PAUSE = TimeUnit.SECONDS.toNanos(6);
     private static final long RARE_PAUSE = TimeUnit.SECONDS.toNanos(60);
@@ -183,7 +183,7 @@ public final class AddressBook {
     }
 
     /// {@return the addresses to try now: a few of each source at most, usually none}
-    public synchronized List<InetSocketAddress> strangers() {
+    public synchronized List<InetSocketAddress> dueAddresses() {
         long now = nanoTime.getAsLong();
         Set<InetSocketAddress> occupied = occupied();
         Map<InetSocketAddress, Vacancy> before = vacancies;
@@ -228,10 +228,10 @@ public final class AddressBook {
                         .sorted(Comparator.comparingLong(it -> it.since - now))
                         .toList()
                         .reversed();
-        List<Vacancy> lasting = vacant.subList(0, Math.min(LASTING, vacant.size()));
+        List<Vacancy> lasting = vacant.subList(0, Math.min(RETRIED_FOREVER, vacant.size()));
         List<Vacancy> older = vacant.subList(lasting.size(), vacant.size());
         older.stream()
-                .filter(it -> now - it.since > FORGOTTEN)
+                .filter(it -> now - it.since > FORGET_AFTER)
                 .forEach(it -> met.remove(it.address));
         return Stream.concat(
                         choose(

@@ -48,19 +48,19 @@ public final class JGroupsNetwork implements Network {
 
     private static final long CLOSE_MILLIS = 2_000;
     private static final long RETRY_MILLIS = 1_000;
-    private static final long FOLLOW_MILLIS = 3_000;
+    private static final long POLL_MILLIS = 3_000;
 
     /// How often a peer checks its address at first, while names are being resolved.
-    private static final long FIRST_MILLIS = 250;
+    private static final long FIRST_POLL_MILLIS = 250;
 
-    private static final int FIRST_ROUNDS = 4;
+    private static final int FIRST_POLLS = 4;
 
     /// A peer that is alone for this long logs why. Hosts that start together need a moment.
-    private static final long SOLITUDE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long ALONE_WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final NetworkSettings settings;
-    private final Consumer<InetSocketAddress> bound;
-    private final Consumer<MeshKey> keyed;
+    private final Consumer<InetSocketAddress> onBound;
+    private final Consumer<MeshKey> onKey;
     private final AddressBook book;
     private final JoinProblems problems = new JoinProblems();
     private final Seeds seeds;
@@ -85,15 +85,17 @@ public final class JGroupsNetwork implements Network {
     /// A network that does nothing before [#start].
     ///
     /// @param settings which mesh to join, and as which peer
-    /// @param bound called on the thread `gossip-join` each time the port is bound, with the
+    /// @param onBound called on the thread `gossip-join` each time the port is bound, with the
     ///   address that others dial
-    /// @param keyed called on the thread `gossip-join` with each key that is used, if there is a
+    /// @param onKey called on the thread `gossip-join` with each key that is used, if there is a
     ///   key file
     public JGroupsNetwork(
-            NetworkSettings settings, Consumer<InetSocketAddress> bound, Consumer<MeshKey> keyed) {
+            NetworkSettings settings,
+            Consumer<InetSocketAddress> onBound,
+            Consumer<MeshKey> onKey) {
         this.settings = settings;
-        this.bound = bound;
-        this.keyed = keyed;
+        this.onBound = onBound;
+        this.onKey = onKey;
         this.book = new AddressBook(settings.self(), System::nanoTime, new SplittableRandom());
         this.seeds = new Seeds(settings.join().targets(), book, problems);
         this.search =
@@ -106,7 +108,7 @@ public final class JGroupsNetwork implements Network {
             throw new IllegalStateException("already started");
         }
         JGroupsProcess.prepare();
-        join = Thread.ofVirtual().name("gossip-join").start(() -> member(listener));
+        join = Thread.ofVirtual().name("gossip-join").start(() -> joinLoop(listener));
     }
 
     /// Where this peer listens; empty until it is bound.
@@ -193,24 +195,25 @@ public final class JGroupsNetwork implements Network {
 
     @Override
     public void send(PeerId to, byte[] message) {
-        book.find(to).ifPresentOrElse(it -> carry(PeerAddress.of(it), message), dropped::increment);
+        book.find(to)
+                .ifPresentOrElse(it -> transmit(PeerAddress.of(it), message), dropped::increment);
     }
 
     @Override
     public void send(PeerId to, long incarnation, byte[] message) {
         book.find(to, incarnation)
-                .ifPresentOrElse(it -> carry(PeerAddress.of(it), message), dropped::increment);
+                .ifPresentOrElse(it -> transmit(PeerAddress.of(it), message), dropped::increment);
     }
 
     @Override
-    public void sendToStranger(byte[] message) {
+    public void sendToVacantAddresses(byte[] message) {
         if (joined != null) {
-            book.strangers().forEach(address -> carry(new IpAddress(address), message));
+            book.dueAddresses().forEach(address -> transmit(new IpAddress(address), message));
         }
     }
 
     /// Best effort: a message that cannot be sent is only counted.
-    private void carry(Address to, byte[] message) {
+    private void transmit(Address to, byte[] message) {
         MembershipProtocol top = joined;
         if (top == null || message.length > MAX_MESSAGE_BYTES) {
             dropped.increment();
@@ -232,7 +235,7 @@ public final class JGroupsNetwork implements Network {
     }
 
     /// Joins, again after each failure or change of address, until [#close].
-    private void member(Listener listener) {
+    private void joinLoop(Listener listener) {
         Optional<RememberedPeers> memory = settings.join().remembered().map(RememberedPeers::new);
         List<InetSocketAddress> known = memory.map(RememberedPeers::load).orElse(List.of());
         book.remember(known);
@@ -263,13 +266,13 @@ public final class JGroupsNetwork implements Network {
             listening = bottom.port().address();
             book.listens(bottom.listens());
             search.listens(bottom.port().address(), bottom.listens());
-            bound.accept(bottom.listens());
+            onBound.accept(bottom.listens());
             MembershipProtocol top = new MembershipProtocol(book, listener);
             try (GossipChannel channel = new GossipChannel(settings, bottom, top, seeds)) {
                 joined = top;
-                listener.listens();
+                listener.listening();
                 warnings.joined();
-                stay(place, channel, bottom.port(), beacons, memory);
+                serve(place, channel, bottom.port(), beacons, memory);
             } finally {
                 joined = null;
             }
@@ -286,7 +289,7 @@ public final class JGroupsNetwork implements Network {
     private NettyTransport bind(NetworkSettings.Place place, Listener listener) throws IOException {
         keyFile = settings.keyFile().isPresent() ? KeyFile.open(settings.keyFile().get()) : null;
         if (keyFile != null) {
-            keyed.accept(keyFile.key());
+            onKey.accept(keyFile.key());
         }
         Hello hello =
                 new Hello(Hello.mesh(settings.meshName()), settings.self(), settings.incarnation());
@@ -338,7 +341,7 @@ public final class JGroupsNetwork implements Network {
 
     /// Applies new keys and views while this peer is a member. Returns on [#close], or when its
     /// address has changed.
-    private void stay(
+    private void serve(
             NetworkSettings.Place place,
             GossipChannel channel,
             GossipPort port,
@@ -346,11 +349,11 @@ public final class JGroupsNetwork implements Network {
             Optional<RememberedPeers> memory)
             throws InterruptedException, IOException {
         int round = 0;
-        long inCompanyAt = System.nanoTime();
+        long lastPeerSeenAt = System.nanoTime();
         do {
             if (keyFile != null && keyFile.isChanged()) {
                 port.use(keyFile.key());
-                keyed.accept(keyFile.key());
+                onKey.accept(keyFile.key());
                 if (beacons != null) {
                     beacons.use(keyFile.key());
                 }
@@ -358,15 +361,16 @@ public final class JGroupsNetwork implements Network {
             }
             channel.refresh();
             if (!book.living().isEmpty()) {
-                inCompanyAt = System.nanoTime();
+                lastPeerSeenAt = System.nanoTime();
                 problems.joined();
-            } else if (System.nanoTime() - inCompanyAt > SOLITUDE_NANOS) {
+            } else if (System.nanoTime() - lastPeerSeenAt > ALONE_WARNING_NANOS) {
                 seeds.all().forEach((target, found) -> problems.logDials(target.label(), found));
             }
             memory.ifPresent(it -> it.store(book.met()));
             round++;
         } while (!closing.await(
-                        round < FIRST_ROUNDS ? FIRST_MILLIS : FOLLOW_MILLIS, TimeUnit.MILLISECONDS)
+                        round < FIRST_POLLS ? FIRST_POLL_MILLIS : POLL_MILLIS,
+                        TimeUnit.MILLISECONDS)
                 && settings.place().get().equals(place));
         memory.ifPresent(it -> it.store(book.met()));
     }

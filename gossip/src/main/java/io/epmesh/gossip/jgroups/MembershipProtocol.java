@@ -64,7 +64,7 @@ final class MembershipProtocol extends Protocol {
     private void receive(Destination sender, Message message) {
         book.learn(sender.peer(), sender.incarnation(), sender.listens());
         if (message.getHeader(DISCOVERY) != null) {
-            listener.asked(sender.peer());
+            listener.discoveryRequested(sender.peer());
         } else if (message.isFlagSet(Flag.NO_RELIABILITY)
                 && message instanceof BytesMessage
                 && message.getLength() <= JGroupsNetwork.MAX_MESSAGE_BYTES

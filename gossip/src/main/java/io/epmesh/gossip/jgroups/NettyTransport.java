@@ -194,7 +194,8 @@ final class NettyTransport extends TP implements AutoCloseable {
 
         @Override
         public boolean process(Message message, boolean oob) {
-            PeerAddress.read(message.getSrc()).ifPresent(sender -> port.lives(sender.listens()));
+            PeerAddress.read(message.getSrc())
+                    .ifPresent(sender -> port.heardFrom(sender.listens()));
             tp.passMessageUp(message, true, message.getDest() == null, true);
             return true;
         }
@@ -232,15 +233,15 @@ final class NettyTransport extends TP implements AutoCloseable {
         }
 
         @Override
-        public void missed(PeerId peer) {
+        public void disconnected(PeerId peer) {
             if (!peer.equals(self)) { // a load balancer may lead back to this peer
-                listener.missed(peer);
+                listener.disconnected(peer);
             }
         }
 
         @Override
-        public void gone(Destination peer) {
-            listener.suspected(peer.peer(), peer.incarnation());
+        public void connectionRefused(Destination peer) {
+            listener.connectionRefused(peer.peer(), peer.incarnation());
         }
 
         @Override
@@ -254,7 +255,7 @@ final class NettyTransport extends TP implements AutoCloseable {
         }
 
         @Override
-        public void refused() {
+        public void rejected() {
             refused.increment();
         }
     }

@@ -3,7 +3,7 @@ package io.epmesh.gossip.membership;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.OwnerLine;
-import io.epmesh.gossip.wire.Message.Witness;
+import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Outbox;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -77,7 +77,7 @@ public final class Broadcast {
         reports.forEach((to, subjects) -> {
             List<OwnerLine> some = subjects.stream().map(lines).flatMap(Optional::stream).toList();
             if (!some.isEmpty()) {
-                outbox.send(to, new Witness(some));
+                outbox.send(to, new Report(some));
             }
         });
         reports.clear();

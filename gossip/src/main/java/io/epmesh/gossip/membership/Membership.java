@@ -25,19 +25,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// Finds out which members are running. [Rota] picks one, [Probes] waits for its answer,
+/// Finds out which members are running. [ProbeSchedule] picks one, [Probes] waits for its answer,
 /// [Broadcast] reports a failure to all, and [Suspicions] gives the member time to refute it. This
 /// class turns messages and time into their inputs. Owned by the gossip thread.
 public final class Membership {
     /// The pause between two probes at rest, and so the longest between two ticks.
-    public static final long PERIOD_NANOS = Rota.PERIOD_NANOS;
+    public static final long PERIOD_NANOS = ProbeSchedule.PERIOD_NANOS;
 
     /// The least time from a probe until its unreachable member is dead.
     public static final long DETECTION_NANOS =
             (1 + Probes.UNREACHABLE_TIMEOUTS + Suspicions.ROUNDS) * Probes.TIMEOUT_NANOS;
 
     /// The time in which a peer probes all its neighbours on the rings.
-    private static final long TURN_NANOS = 2 * Rings.COUNT * PERIOD_NANOS;
+    private static final long CYCLE_NANOS = 2 * Rings.COUNT * PERIOD_NANOS;
 
     /// Reports wait this long, and ticks are this far apart, so that reports share a message.
     private static final long BATCH_NANOS = 20_000_000L;
@@ -50,17 +50,17 @@ public final class Membership {
     private final Neighbours neighbours;
     private final Broadcast broadcast;
     private final Probes probes;
-    private final Rota rota;
+    private final ProbeSchedule schedule;
     private final Suspicions suspicions;
 
-    /// For each member that this peer has pinged as a witness, the askers and their deadlines.
-    private final Map<PeerId, Map<PeerId, Long>> askers = new HashMap<>();
+    /// For each member that this peer has pinged as a witness, the requesters and their deadlines.
+    private final Map<PeerId, Map<PeerId, Long>> requesters = new HashMap<>();
 
     private Beat beat;
     private long awakeAt;
     private long stalledAt;
     private long enteredAt;
-    private long turnedAt;
+    private long cycleStartedAt;
     private long tickedAt;
     private long suspicionCount;
     private long refutationCount;
@@ -88,13 +88,13 @@ public final class Membership {
         this.neighbours = new Neighbours(members, random);
         this.broadcast = new Broadcast(neighbours, outbox);
         this.probes = new Probes(members, neighbours, health, outbox);
-        this.rota = new Rota(members, neighbours, probes, health);
+        this.schedule = new ProbeSchedule(members, neighbours, probes, health);
         this.suspicions = new Suspicions(members, health);
         this.beat = new Beat(incarnation, 1);
         this.awakeAt = now;
-        this.stalledAt = now - TURN_NANOS;
+        this.stalledAt = now - CYCLE_NANOS;
         this.enteredAt = now;
-        this.turnedAt = now;
+        this.cycleStartedAt = now;
         this.tickedAt = now - BATCH_NANOS;
         members.listen(this::changed);
     }
@@ -116,7 +116,7 @@ public final class Membership {
     }
 
     /// Makes this peer's beat later than `known`. Returns whether it had to rise.
-    public boolean outbid(Beat known) {
+    public boolean raiseBeatAbove(Beat known) {
         if (beat.isAfter(known)) {
             return false;
         }
@@ -135,11 +135,11 @@ public final class Membership {
     }
 
     /// Another peer reports on a member, or on this peer.
-    public void told(PeerId teller, OwnerLine line, long now) {
+    public void reported(PeerId reporter, OwnerLine line, long now) {
         PeerId id = line.owner();
         if (id.equals(members.self())) {
-            if (line.is(Mark.GONE)) {
-                refute(teller, line.beat());
+            if (line.is(Mark.SUSPECTED)) {
+                refute(reporter, line.beat());
             }
             return;
         }
@@ -149,13 +149,13 @@ public final class Membership {
             members.heard(id, line.heardAt(now));
             members.merge(id, report, now);
             if (report instanceof Alive && probes.heardIndirectly(id, line.heardAt(now))) {
-                greet(teller, now); // anti-entropy would otherwise lose this period
+                requestDigest(reporter, now); // anti-entropy would otherwise lose this period
             }
         }
         if (report.equals(members.state(id))) {
-            broadcast.agreed(id, teller);
+            broadcast.agreed(id, reporter);
         } else if (report instanceof Suspect && known.beat().isAfter(report.beat())) {
-            broadcast.report(id, teller);
+            broadcast.report(id, reporter);
             if (isUnsure(members.find(id).orElseThrow(), now)) {
                 probe(id, now);
             }
@@ -165,10 +165,10 @@ public final class Membership {
     /// Another peer's dead member is only a suspect here, so that it can refute. A peer that is
     /// unsure brings no member back: its line only shows that the run exists.
     private static MemberState stateIn(OwnerLine line, MemberState known) {
-        if (line.is(Mark.GONE)) {
+        if (line.is(Mark.SUSPECTED)) {
             return new Suspect(line.beat(), line.is(Mark.REFUSED));
         }
-        return line.is(Mark.DOUBTED) && !known.isUp()
+        return line.is(Mark.UNSURE) && !known.isUp()
                 ? new Dead(new Beat(line.beat().incarnation(), 0))
                 : new Alive(line.beat());
     }
@@ -176,11 +176,11 @@ public final class Membership {
     /// A member's state as the marks of its line.
     public Set<Mark> marks(Member member, long now) {
         return switch (member.state()) {
-            case Alive _ -> isUnsure(member, now) ? Set.of(Mark.DOUBTED) : Set.of();
+            case Alive _ -> isUnsure(member, now) ? Set.of(Mark.UNSURE) : Set.of();
             case Suspect suspect when suspect.refused() ->
-                    Set.of(Mark.GONE, Mark.DOUBTED, Mark.REFUSED);
-            case Suspect _, Dead _ -> Set.of(Mark.GONE, Mark.DOUBTED);
-            case Left _ -> Set.of(Mark.DOUBTED);
+                    Set.of(Mark.SUSPECTED, Mark.UNSURE, Mark.REFUSED);
+            case Suspect _, Dead _ -> Set.of(Mark.SUSPECTED, Mark.UNSURE);
+            case Left _ -> Set.of(Mark.UNSURE);
         };
     }
 
@@ -190,27 +190,27 @@ public final class Membership {
         return probes.isOverdue(member.id()) || (isUnheard && now - stalledAt < DETECTION_NANOS);
     }
 
-    private void refute(PeerId teller, Beat suspected) {
-        if (outbid(suspected)) {
+    private void refute(PeerId reporter, Beat suspected) {
+        if (raiseBeatAbove(suspected)) {
             refutationCount++;
             broadcast.report(members.self());
         }
-        broadcast.report(members.self(), teller);
+        broadcast.report(members.self(), reporter);
     }
 
     /// Answers a ping, or repeats it to its target as a witness.
-    public void pinged(PeerId asker, Ping ping, long now) {
+    public void pinged(PeerId requester, Ping ping, long now) {
         PeerId target = ping.target();
         if (target.equals(members.self())) {
-            outbid(ping.known());
-            outbox.send(asker, new Message.Alive());
+            raiseBeatAbove(ping.known());
+            outbox.send(requester, new Message.Alive());
         } else if (members.state(target).isUp()) {
             Beat ours = members.state(target).beat();
             if (ours.isAfter(ping.known())) {
-                broadcast.report(target, asker);
+                broadcast.report(target, requester);
             }
             long until = health.deadline(DETECTION_NANOS, now);
-            askers.computeIfAbsent(target, _ -> new TreeMap<>()).put(asker, until);
+            requesters.computeIfAbsent(target, _ -> new TreeMap<>()).put(requester, until);
             outbox.send(target, ours.isAfter(ping.known()) ? new Ping(target, ours) : ping);
         }
     }
@@ -220,8 +220,10 @@ public final class Membership {
         Optional<Probe> probe = summary.probe();
         neighbours.setDependent(sender, probe.filter(Probe::relies).isPresent());
         if (summary.answerWanted()) {
-            rota.exchanged(sender, health.clock(now));
-            var echo = probe.map(it -> new Probe(it.number(), rota.enlist(sender), it.seeks()));
+            schedule.exchanged(sender, health.clock(now));
+            var echo =
+                    probe.map(it ->
+                            new Probe(it.number(), schedule.announceReliance(sender), it.seeks()));
             outbox.send(sender, new Summary(false, payload.digest(), echo));
         } else if (probe.isPresent()) {
             health.measured(health.clock(now) - probe.get().number());
@@ -235,9 +237,9 @@ public final class Membership {
     /// Asks a member for its digest, and suspects it if it stays silent.
     public void probe(PeerId id, long now) {
         if (members.state(id).isUp() && !probes.isPending(id)) {
-            rota.exchanged(id, health.clock(now));
+            schedule.exchanged(id, health.clock(now));
             probes.start(id, now);
-            greet(id, now);
+            requestDigest(id, now);
         }
     }
 
@@ -258,8 +260,9 @@ public final class Membership {
     }
 
     /// Asks a peer for its digest. Its silence has no consequence.
-    public void greet(PeerId id, long now) {
-        outbox.send(id, question(new Probe(health.clock(now), rota.enlist(id), false)));
+    public void requestDigest(PeerId id, long now) {
+        outbox.send(
+                id, question(new Probe(health.clock(now), schedule.announceReliance(id), false)));
     }
 
     /// Asks at an address where no member is up. That finds the mesh, and heals partitions.
@@ -282,7 +285,7 @@ public final class Membership {
     }
 
     /// A connection has ended. Only neighbours act on that, or each witness would start a probe.
-    public void missed(PeerId id, long now) {
+    public void disconnected(PeerId id, long now) {
         wake(now);
         if (neighbours.all().contains(id)) {
             probe(id, now);
@@ -297,7 +300,7 @@ public final class Membership {
         if (isCurrent && neighbours.all().contains(id) && probes.isContact(id)) {
             probes.refused(id, now);
         } else {
-            missed(id, now);
+            disconnected(id, now);
         }
     }
 
@@ -316,14 +319,14 @@ public final class Membership {
         wake(now);
         tickedAt = now;
         health.resumed(due, now);
-        rota.next(health.clock(now)).ifPresent(id -> probe(id, now));
+        schedule.next(health.clock(now)).ifPresent(id -> probe(id, now));
         probes.tick(now);
         repeat(suspicions.tick(now));
-        if (now - enteredAt >= TURN_NANOS) {
+        if (now - enteredAt >= CYCLE_NANOS) {
             neighbours.settled();
         }
-        if (now - turnedAt >= TURN_NANOS) {
-            turnedAt = now;
+        if (now - cycleStartedAt >= CYCLE_NANOS) {
+            cycleStartedAt = now;
             members.reap(now);
             neighbours.sample(1, neighbours.unreachable()).forEach(id -> retry(id, now));
         }
@@ -332,7 +335,7 @@ public final class Membership {
 
     /// How long until the next [#tick] is due.
     public long nextTickIn(long now) {
-        long dueAt = Math.min(rota.dueAt(), Math.min(probes.dueAt(), suspicions.dueAt()));
+        long dueAt = Math.min(schedule.dueAt(), Math.min(probes.dueAt(), suspicions.dueAt()));
         long in = Math.max(dueAt - health.clock(now), tickedAt + BATCH_NANOS - now);
         return Math.clamp(in, 1, broadcast.hasReports() ? BATCH_NANOS : PERIOD_NANOS);
     }
@@ -353,7 +356,7 @@ public final class Membership {
         if (random.nextInt(members.rings().size()) == 0) {
             probe(id, now);
         } else {
-            greet(id, now);
+            requestDigest(id, now);
         }
     }
 
@@ -373,20 +376,21 @@ public final class Membership {
             if (!(before instanceof Alive) && !before.equals(Members.UNKNOWN)) {
                 broadcast.report(id);
             }
-            Map<PeerId, Long> waiting = requireNonNullElse(askers.remove(id), new HashMap<>());
+            Map<PeerId, Long> waiting = requireNonNullElse(requesters.remove(id), new HashMap<>());
             waiting.values().removeIf(until -> until < health.clock(now));
-            for (PeerId asker : waiting.keySet()) {
-                broadcast.report(id, asker);
-                neighbours.setDependent(id, true); // the asker stops probing it, so this peer must
+            for (PeerId requester : waiting.keySet()) {
+                broadcast.report(id, requester);
+                neighbours.setDependent(
+                        id, true); // the requester stops probing it, so this peer must
             }
         }
     }
 
     /// What this peer has found out about a member holds only while one run of it stays up.
     private void reset(PeerId id, MemberState before, long now) {
-        askers.remove(id);
+        requesters.remove(id);
         probes.reset(id);
         neighbours.reset(id);
-        rota.reset(id, before, now);
+        schedule.reset(id, before, now);
     }
 }

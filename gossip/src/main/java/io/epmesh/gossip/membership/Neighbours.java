@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// only way to the rest. Others cannot compute that choice, so each probe and its answer say
 /// whether the sender relies on the receiver, which then counts the sender as a neighbour too.
 public final class Neighbours {
-    private static final int ENTRANCES = 4;
+    private static final int MAX_ENTRY_POINTS = 4;
 
     private final Members members;
     private final RandomGenerator random;
@@ -33,7 +33,7 @@ public final class Neighbours {
     private final Set<PeerId> passive = new TreeSet<>();
 
     /// The last members that answered this peer's search for the mesh.
-    private final LinkedHashSet<PeerId> entrances = new LinkedHashSet<>();
+    private final LinkedHashSet<PeerId> entryPoints = new LinkedHashSet<>();
 
     /// A peer that has just entered does not know yet which members it reaches.
     private boolean isEntering;
@@ -107,9 +107,9 @@ public final class Neighbours {
     }
 
     void enteredThrough(PeerId id) {
-        entrances.addLast(id);
-        if (entrances.size() > ENTRANCES) {
-            entrances.removeFirst();
+        entryPoints.addLast(id);
+        if (entryPoints.size() > MAX_ENTRY_POINTS) {
+            entryPoints.removeFirst();
         }
         isEntering = true;
         choice = null;
@@ -139,11 +139,11 @@ public final class Neighbours {
     private Choice choose() {
         PeerId self = members.self();
         Rings rings = members.rings().minus(passive);
-        Set<PeerId> adjacent = rings.beside(self);
+        Set<PeerId> adjacent = rings.adjacent(self);
         Set<PeerId> reliedOn =
                 Collections.disjoint(adjacent, unreachable)
-                        ? usable(List.of(isEntering ? entrances : Set.of()))
-                        : usable(List.of(entrances, rings.minus(unreachable).beside(self)));
+                        ? usable(List.of(isEntering ? entryPoints : Set.of()))
+                        : usable(List.of(entryPoints, rings.minus(unreachable).adjacent(self)));
         Set<PeerId> fanOut = usable(List.of(rings.linked(self), reliedOn, dependents));
         return new Choice(
                 rings, adjacent, reliedOn, usable(List.of(adjacent, fanOut, passive)), fanOut);

@@ -23,7 +23,7 @@ public final class Rings {
     public static final int COUNT = 3;
 
     /// Up to this number of peers, all are beside each other.
-    static final int EVERYBODY = 12;
+    static final int FULL_MESH_SIZE = 12;
 
     static final Rings EMPTY = new Rings(Collections.nCopies(COUNT, TreePMap.empty()));
 
@@ -51,7 +51,7 @@ public final class Rings {
     }
 
     /// The peers next to one on any ring, whether it is on the rings or not.
-    Set<PeerId> beside(PeerId peer) {
+    Set<PeerId> adjacent(PeerId peer) {
         return select(peer, (_, _) -> true);
     }
 
@@ -64,7 +64,7 @@ public final class Rings {
 
     /// @param joins whether the peer at a place of a ring and its successor select each other
     private Set<PeerId> select(PeerId peer, BiPredicate<Integer, Long> joins) {
-        if (size() <= EVERYBODY) {
+        if (size() <= FULL_MESH_SIZE) {
             return new TreeSet<>(rings.getFirst().minus(place(peer, 0)).values());
         }
         Set<PeerId> some = new TreeSet<>();

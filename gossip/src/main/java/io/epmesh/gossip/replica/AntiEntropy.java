@@ -16,8 +16,8 @@ import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnersPull;
+import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
-import io.epmesh.gossip.wire.Message.Witness;
 import io.epmesh.gossip.wire.Message.WriterLine;
 import io.epmesh.gossip.wire.Message.WriterState;
 import io.epmesh.gossip.wire.Outbox;
@@ -219,7 +219,7 @@ final class AntiEntropy {
         membership
                 .neighbours()
                 .sample(SYNC_FANOUT, peers)
-                .forEach(peer -> membership.greet(peer, now));
+                .forEach(peer -> membership.requestDigest(peer, now));
     }
 
     /// Schedules a comparison with neighbours, which may lack updates that no broadcast carries.
@@ -322,7 +322,7 @@ final class AntiEntropy {
             sendUnlisted(requester, listed, now);
         }
         if (!fresher.isEmpty()) {
-            outbox.send(sender, new Witness(fresher));
+            outbox.send(sender, new Report(fresher));
         }
         if (!older.isEmpty()) {
             outbox.send(sender, new OwnersPull(false, false, older));
@@ -374,11 +374,10 @@ final class AntiEntropy {
     /// Whether `one` could change the membership state that `other` reports: alive, in doubt, or
     /// suspect or dead. If both report the owner as alive, their beats may differ.
     private static boolean isFresher(OwnerLine one, OwnerLine other) {
-        if (one.is(Mark.GONE) != other.is(Mark.GONE)) {
-            return one.is(Mark.GONE) || one.beat().isAfter(other.beat());
+        if (one.is(Mark.SUSPECTED) != other.is(Mark.SUSPECTED)) {
+            return one.is(Mark.SUSPECTED) || one.beat().isAfter(other.beat());
         }
-        return other.is(Mark.DOUBTED)
-                && (one.beat().isAfter(other.beat()) || !one.is(Mark.DOUBTED));
+        return other.is(Mark.UNSURE) && (one.beat().isAfter(other.beat()) || !one.is(Mark.UNSURE));
     }
 
     /// Whether `one` has newer entries than `other`, or a newer verdict on the same ones.

@@ -17,7 +17,7 @@ import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
-import io.epmesh.gossip.wire.Message.Witness;
+import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Outbox;
 import io.epmesh.gossip.wire.Verdict;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class Lines {
         }
         Owner owner = owners.find(sender).orElseThrow();
         if (isSuperseded(header, owner)) {
-            outbox.reply(header, new Witness(List.of(of(owner, now))));
+            outbox.reply(header, new Report(List.of(of(owner, now))));
             return true;
         }
         boolean wasLiving = owner.isLiving();
@@ -71,7 +71,7 @@ final class Lines {
         versionOne.heard(header);
         membership.heard(sender, header.beat(), now);
         if (!wasLiving && owner.isLiving()) {
-            membership.greet(sender, now); // it may have been in another partition
+            membership.requestDigest(sender, now); // it may have been in another partition
         }
         return true;
     }
@@ -83,15 +83,15 @@ final class Lines {
                 || (owner.stamp().isLeft() && owner.stamp().isAfter(header.stamp()));
     }
 
-    /// Applies what `teller` says about an owner.
-    void read(Header teller, OwnerLine line, long now) {
+    /// Applies what `reporter` says about an owner.
+    void read(Header reporter, OwnerLine line, long now) {
         if (line.owner().equals(owners.self())) {
             checkSelf(line.announced(), line.beat());
             checkSelf(line.stamp(), line.beat());
-            membership.told(teller.sender(), line, now);
+            membership.reported(reporter.sender(), line, now);
         } else if (members.admit(line.owner(), claim(line), line.heardAt(now), now)) {
             owners.announce(line.owner(), line.announced());
-            membership.told(teller.sender(), versionOne.read(teller, line), now);
+            membership.reported(reporter.sender(), versionOne.read(reporter, line), now);
         }
     }
 
@@ -99,7 +99,7 @@ final class Lines {
         if (line.stamp().isLeft()) {
             return new Left(line.beat());
         }
-        return line.is(Mark.GONE) ? new Dead(line.beat()) : new Alive(line.beat());
+        return line.is(Mark.SUSPECTED) ? new Dead(line.beat()) : new Alive(line.beat());
     }
 
     /// A state under this peer's id that it did not write means that another peer uses the id.

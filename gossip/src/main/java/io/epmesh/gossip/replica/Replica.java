@@ -39,9 +39,9 @@ import io.epmesh.gossip.wire.Message.Part;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
+import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Unknown;
-import io.epmesh.gossip.wire.Message.Witness;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.MessageCodec.Envelope;
 import io.epmesh.gossip.wire.Outbox;
@@ -207,22 +207,22 @@ public final class Replica {
     }
 
     /// A peer looks for the mesh by other means than gossip, as peers of version 1 do.
-    public void asked(PeerId peer, long now) {
+    public void discoveryRequested(PeerId peer, long now) {
         membership.wake(now);
         if (owners.find(peer).filter(Owner::isLiving).isEmpty()) {
-            membership.greet(peer, now);
+            membership.requestDigest(peer, now);
         }
     }
 
     /// The network listens, for the first time or at a new address. What this peer sent just before
     /// is lost.
-    public void listens() {
+    public void listening() {
         antiEntropy.scheduleSync();
     }
 
     /// A connection to or from a peer has ended, or could not be opened.
-    public void missed(PeerId peer, long now) {
-        membership.missed(peer, now);
+    public void disconnected(PeerId peer, long now) {
+        membership.disconnected(peer, now);
     }
 
     /// A message to a peer waits for a connection.
@@ -236,7 +236,7 @@ public final class Replica {
     }
 
     /// The network has evidence that the process of a peer has ended.
-    public void suspected(PeerId peer, long incarnation, long now) {
+    public void connectionRefused(PeerId peer, long incarnation, long now) {
         membership.refused(peer, incarnation, now);
     }
 
@@ -346,7 +346,7 @@ public final class Replica {
         switch (message) {
             case Alive _ -> {}
             case Ping ping -> membership.pinged(sender, ping, now);
-            case Witness witness -> witness.lines().forEach(line -> learn(header, line, now));
+            case Report report -> report.lines().forEach(line -> learn(header, line, now));
             case Summary summary -> {
                 if (summary.question().isEmpty()) {
                     membership.probed(sender, summary, now);
@@ -418,16 +418,16 @@ public final class Replica {
         return mappings.now().fingerprint() != before;
     }
 
-    /// Applies what `teller` says about an owner, and asks for entries that it has and this peer
+    /// Applies what `reporter` says about an owner, and asks for entries that it has and this peer
     /// has not.
-    private void learn(Header teller, OwnerLine line, long now) {
-        lines.read(teller, line, now);
+    private void learn(Header reporter, OwnerLine line, long now) {
+        lines.read(reporter, line, now);
         owners.find(line.owner())
                 .filter(owner -> owner.isBehind() && line.stamp().isAfter(owner.stamp()))
-                .ifPresent(owner -> antiEntropy.pull(owner, teller.sender(), now));
+                .ifPresent(owner -> antiEntropy.pull(owner, reporter.sender(), now));
     }
 
-    private boolean ownerDelta(PeerId teller, PeerId origin, OwnerDelta delta, long now) {
+    private boolean ownerDelta(PeerId reporter, PeerId origin, OwnerDelta delta, long now) {
         Optional<Owner> known = owners.find(origin);
         if (known.isEmpty()) {
             return false;
@@ -435,18 +435,18 @@ public final class Replica {
         Owner owner = known.get();
         Arrival arrival = owners.take(owner, delta);
         if (arrival == Arrival.GAP) {
-            antiEntropy.pull(owner, teller, now);
+            antiEntropy.pull(owner, reporter, now);
         }
         return arrival == Arrival.APPLIED;
     }
 
     /// Applies the answer to a pull. If the owner itself sent it, other peers may not know it yet.
-    private void ownerState(Header teller, OwnerState state, long now) {
-        lines.read(teller, state.line(), now);
+    private void ownerState(Header reporter, OwnerState state, long now) {
+        lines.read(reporter, state.line(), now);
         owners.find(state.line().owner())
                 .filter(owner -> owners.take(owner, state, now))
                 .ifPresent(owner -> {
-                    if (owner.id().equals(teller.sender())) {
+                    if (owner.id().equals(reporter.sender())) {
                         broadcast.spread(new News(owner.id(), state), owner.id());
                     } else {
                         antiEntropy.scheduleSync();
@@ -472,7 +472,7 @@ public final class Replica {
     /// Sends this peer's news to all others.
     private void announce(Message news) {
         broadcast.spread(new News(self, news), self);
-        versionOne.tell(news);
+        versionOne.send(news);
     }
 
     private final class Payload implements Membership.Payload {

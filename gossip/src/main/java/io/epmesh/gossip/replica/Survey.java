@@ -230,7 +230,7 @@ public final class Survey {
         PeerId owner = ours.get().owner();
         boolean living =
                 owner.equals(self) || owners.find(owner).filter(Owner::isLiving).isPresent();
-        return living != theirs.get().is(Mark.GONE)
+        return living != theirs.get().is(Mark.SUSPECTED)
                 && ours.get().is(Mark.QUARANTINED) == theirs.get().is(Mark.QUARANTINED)
                 && ours.get().verdict().compareTo(theirs.get().verdict()) == 0;
     }

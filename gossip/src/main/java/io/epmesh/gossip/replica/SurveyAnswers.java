@@ -24,7 +24,7 @@ final class SurveyAnswers {
     /// What one peer has answered so far.
     private static final class Answer {
         Optional<Digest> digest = Optional.empty();
-        Optional<Standing.Told> measured = Optional.empty();
+        Optional<Standing.Measurement> measured = Optional.empty();
         boolean isDirect;
         Optional<List<Difference>> ofOwners = Optional.empty();
         Optional<Difference> ofMappings = Optional.empty();
@@ -67,7 +67,7 @@ final class SurveyAnswers {
         long askedAt = theirs.question().orElse(now);
         long took = now - askedAt;
         boolean isCurrent = askedAt - startedAt >= 0 && took >= 0 && took <= Survey.TIMEOUT_NANOS;
-        Optional<Standing.Told> measured =
+        Optional<Standing.Measurement> measured =
                 theirs.vitals().filter(_ -> isCurrent).map(vitals -> measure(vitals, took, now));
         if (measured.isPresent() || answer.measured.isEmpty()) {
             answer.digest = Optional.of(theirs.digest());
@@ -78,11 +78,11 @@ final class SurveyAnswers {
 
     /// This peer's wall clock is calculated, since reading its vitals for each answer would measure
     /// the memory as well.
-    private Standing.Told measure(Vitals theirs, long tookNanos, long now) {
+    private Standing.Measurement measure(Vitals theirs, long tookNanos, long now) {
         Duration ownClock =
                 Duration.ofMillis(ownVitals.wallMillis())
                         .plusNanos(now - tookNanos / 2 - startedAt);
-        return new Standing.Told(
+        return new Standing.Measurement(
                 theirs,
                 Duration.ofNanos(tookNanos),
                 Duration.ofMillis(theirs.wallMillis()).minus(ownClock));
@@ -137,7 +137,8 @@ final class SurveyAnswers {
         }
         byDigest.remove(ownDigest);
         Map<PeerId, Optional<Standing>> standings = new HashMap<>();
-        Standing.Told own = new Standing.Told(ownVitals, Duration.ZERO, Duration.ZERO);
+        Standing.Measurement own =
+                new Standing.Measurement(ownVitals, Duration.ZERO, Duration.ZERO);
         standings.put(self, Optional.of(new Standing(ownDigest, Optional.of(own), List.of())));
         for (PeerId peer : peers) {
             Answer answer = of(peer);

@@ -37,28 +37,28 @@ final class VersionOne {
 
     /// Notes the version of a message's sender.
     void heard(Header header) {
-        neighbours.setPassive(header.sender(), header.speaks() == 1);
+        neighbours.setPassive(header.sender(), header.protocolVersion() == 1);
     }
 
     /// Notes the version of a line's owner, and returns the line as this version would send it.
-    OwnerLine read(Header teller, OwnerLine line) {
+    OwnerLine read(Header reporter, OwnerLine line) {
         MemberState known = members.state(line.owner());
-        if (teller.speaks() > 1) {
+        if (reporter.protocolVersion() > 1) {
             if (line.beat().isAfter(known.beat())) {
-                neighbours.setPassive(line.owner(), line.is(Mark.OLD));
+                neighbours.setPassive(line.owner(), line.is(Mark.VERSION_ONE));
             }
             return line;
         }
         if (known.equals(Members.UNKNOWN)) {
-            // The teller knows no versions. The owner will correct this.
+            // The reporter knows no versions. The owner will correct this.
             neighbours.setPassive(line.owner(), true);
         }
         boolean isSilent = line.ageMillis() * 1_000_000 >= Membership.DETECTION_NANOS;
-        return isSilent ? line.with(known.isUp() ? Mark.DOUBTED : Mark.GONE) : line;
+        return isSilent ? line.with(known.isUp() ? Mark.UNSURE : Mark.SUSPECTED) : line;
     }
 
     OwnerLine write(OwnerLine line) {
-        return neighbours.passive().contains(line.owner()) ? line.with(Mark.OLD) : line;
+        return neighbours.passive().contains(line.owner()) ? line.with(Mark.VERSION_ONE) : line;
     }
 
     boolean acceptsBundles(PeerId peer) {
@@ -66,14 +66,14 @@ final class VersionOne {
     }
 
     /// Sends them this peer's own news.
-    void tell(Message news) {
+    void send(Message news) {
         up().forEach(peer -> outbox.send(peer, news));
     }
 
     void tick(long now) {
         if (nextTickIn(now) <= 0) {
             beatAt = now;
-            membership.outbid(membership.beat());
+            membership.raiseBeatAbove(membership.beat());
             up().forEach(peer -> membership.probe(peer, now));
         }
     }

@@ -392,7 +392,8 @@ public final class Gossip implements AutoCloseable {
                 case Packet.To to -> network.send(to.peer(), to.bytes().unsafeArray());
                 case Packet.ToRun to ->
                         network.send(to.peer(), to.incarnation(), to.bytes().unsafeArray());
-                case Packet.ToStranger to -> network.sendToStranger(to.bytes().unsafeArray());
+                case Packet.ToVacantAddresses to ->
+                        network.sendToVacantAddresses(to.bytes().unsafeArray());
             }
         }
         ready.publication()

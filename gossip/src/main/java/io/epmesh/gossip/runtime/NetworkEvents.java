@@ -15,8 +15,8 @@ final class NetworkEvents implements Network.Listener {
     }
 
     @Override
-    public void listens() {
-        inbox.offer((core, _) -> core.listens());
+    public void listening() {
+        inbox.offer((core, _) -> core.listening());
     }
 
     @Override
@@ -26,8 +26,8 @@ final class NetworkEvents implements Network.Listener {
     }
 
     @Override
-    public void asked(PeerId peer) {
-        inbox.offer((core, now) -> core.asked(peer, now));
+    public void discoveryRequested(PeerId peer) {
+        inbox.offer((core, now) -> core.discoveryRequested(peer, now));
     }
 
     @Override
@@ -41,12 +41,12 @@ final class NetworkEvents implements Network.Listener {
     }
 
     @Override
-    public void missed(PeerId peer) {
-        inbox.offer((core, now) -> core.missed(peer, now));
+    public void disconnected(PeerId peer) {
+        inbox.offer((core, now) -> core.disconnected(peer, now));
     }
 
     @Override
-    public void suspected(PeerId peer, long incarnation) {
-        inbox.offer((core, now) -> core.suspected(peer, incarnation, now));
+    public void connectionRefused(PeerId peer, long incarnation) {
+        inbox.offer((core, now) -> core.connectionRefused(peer, incarnation, now));
     }
 }

@@ -8,9 +8,10 @@ import java.util.Optional;
 /// The state of a peer, as it reported it.
 ///
 /// @param digest of its replicated state
-/// @param told its vitals and timing; empty if it sent none, like peers of version 0.1
+/// @param measurement its vitals and timing; empty if it sent none, like peers of version 0.1
 /// @param differences between its state and this peer's, as far as it reported them
-public record Standing(Digest digest, Optional<Told> told, List<Difference> differences) {
+public record Standing(
+        Digest digest, Optional<Measurement> measurement, List<Difference> differences) {
     public Standing {
         differences = List.copyOf(differences);
     }
@@ -21,5 +22,5 @@ public record Standing(Digest digest, Optional<Told> told, List<Difference> diff
     /// @param roundTrip from request to answer, including the queues of both peers
     /// @param clockAhead how far its wall clock was ahead of this peer's in the middle of the round
     ///   trip, negative if behind; the error is at most half the round trip plus 1 ms
-    public record Told(Vitals vitals, Duration roundTrip, Duration clockAhead) {}
+    public record Measurement(Vitals vitals, Duration roundTrip, Duration clockAhead) {}
 }

@@ -63,7 +63,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         boolean opened(Connection connection);
 
         /// The other side has sent its hello.
-        void greeted(Connection connection);
+        void helloReceived(Connection connection);
 
         void received(Connection connection, byte[] frame);
 
@@ -94,9 +94,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private State state = State.CONNECTING;
     private long openedAt;
     private @Nullable Channel channel;
-    private @Nullable MeshKey shown;
+    private @Nullable MeshKey presentedKey;
     private @Nullable Hello other;
-    private boolean carried;
+    private boolean sent;
     private boolean received;
 
     /// Since when this peer has been waiting for the other host: from the dial, or from the first
@@ -116,7 +116,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     void connected(Channel connected, Optional<Tls> tls, AnswerTimeout answerTimeout) {
         channel = connected;
         state = State.SECURING;
-        shown = tls.map(Tls::key).orElse(null);
+        presentedKey = tls.map(Tls::key).orElse(null);
         connected
                 .config()
                 .setWriteBufferWaterMark(
@@ -174,8 +174,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /// Whether this peer has proved itself here as it would with that key.
-    boolean shows(MeshKey key) {
-        return shown != null && shown.hasIdentityOf(key);
+    boolean presents(MeshKey key) {
+        return presentedKey != null && presentedKey.hasIdentityOf(key);
     }
 
     /// The step that it has reached.
@@ -188,8 +188,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /// Whether this peer has sent a frame on it.
-    boolean hasCarried() {
-        return carried;
+    boolean hasSent() {
+        return sent;
     }
 
     boolean hasReceived() {
@@ -215,7 +215,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (waitingSince.isEmpty()) {
             waitingSince = OptionalLong.of(System.nanoTime());
         }
-        carried = true;
+        sent = true;
         queue.add(frame);
     }
 
@@ -258,11 +258,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         state = State.OPEN;
         openedAt = System.nanoTime();
         if (dialled != null) {
-            greet();
+            sendHello();
         }
     }
 
-    private void greet() {
+    private void sendHello() {
         ByteBuf hello = channel().alloc().buffer(Hello.LENGTH);
         own.encode(hello);
         var _ = channel().writeAndFlush(hello);
@@ -279,9 +279,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
             if (message instanceof Hello hello) {
                 other = hello;
                 if (dialled == null && isTwoWay()) {
-                    greet();
+                    sendHello();
                 }
-                owner.greeted(this);
+                owner.helloReceived(this);
             } else if (message instanceof ByteBuf frame && frame.isReadable()) {
                 received = true;
                 owner.received(this, ByteBufUtil.getBytes(frame));

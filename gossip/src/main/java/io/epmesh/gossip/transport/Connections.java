@@ -156,7 +156,7 @@ final class Connections implements Connection.Owner {
     }
 
     /// The peer that listens at an address has sent something.
-    void lives(InetSocketAddress address) {
+    void heardFrom(InetSocketAddress address) {
         Link link = links.getIfPresent(address);
         if (link != null) {
             link.backoff.shorten();
@@ -172,7 +172,7 @@ final class Connections implements Connection.Owner {
                         new ChannelInboundHandlerAdapter() {
                             @Override
                             public void channelRead(ChannelHandlerContext context, Object first) {
-                                pendingHellos.spoke(channel);
+                                pendingHellos.receivedOn(channel);
                                 channel.pipeline().remove(this);
                                 new Connection(hello, null, backlog, Connections.this)
                                         .connected(channel, tls, answerTimeout);
@@ -205,7 +205,7 @@ final class Connections implements Connection.Owner {
     }
 
     private boolean isOutdated(Connection connection) {
-        return tls.isPresent() && !connection.shows(tls.get().key());
+        return tls.isPresent() && !connection.presents(tls.get().key());
     }
 
     /// Dials, unless a dial is under way, the address is backing off, or the budget is spent.
@@ -262,23 +262,23 @@ final class Connections implements Connection.Owner {
     }
 
     @Override
-    public void greeted(Connection connection) {
+    public void helloReceived(Connection connection) {
         pendingHellos.remove(connection.channel());
-        routes.spoke(connection);
+        routes.receivedOn(connection);
         if (connection.dialled != null) {
             listener.answered(connection.dialled);
         }
         for (Connection sibling : routes.siblings(connection)) {
             if (isOutdated(sibling)) {
                 sibling.retire();
-            } else if (isDetour(connection, sibling)) {
+            } else if (isRedundant(connection, sibling)) {
                 connection.retire();
             }
         }
     }
 
     /// Whether an explored address, such as a load balancer's, led to a peer that has another one.
-    private static boolean isDetour(Connection explored, Connection known) {
+    private static boolean isRedundant(Connection explored, Connection known) {
         return explored.dialled != null
                 && known.addressee != null
                 && !known.addressee.listens().equals(explored.dialled);
@@ -286,7 +286,7 @@ final class Connections implements Connection.Owner {
 
     @Override
     public void received(Connection connection, byte[] frame) {
-        routes.spoke(connection);
+        routes.receivedOn(connection);
         listener.received(frame);
     }
 
@@ -319,26 +319,26 @@ final class Connections implements Connection.Owner {
         if (peer != null && !isSlow && routes.to(peer).isEmpty()) {
             listener.unreachable(peer.peer());
         }
-        if (connection.step() != DialFailure.Step.CONNECT && refuse(connection, cause)) {
+        if (connection.step() != DialFailure.Step.CONNECT && reject(connection, cause)) {
             return;
         }
         if (peer == null) {
-            connection.other().ifPresent(other -> listener.missed(other.peer()));
+            connection.other().ifPresent(other -> listener.disconnected(other.peer()));
         } else if (routes.to(peer).isPresent()) {
             routes.to(peer).get().addressee = peer; // report only if this one closes too
         } else if (cause instanceof ConnectException
                 && !(cause instanceof ConnectTimeoutException)) {
-            listener.gone(peer);
+            listener.connectionRefused(peer);
         } else {
-            listener.missed(peer.peer());
-            if (worked && connection.hasCarried()) {
+            listener.disconnected(peer.peer());
+            if (worked && connection.hasSent()) {
                 reopen(peer);
             }
         }
     }
 
     /// Reports a connection that ended because of what it sent. Returns whether it did.
-    private boolean refuse(Connection connection, Throwable cause) {
+    private boolean reject(Connection connection, Throwable cause) {
         boolean violation =
                 cause instanceof DecoderException
                         || (cause instanceof SSLException
@@ -349,7 +349,7 @@ final class Connections implements Connection.Owner {
             if (connection.dialled == null && connection.other().isEmpty()) {
                 pendingHellos.misbehaved(remote.getAddress());
             }
-            listener.refused();
+            listener.rejected();
         } else if (!violation && !(cause instanceof IOException)) {
             LOG.log(Level.ERROR, "gossip: cannot handle a frame", cause);
         }

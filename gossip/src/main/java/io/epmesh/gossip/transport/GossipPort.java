@@ -54,12 +54,12 @@ public final class GossipPort implements AutoCloseable {
         /// A connection with a peer ended without a goodbye, or could not be opened.
         ///
         /// @param peer may be gone, or the network may be broken
-        void missed(PeerId peer);
+        void disconnected(PeerId peer);
 
         /// A peer's host refused a connection, and there is no other one with that peer.
         ///
         /// @param peer has probably ended
-        void gone(Destination peer);
+        void connectionRefused(Destination peer);
 
         /// A peer answered the hello.
         ///
@@ -73,7 +73,7 @@ public final class GossipPort implements AutoCloseable {
         void failed(InetSocketAddress address, DialFailure failure);
 
         /// A connection was closed because of what it sent.
-        void refused();
+        void rejected();
     }
 
     private final EventLoopGroup loop =
@@ -83,7 +83,7 @@ public final class GossipPort implements AutoCloseable {
                     Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
 
     /// Its thread only exists while there are handshakes.
-    private final ExecutorService computing =
+    private final ExecutorService handshakeExecutor =
             new ThreadPoolExecutor(
                     0,
                     1,
@@ -113,7 +113,9 @@ public final class GossipPort implements AutoCloseable {
         backlog = new Backlog(counters);
         try {
             Optional<Tls> tls =
-                    key.isPresent() ? Optional.of(Tls.of(key.get(), computing)) : Optional.empty();
+                    key.isPresent()
+                            ? Optional.of(Tls.of(key.get(), handshakeExecutor))
+                            : Optional.empty();
             connections =
                     new Connections(
                             hello,
@@ -173,7 +175,7 @@ public final class GossipPort implements AutoCloseable {
     /// @param key the new one
     /// @throws IOException if it cannot be used
     public void use(MeshKey key) throws IOException {
-        Tls fresh = Tls.of(key, computing);
+        Tls fresh = Tls.of(key, handshakeExecutor);
         loop.execute(() -> connections.use(fresh));
     }
 
@@ -204,8 +206,8 @@ public final class GossipPort implements AutoCloseable {
     /// Shortens the pause before an address is dialled again. Call it on the event loop.
     ///
     /// @param address of a peer that has sent something
-    public void lives(InetSocketAddress address) {
-        connections.lives(address);
+    public void heardFrom(InetSocketAddress address) {
+        connections.heardFrom(address);
     }
 
     private void handOver(byte[] frame, Runnable send) {
@@ -232,6 +234,6 @@ public final class GossipPort implements AutoCloseable {
     private void stopThreads() {
         loop.shutdownGracefully(0, SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(SHUTDOWN_MILLIS);
-        computing.shutdown();
+        handshakeExecutor.shutdown();
     }
 }

@@ -28,11 +28,11 @@ final class PendingHellos {
     static final int MAX = 128;
     static final int MAX_PER_SOURCE = 16;
 
-    /// Bad connections of one source within [#MOMENT_NANOS] until it is barred. A peer with the
+    /// Bad connections of one source within [#WINDOW_NANOS] until it is barred. A peer with the
     /// wrong key makes about one, so others at its address, as behind NAT, still have a chance.
     static final int MAX_BAD = 4;
 
-    static final long MOMENT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// The longest that a source is barred. A host that has just got the right key waits no longer.
     static final long MAX_BAR_NANOS = TimeUnit.SECONDS.toNanos(16);
@@ -50,11 +50,11 @@ final class PendingHellos {
         /// Adds one, seen at `now`.
         Bad and(long now) {
             long age = now - since;
-            if (!isTooMany() && age < MOMENT_NANOS) {
+            if (!isTooMany() && age < WINDOW_NANOS) {
                 return new Bad(since, count + 1, bar);
             }
             boolean goesOn = isTooMany() && age < 2 * bar;
-            return new Bad(now, 1, goesOn ? Math.min(2 * bar, MAX_BAR_NANOS) : MOMENT_NANOS);
+            return new Bad(now, 1, goesOn ? Math.min(2 * bar, MAX_BAR_NANOS) : WINDOW_NANOS);
         }
     }
 
@@ -98,7 +98,7 @@ final class PendingHellos {
     }
 
     /// Notes that a connection has sent something.
-    void spoke(Channel channel) {
+    void receivedOn(Channel channel) {
         InetAddress source = silent.remove(channel);
         if (source != null) {
             speaking.put(channel, source);
@@ -115,7 +115,7 @@ final class PendingHellos {
     void misbehaved(InetAddress source) {
         long now = nanoTime.getAsLong();
         Bad before = bad.getIfPresent(source);
-        bad.put(source, before == null ? new Bad(now, 1, MOMENT_NANOS) : before.and(now));
+        bad.put(source, before == null ? new Bad(now, 1, WINDOW_NANOS) : before.and(now));
     }
 
     private boolean isBarred(InetAddress source) {
@@ -143,8 +143,8 @@ final class PendingHellos {
                 .findFirst();
     }
 
-    private void close(Optional<Channel> dawdler) {
-        dawdler.ifPresent(channel -> {
+    private void close(Optional<Channel> slowest) {
+        slowest.ifPresent(channel -> {
             remove(channel);
             var _ = channel.close();
         });

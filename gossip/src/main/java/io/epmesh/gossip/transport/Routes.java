@@ -32,7 +32,7 @@ final class Routes {
     }
 
     /// The other side has sent something.
-    void spoke(Connection connection) {
+    void receivedOn(Connection connection) {
         if (connection.isTwoWay() && connection.isOpen()) {
             List<Connection> all =
                     routes.computeIfAbsent(run(connection).orElseThrow(), _ -> new ArrayList<>(2));

@@ -13,16 +13,16 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 /// @param key of the mesh
 /// @param server for connections that others open
 /// @param client for connections that this peer opens
-/// @param computing does the expensive part of handshakes, so that those of many strangers do not
-///   delay peers' beats on the event loop
-record Tls(MeshKey key, SslContext server, SslContext client, Executor computing) {
-    static Tls of(MeshKey key, Executor computing) throws IOException {
-        return new Tls(key, key.forServer(), key.forClient(), computing);
+/// @param handshakeExecutor does the expensive part of handshakes, so that those of many strangers
+///   do not delay peers' beats on the event loop
+record Tls(MeshKey key, SslContext server, SslContext client, Executor handshakeExecutor) {
+    static Tls of(MeshKey key, Executor handshakeExecutor) throws IOException {
+        return new Tls(key, key.forServer(), key.forClient(), handshakeExecutor);
     }
 
     /// Its time is limited by [PendingHellos].
     SslHandler accepting(Channel channel) {
-        SslHandler handler = server.newHandler(channel.alloc(), computing);
+        SslHandler handler = server.newHandler(channel.alloc(), handshakeExecutor);
         handler.setHandshakeTimeoutMillis(0);
         return handler;
     }
@@ -30,7 +30,7 @@ record Tls(MeshKey key, SslContext server, SslContext client, Executor computing
     /// Waits as long as the other side does. A busy host would otherwise spend its time on
     /// handshakes that are given up half done.
     SslHandler opening(Channel channel, AnswerTimeout timeout) {
-        SslHandler handler = client.newHandler(channel.alloc(), computing);
+        SslHandler handler = client.newHandler(channel.alloc(), handshakeExecutor);
         handler.setHandshakeTimeoutMillis(PendingHellos.DEADLINE_MILLIS);
         long startedAt = System.nanoTime();
         var _ =

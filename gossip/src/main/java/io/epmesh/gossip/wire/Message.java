@@ -21,8 +21,8 @@ public sealed interface Message {
     /// Identifies the sender. It starts every message, so every message is a beat.
     ///
     /// @param version of the sender's newest entries
-    /// @param speaks the sender's protocol version
-    record Header(PeerId sender, Beat beat, long version, int speaks) {
+    /// @param protocolVersion the sender's protocol version
+    record Header(PeerId sender, Beat beat, long version, int protocolVersion) {
         /// A header with the current protocol version.
         public Header(PeerId sender, Beat beat, long version) {
             this(sender, beat, version, MessageCodec.VERSION);
@@ -41,7 +41,7 @@ public sealed interface Message {
     record Ping(PeerId target, Beat known) implements Message {}
 
     /// What the sender knows about other peers.
-    record Witness(List<OwnerLine> lines) implements Message {}
+    record Report(List<OwnerLine> lines) implements Message {}
 
     /// The digests of the sender's state.
     ///
@@ -205,12 +205,13 @@ public sealed interface Message {
         /// The sender holds no entries of that stamp, since there are too many.
         QUARANTINED(1),
         /// The owner is suspect or dead as of that beat. Only a later beat refutes that.
-        GONE(2),
+        SUSPECTED(2),
         /// The sender is not sure whether the owner is running.
-        DOUBTED(4),
+        UNSURE(4),
         /// The owner speaks version 1 of this protocol.
-        OLD(8),
-        /// Only with [#GONE]: its host refused connections, so most likely the process has ended.
+        VERSION_ONE(8),
+        /// Only with [#SUSPECTED]: its host refused connections, so most likely the process has
+        /// ended.
         REFUSED(16);
 
         final int bit;

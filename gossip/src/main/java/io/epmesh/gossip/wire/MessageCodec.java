@@ -27,9 +27,9 @@ import io.epmesh.gossip.wire.Message.Part;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
+import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
 import io.epmesh.gossip.wire.Message.Unknown;
-import io.epmesh.gossip.wire.Message.Witness;
 import io.epmesh.gossip.wire.Message.WriterLine;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -59,7 +59,7 @@ public final class MessageCodec {
     private static final int ALIVE = 1;
 
     private static final int PING = 2;
-    private static final int WITNESS = 3;
+    private static final int REPORT = 3;
     private static final int SUMMARY = 4;
     private static final int OWNERS_PULL = 5;
     private static final int OWNER_DELTA = 6;
@@ -121,7 +121,7 @@ public final class MessageCodec {
         WireWriter out =
                 new WireWriter()
                         .u16(MAGIC)
-                        .u8(header.speaks())
+                        .u8(header.protocolVersion())
                         .u8(typeOf(message))
                         .peer(header.sender())
                         .i64(header.beat().incarnation())
@@ -135,7 +135,7 @@ public final class MessageCodec {
         switch (message) {
             case Alive _, Unknown _ -> {}
             case Ping ping -> beat(out.peer(ping.target()), ping.known());
-            case Witness witness -> lines(out, witness.lines());
+            case Report report -> lines(out, report.lines());
             case Summary summary -> SummaryCodec.write(out, summary);
             case Poll poll -> {
                 out.peer(poll.origin()).i64(poll.question()).u32(poll.asked().size());
@@ -195,7 +195,7 @@ public final class MessageCodec {
         return switch (type) {
             case ALIVE -> new Alive();
             case PING -> new Ping(in.peer(), beat(in));
-            case WITNESS -> new Witness(lines(in));
+            case REPORT -> new Report(lines(in));
             case SUMMARY -> SummaryCodec.read(in);
             case POLL ->
                     new Poll(
@@ -253,7 +253,7 @@ public final class MessageCodec {
         return switch (message) {
             case Alive _ -> ALIVE;
             case Ping _ -> PING;
-            case Witness _ -> WITNESS;
+            case Report _ -> REPORT;
             case Summary _ -> SUMMARY;
             case OwnersPull _ -> OWNERS_PULL;
             case OwnerDelta _ -> OWNER_DELTA;

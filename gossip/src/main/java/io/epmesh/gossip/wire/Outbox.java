@@ -22,7 +22,7 @@ public final class Outbox {
     private final Predicate<PeerId> acceptsBundles;
     private final Map<PeerId, List<Message>> pending = new LinkedHashMap<>();
     private final Map<Header, Message> replies = new LinkedHashMap<>();
-    private Optional<Message> toStranger = Optional.empty();
+    private Optional<Message> toVacantAddresses = Optional.empty();
 
     /// @param acceptsBundles whether a peer is known to speak version 2
     public Outbox(Parts parts, Supplier<Header> header, Predicate<PeerId> acceptsBundles) {
@@ -43,7 +43,7 @@ public final class Outbox {
 
     /// Sends to an unknown peer, at an address that the network picks.
     public void seek(Message message) {
-        toStranger = Optional.of(message);
+        toVacantAddresses = Optional.of(message);
     }
 
     public List<Packet> drain() {
@@ -57,14 +57,15 @@ public final class Outbox {
                 messages.forEach(message -> pack(message, from, address, packets));
             }
         });
-        toStranger.ifPresent(message -> pack(message, from, Packet.ToStranger::new, packets));
+        toVacantAddresses.ifPresent(
+                message -> pack(message, from, Packet.ToVacantAddresses::new, packets));
         replies.forEach((to, message) -> {
             long run = to.beat().incarnation();
             pack(message, from, bytes -> new Packet.ToRun(to.sender(), run, bytes), packets);
         });
         replies.clear();
         pending.clear();
-        toStranger = Optional.empty();
+        toVacantAddresses = Optional.empty();
         return packets;
     }
 

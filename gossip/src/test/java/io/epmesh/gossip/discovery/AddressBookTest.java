@@ -39,7 +39,7 @@ class AddressBookTest {
         List<InetSocketAddress> all = new ArrayList<>();
         for (int turn = 0; turn < Duration.ofSeconds(seconds).dividedBy(TURN); turn++) {
             now += TURN.toNanos();
-            all.addAll(book.strangers());
+            all.addAll(book.dueAddresses());
         }
         return all;
     }
@@ -110,7 +110,7 @@ class AddressBookTest {
         tried(10);
         now += Duration.ofDays(8).toNanos();
         tried(10);
-        assertThat(book.met()).hasSize(AddressBook.LASTING).contains(A);
+        assertThat(book.met()).hasSize(AddressBook.RETRIED_FOREVER).contains(A);
         assertThat(tried(10)).contains(A);
     }
 
@@ -146,9 +146,9 @@ class AddressBookTest {
             other.offer("join", List.of(A));
             other.remember(List.of(A));
             other.view(members(150));
-            callers += other.strangers().size();
+            callers += other.dueAddresses().size();
             now += Duration.ofSeconds(1).toNanos();
-            callers += other.strangers().size();
+            callers += other.dueAddresses().size();
         }
         assertThat(callers).isBetween(1, 40);
     }

@@ -80,7 +80,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         met.values().forEach(it -> text.append(',').append(it.line()));
         byte[] hello = text.toString().getBytes(StandardCharsets.UTF_8);
         network.view(met.keySet());
-        network.sendToStranger(hello.clone());
+        network.sendToVacantAddresses(hello.clone());
         known.forEach(each -> network.send(each, hello.clone()));
         Set<PeerId> now = new HashSet<>(met.keySet());
         now.add(id);
@@ -193,7 +193,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     }
 
     @Override
-    public void listens() {}
+    public void listening() {}
 
     @Override
     public synchronized void received(byte[] message) {
@@ -210,7 +210,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     }
 
     @Override
-    public void asked(PeerId peer) {}
+    public void discoveryRequested(PeerId peer) {}
 
     @Override
     public void connecting(PeerId peer) {}
@@ -219,13 +219,13 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     public void unreachable(PeerId peer) {}
 
     @Override
-    public synchronized void missed(PeerId peer) {
+    public synchronized void disconnected(PeerId peer) {
         missed.add(peer);
         notifyAll();
     }
 
     @Override
-    public synchronized void suspected(PeerId peer, long incarnation) {
+    public synchronized void connectionRefused(PeerId peer, long incarnation) {
         suspected.add(peer);
         met.remove(peer);
         events.add("suspected");

@@ -78,8 +78,8 @@ abstract class MembershipScene {
         return new Beat(5, number);
     }
 
-    void tell(PeerId teller, PeerId subject, long beat, long ageMillis, Mark... marks) {
-        membership.told(teller, line(subject, beat(beat), ageMillis, Set.of(marks)), now);
+    void tell(PeerId reporter, PeerId subject, long beat, long ageMillis, Mark... marks) {
+        membership.reported(reporter, line(subject, beat(beat), ageMillis, Set.of(marks)), now);
     }
 
     void probeInVain(PeerId id) {

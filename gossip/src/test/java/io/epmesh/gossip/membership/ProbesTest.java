@@ -10,8 +10,8 @@ import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Probe;
+import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
-import io.epmesh.gossip.wire.Message.Witness;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -78,7 +78,7 @@ class ProbesTest extends MembershipScene {
         assertThat(members.state(A)).isInstanceOf(Alive.class);
         run(100);
         assertThat(members.state(A)).isInstanceOf(Suspect.class);
-        assertThat(receivers(Witness.class)).contains(B, C);
+        assertThat(receivers(Report.class)).contains(B, C);
         run(1_900);
         assertThat(members.state(A)).isInstanceOf(Suspect.class);
         run(1);
@@ -156,7 +156,7 @@ class ProbesTest extends MembershipScene {
     void missed_againAndAgain_doesNotDelayTheDeath() {
         silent.add(A);
         for (int i = 0; i < 40; i++) {
-            membership.missed(A, now);
+            membership.disconnected(A, now);
             run(100);
         }
 
@@ -217,7 +217,7 @@ class ProbesTest extends MembershipScene {
         run(250);
         membership.refused(A, 5, now);
         run(50);
-        assertThat(marks(A)).contains(Mark.GONE, Mark.REFUSED);
+        assertThat(marks(A)).contains(Mark.SUSPECTED, Mark.REFUSED);
         assertThat(members.state(A)).isInstanceOf(Suspect.class);
         run(300);
         assertThat(members.state(A)).isInstanceOf(Dead.class);
@@ -261,7 +261,7 @@ class ProbesTest extends MembershipScene {
         }
 
         probeInVain(A);
-        tell(B, C, 1, 0, Mark.GONE);
+        tell(B, C, 1, 0, Mark.SUSPECTED);
         run(1_900);
         assertThat(receivers(Ping.class)).isEmpty();
         assertThat(members.state(C)).isInstanceOf(Suspect.class);
@@ -292,7 +292,7 @@ class ProbesTest extends MembershipScene {
         if (isRefused) {
             membership.refused(A, 5, now);
         } else {
-            membership.missed(A, now);
+            membership.disconnected(A, now);
         }
 
         run(6_100); // the stall has doubled the first timeouts
@@ -306,7 +306,7 @@ class ProbesTest extends MembershipScene {
         assertThat(marks(A)).isEmpty();
         now += 60_000 * MILLI;
         membership.wake(now);
-        assertThat(marks(A)).containsOnly(Mark.DOUBTED);
+        assertThat(marks(A)).containsOnly(Mark.UNSURE);
         membership.heard(A, beat(1), now);
         assertThat(marks(A)).isEmpty();
     }
@@ -328,10 +328,10 @@ class ProbesTest extends MembershipScene {
         assertThat(receivers(Ping.class)).containsExactly(B);
         membership.heard(B, beat(2), now);
         run(50);
-        assertThat(receivers(Witness.class)).containsExactly(A);
+        assertThat(receivers(Report.class)).containsExactly(A);
         membership.heard(B, beat(3), now);
         run(50);
-        assertThat(receivers(Witness.class)).isEmpty();
+        assertThat(receivers(Report.class)).isEmpty();
     }
 
     @Test
@@ -342,7 +342,7 @@ class ProbesTest extends MembershipScene {
         membership.heard(B, beat(2), now);
         run(50);
 
-        assertThat(receivers(Witness.class)).isEmpty();
+        assertThat(receivers(Report.class)).isEmpty();
     }
 
     /// The original of a clone closes its port to take a new id.

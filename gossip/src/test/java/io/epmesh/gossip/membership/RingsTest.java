@@ -23,9 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RingsTest {
     @Test
     void beside_few_isEverybodyElse() {
-        Set<PeerId> peers = peers(Rings.EVERYBODY);
+        Set<PeerId> peers = peers(Rings.FULL_MESH_SIZE);
         for (PeerId peer : peers) {
-            assertThat(rings(peers).beside(peer)).hasSize(Rings.EVERYBODY - 1).doesNotContain(peer);
+            assertThat(rings(peers).adjacent(peer))
+                    .hasSize(Rings.FULL_MESH_SIZE - 1)
+                    .doesNotContain(peer);
         }
     }
 
@@ -67,7 +69,7 @@ class RingsTest {
                 Stream.iterate(new PeerId(0, 1), it -> new PeerId(0, it.low() + 1))
                         .limit(20)
                         .collect(Collectors.toSet());
-        assertThat(rings(peers).beside(new PeerId(0, 1)))
+        assertThat(rings(peers).adjacent(new PeerId(0, 1)))
                 .extracting(PeerId::low)
                 .containsExactly(5L, 9L, 12L, 15L);
         assertThat(rings(peers).linked(new PeerId(0, 2)))
@@ -111,7 +113,7 @@ class RingsTest {
     }
 
     private static Map<PeerId, Set<PeerId>> mesh(Set<PeerId> peers) {
-        return mesh(peers, (rings, peer) -> rings.beside(peer));
+        return mesh(peers, (rings, peer) -> rings.adjacent(peer));
     }
 
     private static Map<PeerId, Set<PeerId>> mesh(

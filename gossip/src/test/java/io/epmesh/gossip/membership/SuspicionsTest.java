@@ -8,20 +8,20 @@ import io.epmesh.gossip.membership.MemberState.Dead;
 import io.epmesh.gossip.membership.MemberState.Suspect;
 import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.Ping;
-import io.epmesh.gossip.wire.Message.Witness;
+import io.epmesh.gossip.wire.Message.Report;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class SuspicionsTest extends MembershipScene {
     @Test
     void suspicion_isForwardedOnce_andOnlyALaterBeatRefutesIt() {
-        tell(B, A, 1, 0, Mark.GONE);
+        tell(B, A, 1, 0, Mark.SUSPECTED);
         run(100);
-        assertThat(receivers(Witness.class)).containsExactly(A, C);
-        tell(C, A, 1, 0, Mark.GONE);
+        assertThat(receivers(Report.class)).containsExactly(A, C);
+        tell(C, A, 1, 0, Mark.SUSPECTED);
         membership.heard(A, beat(1), now);
         run(100);
-        assertThat(receivers(Witness.class)).isEmpty();
+        assertThat(receivers(Report.class)).isEmpty();
         run(1_800);
         assertThat(members.state(A)).isInstanceOf(Dead.class);
     }
@@ -29,7 +29,7 @@ class SuspicionsTest extends MembershipScene {
     @Test
     void suspicion_inALargerMesh_lastsLonger() {
         PeerId far = grow();
-        tell(B, far, 1, 0, Mark.GONE);
+        tell(B, far, 1, 0, Mark.SUSPECTED);
 
         run(3_400);
         assertThat(members.state(far)).isInstanceOf(Suspect.class);
@@ -40,22 +40,22 @@ class SuspicionsTest extends MembershipScene {
 
     @Test
     void refutation_isForwarded() {
-        tell(B, A, 1, 0, Mark.GONE);
+        tell(B, A, 1, 0, Mark.SUSPECTED);
         run(100);
         tell(C, A, 2, 0);
         run(2_000);
 
-        assertThat(receivers(Witness.class)).contains(B).doesNotContain(C);
+        assertThat(receivers(Report.class)).contains(B).doesNotContain(C);
         assertThat(members.state(A)).isInstanceOf(Alive.class);
     }
 
     @Test
     void suspicion_ofAnEarlierBeat_isAnsweredToItsSender() {
         membership.heard(A, beat(9), now);
-        tell(B, A, 8, 0, Mark.GONE);
+        tell(B, A, 8, 0, Mark.SUSPECTED);
         run(2_000);
 
-        assertThat(receivers(Witness.class)).containsExactly(B);
+        assertThat(receivers(Report.class)).containsExactly(B);
         assertThat(members.state(A)).isInstanceOf(Alive.class);
     }
 
@@ -67,19 +67,19 @@ class SuspicionsTest extends MembershipScene {
         now += 12_000 * MILLI;
         membership.wake(now);
 
-        tell(B, far, 8, 9_000, Mark.GONE);
+        tell(B, far, 8, 9_000, Mark.SUSPECTED);
         run(7_000);
         assertThat(members.state(far)).isInstanceOf(Dead.class);
     }
 
     @Test
     void suspicion_ofThisPeer_isRefutedToAllOnce() {
-        tell(B, SELF, 1, 0, Mark.GONE);
+        tell(B, SELF, 1, 0, Mark.SUSPECTED);
         run(50);
-        assertThat(receivers(Witness.class)).containsExactly(A, B, C);
-        tell(C, SELF, 1, 0, Mark.GONE);
+        assertThat(receivers(Report.class)).containsExactly(A, B, C);
+        tell(C, SELF, 1, 0, Mark.SUSPECTED);
         run(50);
-        assertThat(receivers(Witness.class)).containsExactly(C);
+        assertThat(receivers(Report.class)).containsExactly(C);
         assertThat(membership.beat()).isEqualTo(beat(2));
         assertThat(membership.statistics().refutations()).isOne();
     }
@@ -97,7 +97,7 @@ class SuspicionsTest extends MembershipScene {
     @Test
     void deadMember_reportedByAnUnsurePeer_staysDead() {
         members.merge(A, new Dead(beat(1)), now);
-        tell(B, A, 2, 0, Mark.DOUBTED);
+        tell(B, A, 2, 0, Mark.UNSURE);
         assertThat(members.state(A)).isInstanceOf(Dead.class);
         tell(C, A, 2, 3_600_000);
         assertThat(members.state(A)).isInstanceOf(Alive.class);
@@ -108,7 +108,7 @@ class SuspicionsTest extends MembershipScene {
     void unknownMember_reportedByAnUnsurePeer_needsNoLaterBeat() {
         PeerId id = new PeerId(9, 9);
         members.admit(id, new Alive(beat(1)), now, now);
-        tell(B, id, 1, 0, Mark.DOUBTED);
+        tell(B, id, 1, 0, Mark.UNSURE);
         assertThat(members.state(id)).isInstanceOf(Dead.class);
         tell(C, id, 1, 0);
         assertThat(members.state(id)).isInstanceOf(Alive.class);
@@ -128,14 +128,14 @@ class SuspicionsTest extends MembershipScene {
     void suspicions_thatAreRepeated_shareMessages() {
         grow();
         for (int i = 0; i < 50; i++) {
-            tell(B, new PeerId(1, i), 1, 0, Mark.GONE);
+            tell(B, new PeerId(1, i), 1, 0, Mark.SUSPECTED);
             now += MILLI / 4;
         }
         run(100);
 
         run(900);
 
-        assertThat(receivers(Witness.class))
+        assertThat(receivers(Report.class))
                 .hasSizeBetween(1, 2 * membership.neighbours().all().size());
     }
 
@@ -145,7 +145,7 @@ class SuspicionsTest extends MembershipScene {
         PeerId id = new PeerId(9, 9);
         long silence = TimeUnit.DAYS.toMillis(2);
         members.admit(id, new Alive(beat(1)), now - silence * MILLI, now);
-        tell(B, id, 1, silence, Mark.DOUBTED);
+        tell(B, id, 1, silence, Mark.UNSURE);
 
         run(20_000);
 

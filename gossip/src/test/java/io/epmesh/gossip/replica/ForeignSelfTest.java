@@ -10,7 +10,7 @@ import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Alive;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.OwnerLine;
-import io.epmesh.gossip.wire.Message.Witness;
+import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Verdict;
 import java.util.List;
@@ -74,7 +74,7 @@ class ForeignSelfTest {
 
     private void told(Stamp stamp, Beat beat, long version) {
         OwnerLine line = new OwnerLine(SELF, stamp, Set.of(), beat, version, 0, Verdict.NONE);
-        receive(new Header(OTHER, new Beat(1, 1), 1), new Witness(List.of(line)));
+        receive(new Header(OTHER, new Beat(1, 1), 1), new Report(List.of(line)));
     }
 
     private void receive(Header header, Message message) {

@@ -19,7 +19,7 @@ import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.Mark;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
-import io.epmesh.gossip.wire.Message.Witness;
+import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Verdict;
 import java.util.EnumSet;
@@ -36,7 +36,7 @@ import org.pcollections.HashTreePMap;
 class LateWitnessTest {
     private static final PeerId SELF = new PeerId(1, 1);
     private static final PeerId OWNER = new PeerId(2, 2);
-    private static final PeerId WITNESS = new PeerId(3, 3);
+    private static final PeerId REPORT = new PeerId(3, 3);
     private static final Key NODE = new Key(1, Bytes.utf8("a"));
 
     private final Replica replica =
@@ -56,7 +56,7 @@ class LateWitnessTest {
             replica.tick(clock, clock);
             step();
         }
-        receive(WITNESS, new Beat(1, 1), new Witness(List.of(gone(stamp, 11))));
+        receive(REPORT, new Beat(1, 1), new Report(List.of(gone(stamp, 11))));
         assertThat(view().phase()).isEqualTo(Phase.ORPHANED);
 
         replica.judge(OWNER, view().beat(), HashTreePMap.singleton(NODE, Finding.GONE));
@@ -84,7 +84,7 @@ class LateWitnessTest {
         return new OwnerLine(
                 OWNER,
                 stamp,
-                EnumSet.of(Mark.GONE),
+                EnumSet.of(Mark.SUSPECTED),
                 new Beat(1, beat),
                 stamp.version(),
                 4_000,

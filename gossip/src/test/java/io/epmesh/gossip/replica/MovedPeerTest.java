@@ -42,7 +42,7 @@ class MovedPeerTest {
         replica.own(HashTreePMap.singleton(KEY, Bytes.utf8("elsewhere")));
         var _ = replica.ready(); // lost
 
-        replica.listens();
+        replica.listening();
         replica.tick(2, 2);
 
         assertThat(replica.ready().packets())

@@ -14,8 +14,8 @@ import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
+import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
-import io.epmesh.gossip.wire.Message.Witness;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
 import io.epmesh.gossip.wire.Verdict;
@@ -156,7 +156,7 @@ class NewcomerTest {
         OwnerLine unheard =
                 new OwnerLine(
                         far, new Stamp(1, 3), Set.of(), new Beat(1, 5), 3, 60_000, Verdict.NONE);
-        hear(1, new Witness(List.of(unheard)));
+        hear(1, new Report(List.of(unheard)));
 
         for (; now < 2_000 * MILLI; now += 250 * MILLI) {
             newcomer.tick(now, now);

@@ -44,7 +44,7 @@ class RepeatedVerdictTest {
     }
 
     private Digest learnAndJudge(Finding finding, long now) {
-        OwnerLine line = new OwnerLine(ORPHAN, new Stamp(5, 2), BEAT).with(Mark.GONE);
+        OwnerLine line = new OwnerLine(ORPHAN, new Stamp(5, 2), BEAT).with(Mark.SUSPECTED);
         OwnerState state = new OwnerState(line, Map.of(NODE, Bytes.EMPTY), Verdict.NONE);
         replica.received(MessageCodec.encode(new Header(new PeerId(2, 2), BEAT, 1), state), now);
         Digest unjudged = replica.digest();

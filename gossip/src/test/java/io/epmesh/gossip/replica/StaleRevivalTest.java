@@ -20,7 +20,7 @@ import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Message.OwnersPull;
-import io.epmesh.gossip.wire.Message.Witness;
+import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
 import io.epmesh.gossip.wire.Verdict;
@@ -40,7 +40,7 @@ import org.pcollections.HashTreePMap;
 class StaleRevivalTest {
     private static final PeerId SELF = new PeerId(1, 1);
     private static final PeerId OWNER = new PeerId(2, 2);
-    private static final PeerId WITNESS = new PeerId(3, 3);
+    private static final PeerId REPORT = new PeerId(3, 3);
     private static final Key GONE = new Key(1, Bytes.utf8("gone"));
     private static final Key KEPT = new Key(1, Bytes.utf8("kept"));
     private static final Bytes V = Bytes.utf8("v");
@@ -55,36 +55,36 @@ class StaleRevivalTest {
     @BeforeEach
     void orphan() {
         receive(OWNER, 10, 2, new OwnerState(line(2, 10, 2), entries(GONE, KEPT), Verdict.NONE));
-        receive(WITNESS, 1, 1, new Alive());
+        receive(REPORT, 1, 1, new Alive());
         while (view().phase() == Phase.LIVING) {
             clock += Membership.PERIOD_NANOS;
             replica.tick(clock, clock);
             step();
         }
-        receive(WITNESS, 1, 1, new Alive()); // asks it for its own entries, so the tests do not
+        receive(REPORT, 1, 1, new Alive()); // asks it for its own entries, so the tests do not
         sent.clear();
         phases.clear();
     }
 
     @Test
     void beat_reportedByAPeerWithNewerEntries_revivesOnlyWhenTheyAreHere() {
-        receive(WITNESS, 2, 1, new Witness(List.of(line(3, 20, 3))));
+        receive(REPORT, 2, 1, new Report(List.of(line(3, 20, 3))));
         assertThat(phases).doesNotContain(Phase.LIVING);
-        assertThat(pullsFrom(WITNESS)).as("who holds them is asked").hasSize(1);
-        receive(WITNESS, 3, 1, new OwnerState(line(3, 20, 3), entries(KEPT), Verdict.NONE));
+        assertThat(pullsFrom(REPORT)).as("who holds them is asked").hasSize(1);
+        receive(REPORT, 3, 1, new OwnerState(line(3, 20, 3), entries(KEPT), Verdict.NONE));
         assertThat(view().phase()).isEqualTo(Phase.LIVING);
         assertThat(view().entries()).containsOnlyKeys(KEPT);
     }
 
     @Test
     void beat_reportedByAPeerThatIsBehind_doesNotRevive() {
-        receive(WITNESS, 2, 1, new Witness(List.of(line(2, 20, 3))));
+        receive(REPORT, 2, 1, new Report(List.of(line(2, 20, 3))));
         assertThat(phases).doesNotContain(Phase.LIVING);
     }
 
     @Test
     void beat_reportedWithTheEntriesHeld_revives() {
-        receive(WITNESS, 2, 1, new Witness(List.of(line(2, 20, 2))));
+        receive(REPORT, 2, 1, new Report(List.of(line(2, 20, 2))));
         assertThat(view().phase()).isEqualTo(Phase.LIVING);
     }
 

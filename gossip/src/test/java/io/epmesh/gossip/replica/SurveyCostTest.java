@@ -62,7 +62,7 @@ class SurveyCostTest {
             peers.put(id(i), peer);
             tickAt.put(id(i), now);
             if (i > 1) {
-                peer.asked(id(i - 1), now);
+                peer.discoveryRequested(id(i - 1), now);
             }
             run(SECOND / 10);
         }
@@ -79,7 +79,7 @@ class SurveyCostTest {
 
         assertThat(standings).hasSize(PEERS);
         assertThat(standings.values())
-                .allSatisfy(it -> assertThat(it.flatMap(Standing::told)).isPresent());
+                .allSatisfy(it -> assertThat(it.flatMap(Standing::measurement)).isPresent());
         assertThat(dials).isZero();
         assertThat(messages).isLessThanOrEqualTo(7 * PEERS);
     }
@@ -102,7 +102,7 @@ class SurveyCostTest {
 
         assertThat(standings.values())
                 .hasSize(PEERS)
-                .filteredOn(it -> it.flatMap(Standing::told).isPresent())
+                .filteredOn(it -> it.flatMap(Standing::measurement).isPresent())
                 .hasSize(1);
         assertThat(dials).isLessThanOrEqualTo(8);
         messages = 0;
@@ -200,7 +200,7 @@ class SurveyCostTest {
                 switch (packet) {
                     case Packet.To it -> deliver(from, it.peer(), it.bytes().toArray());
                     case Packet.ToRun it -> deliver(from, it.peer(), it.bytes().toArray());
-                    case Packet.ToStranger _ -> {}
+                    case Packet.ToVacantAddresses _ -> {}
                 }
             }
         }

@@ -56,8 +56,8 @@ class SurveyTest {
     void meet() {
         a.own(HashTreePMap.singleton(X, V));
         b.own(HashTreePMap.singleton(X, V));
-        a.asked(B, now);
-        b.asked(A, now);
+        a.discoveryRequested(B, now);
+        b.discoveryRequested(A, now);
         exchange();
         assertThat(a.digest()).isEqualTo(b.digest());
     }
@@ -67,9 +67,9 @@ class SurveyTest {
         Standing told = asked(40 * MILLI);
         assertThat(told.digest()).isEqualTo(a.digest());
         assertThat(told.differences()).isEmpty();
-        assertThat(told.told())
+        assertThat(told.measurement())
                 .contains(
-                        new Standing.Told(
+                        new Standing.Measurement(
                                 new Vitals(60_000, 70, 1_005_000),
                                 Duration.ofMillis(40),
                                 Duration.ofMillis(4_980)));
@@ -129,14 +129,14 @@ class SurveyTest {
         PeerId c = new PeerId(3, 3);
         Replica other = peer(c, new Vitals(0, 0, 0));
         other.own(HashTreePMap.singleton(X, V));
-        other.asked(A, now);
-        other.asked(B, now);
+        other.discoveryRequested(A, now);
+        other.discoveryRequested(B, now);
         Map<PeerId, Replica> all = Map.of(A, a, B, b, c, other);
         for (int i = 0; i < 10; i++) {
             all.values().forEach(from -> from.ready().packets().forEach(it -> deliver(it, all)));
         }
         assertThat(a.digest()).isEqualTo(b.digest());
-        b.suspected(c, 1, now);
+        b.connectionRefused(c, 1, now);
         now += 1_200 * MILLI; // b no longer reaches it, a does
         b.tick(now, now);
         now += 1_200 * MILLI;
@@ -182,7 +182,7 @@ class SurveyTest {
         PeerId silent = new PeerId(3, 3);
         Replica other = peer(silent, new Vitals(0, 0, 0));
         other.own(HashTreePMap.singleton(X, V));
-        other.asked(A, now);
+        other.discoveryRequested(A, now);
         for (int i = 0; i < 4; i++) {
             pass(other, a);
             pass(a, other);
@@ -234,7 +234,7 @@ class SurveyTest {
         a.ready();
         a.received(fromB(new Summary(a.digest())), now);
         assertThat(isComplete()).isFalse();
-        assertThat(standing().told()).isEmpty();
+        assertThat(standing().measurement()).isEmpty();
 
         start(a, Reach.MESH);
         a.ready();
@@ -253,7 +253,7 @@ class SurveyTest {
                         Optional.of(now - Survey.TIMEOUT_NANOS - 1),
                         Optional.of(new Vitals(1, 1, 1)));
         a.received(fromB(late), now);
-        assertThat(standing().told()).isEmpty();
+        assertThat(standing().measurement()).isEmpty();
     }
 
     @Test

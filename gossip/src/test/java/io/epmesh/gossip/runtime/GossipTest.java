@@ -209,7 +209,7 @@ class GossipTest {
         Standing other = standings.getOrDefault(two.id, Optional.empty()).orElseThrow();
         assertThat(other.digest()).isEqualTo(own.digest());
         assertThat(other.differences()).isEmpty();
-        Standing.Told told = other.told().orElseThrow();
+        Standing.Measurement told = other.measurement().orElseThrow();
         assertThat(told.vitals().uptimeMillis()).isEqualTo(MeshPeer.UPTIME_MILLIS);
         assertThat(told.vitals().residentBytes()).isEqualTo(two.id.low());
         assertThat(told.roundTrip()).isPositive();

@@ -22,7 +22,8 @@ final class MemoryNetworks {
     /// Disconnects a peer as kill -9 would: its host refuses connections.
     synchronized void cut(PeerId peer) {
         wires.removeIf(wire -> wire.peer.equals(peer));
-        wires.forEach(wire -> wire.listener().ifPresent(l -> l.suspected(peer, Long.MAX_VALUE)));
+        wires.forEach(
+                wire -> wire.listener().ifPresent(l -> l.connectionRefused(peer, Long.MAX_VALUE)));
     }
 
     private final class Wire implements Network {
@@ -54,7 +55,7 @@ final class MemoryNetworks {
         }
 
         @Override
-        public void sendToStranger(byte[] message) {
+        public void sendToVacantAddresses(byte[] message) {
             deliver(_ -> true, message);
         }
 
@@ -76,7 +77,8 @@ final class MemoryNetworks {
             synchronized (MemoryNetworks.this) {
                 if (wires.remove(this)) {
                     wires.forEach(wire ->
-                            wire.listener().ifPresent(l -> l.suspected(peer, Long.MAX_VALUE)));
+                            wire.listener()
+                                    .ifPresent(l -> l.connectionRefused(peer, Long.MAX_VALUE)));
                 }
             }
         }

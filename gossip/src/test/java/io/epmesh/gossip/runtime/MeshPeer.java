@@ -130,7 +130,7 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
         while (true) {
             Map<PeerId, Optional<Standing>> standings = await(gossip.standings(Reach.MESH));
             Optional<Standing> standing = standings.getOrDefault(other.id, Optional.empty());
-            if (standing.flatMap(Standing::told).isPresent()) {
+            if (standing.flatMap(Standing::measurement).isPresent()) {
                 return standings;
             }
             if (System.nanoTime() - end > 0) {

@@ -41,7 +41,7 @@ class PendingHellosTest {
         slow.freezeTime();
         pendingHellos.add(slow, ONE);
         slow.advanceTimeBy(PendingHellos.DEADLINE_MILLIS - 100, TimeUnit.MILLISECONDS);
-        pendingHellos.spoke(slow);
+        pendingHellos.receivedOn(slow);
         slow.runScheduledPendingTasks();
         assertThat(slow.isOpen()).isTrue();
         slow.advanceTimeBy(200, TimeUnit.MILLISECONDS);
@@ -59,13 +59,13 @@ class PendingHellosTest {
         pendingHellos.misbehaved(ONE);
         assertThat(come(ONE).isOpen()).isFalse();
         assertThat(come(OTHER).isOpen()).isTrue();
-        now.addAndGet(PendingHellos.MOMENT_NANOS);
+        now.addAndGet(PendingHellos.WINDOW_NANOS);
         assertThat(come(ONE).isOpen()).isTrue();
     }
 
     @Test
     void misbehaved_againAfterTheBar_isBarredForTwiceAsLong_upToABound() {
-        long bar = PendingHellos.MOMENT_NANOS;
+        long bar = PendingHellos.WINDOW_NANOS;
         for (int i = 0; i < 10; i++) {
             for (int visit = 0; visit < PendingHellos.MAX_BAD; visit++) {
                 assertThat(come(ONE).isOpen()).isTrue();
@@ -80,7 +80,7 @@ class PendingHellosTest {
         for (int visit = 0; visit < PendingHellos.MAX_BAD; visit++) {
             pendingHellos.misbehaved(ONE);
         }
-        now.addAndGet(PendingHellos.MOMENT_NANOS);
+        now.addAndGet(PendingHellos.WINDOW_NANOS);
         assertThat(come(ONE).isOpen()).as("who has kept away").isTrue();
     }
 
@@ -88,7 +88,7 @@ class PendingHellosTest {
     void misbehaved_rarely_isNeverBarred() {
         for (int i = 0; i < 100; i++) {
             pendingHellos.misbehaved(ONE);
-            now.addAndGet(PendingHellos.MOMENT_NANOS / (PendingHellos.MAX_BAD - 1) + 1);
+            now.addAndGet(PendingHellos.WINDOW_NANOS / (PendingHellos.MAX_BAD - 1) + 1);
             assertThat(come(ONE).isOpen()).isTrue();
         }
     }
@@ -111,7 +111,7 @@ class PendingHellosTest {
     @Test
     void add_beyondTheLimit_closesASilentOneFirst() {
         Channel speaking = come(OTHER);
-        pendingHellos.spoke(speaking);
+        pendingHellos.receivedOn(speaking);
         List<Channel> silent = new ArrayList<>();
         for (int i = 0; i < 2 * PendingHellos.MAX; i++) {
             silent.add(come(InetAddress.ofLiteral("198.51.100." + i % 256)));
@@ -127,7 +127,7 @@ class PendingHellosTest {
         List<Channel> speaking = new ArrayList<>();
         for (int i = 0; i <= PendingHellos.MAX; i++) {
             speaking.add(come(InetAddress.ofLiteral("198.51.100." + i)));
-            pendingHellos.spoke(speaking.getLast());
+            pendingHellos.receivedOn(speaking.getLast());
         }
         assertThat(speaking.getFirst().isOpen()).isFalse();
         assertThat(speaking.get(1).isOpen()).isTrue();

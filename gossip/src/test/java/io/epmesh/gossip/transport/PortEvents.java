@@ -47,12 +47,12 @@ final class PortEvents implements GossipPort.Listener {
     }
 
     @Override
-    public void missed(PeerId peer) {
+    public void disconnected(PeerId peer) {
         events.add("missed " + peer);
     }
 
     @Override
-    public void gone(Destination peer) {
+    public void connectionRefused(Destination peer) {
         events.add("gone " + peer.peer());
     }
 
@@ -65,7 +65,7 @@ final class PortEvents implements GossipPort.Listener {
     }
 
     @Override
-    public void refused() {
+    public void rejected() {
         events.add("refused");
     }
 }

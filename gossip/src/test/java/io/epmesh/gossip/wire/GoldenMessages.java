@@ -28,8 +28,8 @@ import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Message.Probe;
+import io.epmesh.gossip.wire.Message.Report;
 import io.epmesh.gossip.wire.Message.Summary;
-import io.epmesh.gossip.wire.Message.Witness;
 import io.epmesh.gossip.wire.Message.WriterLine;
 import io.epmesh.gossip.wire.Message.WriterState;
 import java.util.EnumSet;
@@ -104,7 +104,7 @@ public final class GoldenMessages {
         SequencedMap<String, Message> messages = new LinkedHashMap<>();
         messages.put("alive", new Alive());
         messages.put("ping", new Ping(B, new Beat(5, 400)));
-        messages.put("witness", new Witness(List.of(own, orphan, quarantined)));
+        messages.put("witness", new Report(List.of(own, orphan, quarantined)));
         Digest digest = new Digest(0x0123_4567_89ab_cdefL, -2);
         messages.put("summary", new Summary(true, digest, Optional.empty(), Optional.empty()));
         messages.put(

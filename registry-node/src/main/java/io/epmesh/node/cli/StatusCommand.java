@@ -52,7 +52,7 @@ final class StatusCommand implements Command {
         groups.print(peer.terminal().out());
         List<PeerRef> peers =
                 status.groups().stream().flatMap(group -> group.peers().stream()).toList();
-        if (peers.stream().anyMatch(it -> it.told().isPresent())) {
+        if (peers.stream().anyMatch(it -> it.measurement().isPresent())) {
             peer.terminal().out().println();
             healthTable(status.self(), peers).print(peer.terminal().out());
             peer.terminal().out().println();
@@ -77,13 +77,15 @@ final class StatusCommand implements Command {
             boolean isSelf = each.id().equals(self);
             table.row(
                     each.name(),
-                    each.told().map(it -> seconds(it.uptime())).orElse("?"),
-                    isSelf ? "" : each.told().map(it -> millis(it.roundTrip())).orElse("?"),
-                    each.told()
+                    each.measurement().map(it -> seconds(it.uptime())).orElse("?"),
+                    isSelf ? "" : each.measurement().map(it -> millis(it.roundTrip())).orElse("?"),
+                    each.measurement()
                             .filter(it -> it.residentBytes() > 0)
                             .map(it -> (it.residentBytes() >> 20) + " MiB")
                             .orElse("?"),
-                    isSelf ? "" : each.told().map(it -> signed(it.clockAhead())).orElse("?"));
+                    isSelf
+                            ? ""
+                            : each.measurement().map(it -> signed(it.clockAhead())).orElse("?"));
         }
         return table;
     }

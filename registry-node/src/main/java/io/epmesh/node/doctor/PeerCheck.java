@@ -5,8 +5,8 @@ import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.doctor.Inspector.KeyResult;
 import io.epmesh.node.mesh.Status;
+import io.epmesh.node.mesh.Status.Measurement;
 import io.epmesh.node.mesh.Status.PeerRef;
-import io.epmesh.node.mesh.Status.Told;
 import io.epmesh.node.naming.PeerEntry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -280,21 +280,25 @@ final class PeerCheck {
         List<PeerRef> others =
                 status.groups().stream()
                         .flatMap(group -> group.peers().stream())
-                        .filter(it -> !it.id().equals(status.self()) && it.told().isPresent())
+                        .filter(it ->
+                                !it.id().equals(status.self()) && it.measurement().isPresent())
                         .toList();
         boolean ok = true;
         for (PeerRef other : others) {
-            Told told = other.told().orElseThrow();
-            Duration minSkew = told.clockAhead().abs().minus(told.roundTrip().dividedBy(2));
+            Measurement measurement = other.measurement().orElseThrow();
+            Duration minSkew =
+                    measurement.clockAhead().abs().minus(measurement.roundTrip().dividedBy(2));
             if (minSkew.compareTo(MAX_CLOCK_SKEW) > 0) {
                 ok = false;
                 wrong(
                         "clock of " + other.name(),
                         "is %d ms %s that of this host, give or take %d ms"
                                 .formatted(
-                                        told.clockAhead().abs().toMillis(),
-                                        told.clockAhead().isNegative() ? "behind" : "ahead of",
-                                        told.roundTrip().toMillis() / 2 + 1),
+                                        measurement.clockAhead().abs().toMillis(),
+                                        measurement.clockAhead().isNegative()
+                                                ? "behind"
+                                                : "ahead of",
+                                        measurement.roundTrip().toMillis() / 2 + 1),
                         "synchronize both with one time server: if both sides of a partition map a"
                                 + " node, the later clock wins, and cuts may end early or late");
             }

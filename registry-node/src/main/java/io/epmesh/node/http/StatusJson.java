@@ -62,15 +62,15 @@ public final class StatusJson {
         json.writeStartObject();
         json.writeStringField("id", peer.id());
         json.writeStringField("host", peer.host());
-        if (peer.told().isPresent()) {
-            Status.Told told = peer.told().get();
-            json.writeNumberField("uptimeMs", told.uptime().toMillis());
-            if (told.residentBytes() > 0) {
-                json.writeNumberField("residentBytes", told.residentBytes());
+        if (peer.measurement().isPresent()) {
+            Status.Measurement measurement = peer.measurement().get();
+            json.writeNumberField("uptimeMs", measurement.uptime().toMillis());
+            if (measurement.residentBytes() > 0) {
+                json.writeNumberField("residentBytes", measurement.residentBytes());
             }
-            Duration roundTrip = told.roundTrip().truncatedTo(ChronoUnit.MICROS);
+            Duration roundTrip = measurement.roundTrip().truncatedTo(ChronoUnit.MICROS);
             json.writeNumberField("roundTripMs", roundTrip.toNanos() / 1e6);
-            json.writeNumberField("clockAheadMs", told.clockAhead().toMillis());
+            json.writeNumberField("clockAheadMs", measurement.clockAhead().toMillis());
         }
         MeshJson.array(json, "lags", peer.lags(), StatusJson::lag);
         json.writeEndObject();

@@ -6,8 +6,8 @@ import io.epmesh.gossip.survey.Difference;
 import io.epmesh.gossip.survey.Reach;
 import io.epmesh.gossip.survey.Standing;
 import io.epmesh.node.mesh.Status.Lag;
+import io.epmesh.node.mesh.Status.Measurement;
 import io.epmesh.node.mesh.Status.PeerRef;
-import io.epmesh.node.mesh.Status.Told;
 import io.epmesh.node.naming.NameTable;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -109,9 +109,9 @@ public final class Convergence {
         return new PeerRef(
                 peer.toString(),
                 host(table, peer),
-                standing.told()
+                standing.measurement()
                         .map(it ->
-                                new Told(
+                                new Measurement(
                                         it.vitals().uptime(),
                                         it.vitals().residentBytes(),
                                         it.roundTrip(),

@@ -67,10 +67,11 @@ public record Status(
     ///
     /// @param id 32 lower-case hexadecimal digits
     /// @param host canonical host name; empty while unknown
-    /// @param told what it says about itself; empty: nothing
+    /// @param measurement what it says about itself; empty: nothing
     /// @param lags how it differs from the asking peer, largest first; cut short if there are very
     ///   many
-    public record PeerRef(String id, String host, Optional<Told> told, List<Lag> lags) {
+    public record PeerRef(
+            String id, String host, Optional<Measurement> measurement, List<Lag> lags) {
         public PeerRef {
             lags = List.copyOf(lags);
         }
@@ -93,7 +94,7 @@ public record Status(
     /// @param roundTrip of the question and its answer, including the queues of both peers
     /// @param clockAhead how far its clock is ahead of the asking peer's, negative: behind; off by
     ///   at most half the round trip and a millisecond
-    public record Told(
+    public record Measurement(
             Duration uptime, long residentBytes, Duration roundTrip, Duration clockAhead) {}
 
     /// A difference between a peer and the asking peer. If both numbers are 0, the two judge the

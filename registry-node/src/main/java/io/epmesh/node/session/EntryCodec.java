@@ -315,7 +315,7 @@ final class EntryCodec {
         out.record(fields ->
                 fields.string(ref.id())
                         .string(ref.host())
-                        .optional(ref.told(), EntryCodec::told)
+                        .optional(ref.measurement(), EntryCodec::measurement)
                         .list(ref.lags(), EntryCodec::lag));
     }
 
@@ -328,24 +328,24 @@ final class EntryCodec {
                                 f.string("id"),
                                 f.string("host"),
                                 f.hasMore()
-                                        ? f.optional("told", EntryCodec::told)
+                                        ? f.optional("told", EntryCodec::measurement)
                                         : Optional.empty(),
                                 f.hasMore() ? f.list("lags", EntryCodec::lag) : List.of()));
     }
 
-    private static void told(FieldWriter out, Status.Told told) {
+    private static void measurement(FieldWriter out, Status.Measurement measurement) {
         out.record(fields ->
-                fields.i64(told.uptime().toMillis())
-                        .i64(told.residentBytes())
-                        .i64(told.roundTrip().toNanos() / 1_000)
-                        .i64(told.clockAhead().toMillis()));
+                fields.i64(measurement.uptime().toMillis())
+                        .i64(measurement.residentBytes())
+                        .i64(measurement.roundTrip().toNanos() / 1_000)
+                        .i64(measurement.clockAhead().toMillis()));
     }
 
-    private static Status.Told told(FieldReader in) {
+    private static Status.Measurement measurement(FieldReader in) {
         return in.record(
                 "told",
                 f ->
-                        new Status.Told(
+                        new Status.Measurement(
                                 Duration.ofMillis(f.i64("uptime")),
                                 f.i64("residentBytes"),
                                 Duration.of(f.i64("roundTrip"), ChronoUnit.MICROS),

@@ -412,7 +412,7 @@ class HostCheckTest {
     }
 
     private PortOccupant clocks(Duration ahead, Duration roundTrip) {
-        Status.Told told = new Status.Told(Duration.ofHours(1), 0, roundTrip, ahead);
+        Status.Measurement told = new Status.Measurement(Duration.ofHours(1), 0, roundTrip, ahead);
         Status.Group group =
                 new Status.Group(
                         "cafe",

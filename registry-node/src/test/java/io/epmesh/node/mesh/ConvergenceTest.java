@@ -73,7 +73,7 @@ class ConvergenceTest {
                 new Standing(
                         ONE,
                         Optional.of(
-                                new Standing.Told(
+                                new Standing.Measurement(
                                         new Vitals(60_000, 70, 5),
                                         Duration.ofMillis(2),
                                         Duration.ofMillis(-1))),
@@ -91,9 +91,9 @@ class ConvergenceTest {
 
         assertThat(peer.lags())
                 .containsExactly(new Lag("", "", 0, 5), new Lag(id(3).toString(), "h3", 1, 0));
-        assertThat(peer.told())
+        assertThat(peer.measurement())
                 .contains(
-                        new Status.Told(
+                        new Status.Measurement(
                                 Duration.ofMinutes(1),
                                 70,
                                 Duration.ofMillis(2),

@@ -20,8 +20,8 @@ public final class FakeNetwork implements Network {
     }
 
     @Override
-    public void sendToStranger(byte[] message) {
-        calls.add("sendToStranger");
+    public void sendToVacantAddresses(byte[] message) {
+        calls.add("sendToVacantAddresses");
     }
 
     @Override

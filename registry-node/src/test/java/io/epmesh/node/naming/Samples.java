@@ -167,7 +167,7 @@ public final class Samples {
                                                     ID_2,
                                                     "h2",
                                                     Optional.of(
-                                                            new Status.Told(
+                                                            new Status.Measurement(
                                                                     Duration.ofHours(1),
                                                                     72 << 20,
                                                                     Duration.ofNanos(1_250_000),

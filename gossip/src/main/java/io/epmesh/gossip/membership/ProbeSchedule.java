@@ -25,7 +25,7 @@ import java.util.TreeSet;
 /// - a neighbour that is quiet for two periods, while members rely on this peer: those may have no
 ///   other prober, and must not crowd out the rest
 /// - a member that this peer has begun or ceased to rely on, so that it learns of that
-final class Rota {
+final class ProbeSchedule {
     /// Probes at this period are most of what a peer costs at rest.
     static final long PERIOD_NANOS = 1_500_000_000L;
 
@@ -38,12 +38,12 @@ final class Rota {
     private final Map<PeerId, Long> exchangedAt = new HashMap<>();
 
     /// The members that were last told that this peer relies on them.
-    private final Set<PeerId> enlisted = new TreeSet<>();
+    private final Set<PeerId> notified = new TreeSet<>();
 
     private long probedAt = -PERIOD_NANOS;
     private long lossAt = Long.MIN_VALUE;
 
-    Rota(Members members, Neighbours neighbours, Probes probes, Health health) {
+    ProbeSchedule(Members members, Neighbours neighbours, Probes probes, Health health) {
         this.members = members;
         this.neighbours = neighbours;
         this.probes = probes;
@@ -55,16 +55,16 @@ final class Rota {
     }
 
     /// Returns whether this peer relies on a member, which is about to be told.
-    boolean enlist(PeerId id) {
-        enlisted.remove(id);
-        return neighbours.choice().reliedOn().contains(id) && enlisted.add(id);
+    boolean announceReliance(PeerId id) {
+        notified.remove(id);
+        return neighbours.choice().reliedOn().contains(id) && notified.add(id);
     }
 
     /// A run of a member has begun or ended. A newcomer queues by when it was heard: if it went
     /// first, a stream of newcomers would keep all others from their turn.
     void reset(PeerId id, MemberState before, long now) {
         lossAt = before.isUp() ? health.clock(now) : lossAt;
-        enlisted.remove(id);
+        notified.remove(id);
         exchangedAt.remove(id);
         members.find(id).ifPresent(member -> exchanged(id, health.clock(member.heardAt())));
     }
@@ -88,22 +88,22 @@ final class Rota {
 
     private List<PeerId> urgent() {
         List<PeerId> urgent = new ArrayList<>();
-        List.of(enlisted, neighbours.all(), neighbours.unreachable()).forEach(urgent::addAll);
+        List.of(notified, neighbours.all(), neighbours.unreachable()).forEach(urgent::addAll);
         long failingSince = probes.failingSince();
-        boolean isAnyLost = probes.isAnyFailingIndirectly();
-        urgent.removeIf(id -> probes.isPending(id) || !isUrgent(id, failingSince, isAnyLost));
+        boolean isAnyFailing = probes.isAnyFailingIndirectly();
+        urgent.removeIf(id -> probes.isPending(id) || !isUrgent(id, failingSince, isAnyFailing));
         return urgent;
     }
 
-    private boolean isUrgent(PeerId id, long failingSince, boolean isAnyLost) {
+    private boolean isUrgent(PeerId id, long failingSince, boolean isAnyFailing) {
         long last = exchangedAt(id);
         if (neighbours.unreachable().contains(id)) {
-            boolean isOurs = isAnyLost || neighbours.choice().adjacent().contains(id);
-            return (isOurs && last < lossAt) || (isAnyLost && last < failingSince);
+            boolean isOurs = isAnyFailing || neighbours.choice().adjacent().contains(id);
+            return (isOurs && last < lossAt) || (isAnyFailing && last < failingSince);
         }
-        boolean isUnaware = neighbours.choice().reliedOn().contains(id) != enlisted.contains(id);
+        boolean needsNotice = neighbours.choice().reliedOn().contains(id) != notified.contains(id);
         boolean isQuiet = neighbours.hasDependents() && probedAt - last > 2 * PERIOD_NANOS;
-        return isUnaware || isQuiet || last < failingSince;
+        return needsNotice || isQuiet || last < failingSince;
     }
 
     private long exchangedAt(PeerId id) {
