@@ -23,7 +23,6 @@ public interface Network extends AutoCloseable {
 
     /// Sends to one run of a peer. After a host was cloned, that need not be the newest.
     ///
-    /// @param to the receiver
     /// @param incarnation its newest one, or one that has just spoken
     /// @param message owned by the network from now on, must not be changed
     default void send(PeerId to, long incarnation, byte[] message) {
@@ -36,13 +35,13 @@ public interface Network extends AutoCloseable {
     /// @param message owned by the network from now on, must not be changed
     void sendToVacantAddresses(byte[] message);
 
-    /// Tells the network which peers count as running, so that it looks for others elsewhere.
+    /// Sets the peers that count as running, so that the network looks for others elsewhere.
     ///
     /// @param living without this peer
     default void view(Set<PeerId> living) {}
 
-    /// {@return whether this peer need not wait for others} It has nobody to ask but itself, or it
-    /// was in a mesh before and has tried those peers in vain. Once true, it stays true.
+    /// Whether this peer need not wait for others. Its seeds name only itself, or it was in a mesh
+    /// before and has tried those peers in vain. Once true, it stays true.
     default boolean awaitsNobody() {
         return false;
     }

@@ -94,7 +94,6 @@ public final class AddressBook {
 
     /// An empty book.
     ///
-    /// @param self this peer
     /// @param nanoTime a monotonic clock
     /// @param random varies the pauses, or two peers behind a round-robin load balancer could each
     ///   reach only itself
@@ -113,7 +112,6 @@ public final class AddressBook {
 
     /// Records where a peer listens. A full book drops the oldest peer that is not living.
     ///
-    /// @param peer any peer
     /// @param incarnation of the run that was heard of
     /// @param listens where it is dialled, resolved
     public synchronized void learn(PeerId peer, long incarnation, InetSocketAddress listens) {
@@ -132,16 +130,13 @@ public final class AddressBook {
         meet(listens);
     }
 
-    /// {@return where a peer's current run listens; empty if unknown}
-    ///
-    /// @param peer any peer
+    /// Where a peer's current run listens; empty if unknown.
     public synchronized Optional<Destination> find(PeerId peer) {
         return Optional.ofNullable(peers.get(peer)).map(Runs::current);
     }
 
-    /// {@return where one run of a peer listens; empty if unknown}
+    /// Where one run of a peer listens; empty if unknown.
     ///
-    /// @param peer any peer
     /// @param incarnation its current one, or one that has just spoken
     public synchronized Optional<Destination> find(PeerId peer, long incarnation) {
         return Optional.ofNullable(peers.get(peer)).stream()
@@ -164,7 +159,6 @@ public final class AddressBook {
 
     /// Replaces the addresses of a source.
     ///
-    /// @param source any name
     /// @param addresses the most promising first; only the first 256 vacant ones are tried
     public synchronized void offer(String source, List<InetSocketAddress> addresses) {
         sources.put(source, List.copyOf(addresses));
@@ -177,12 +171,12 @@ public final class AddressBook {
         addresses.forEach(this::meet);
     }
 
-    /// {@return the addresses where peers were met, to be stored for the next start}
+    /// The addresses where peers were met, to be stored for the next start.
     public synchronized Set<InetSocketAddress> met() {
         return new LinkedHashSet<>(met);
     }
 
-    /// {@return the addresses to try now: a few of each source at most, usually none}
+    /// The addresses to try now: a few of each source at most, usually none.
     public synchronized List<InetSocketAddress> dueAddresses() {
         long now = nanoTime.getAsLong();
         Set<InetSocketAddress> occupied = occupied();

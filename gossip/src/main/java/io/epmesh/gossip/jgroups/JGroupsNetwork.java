@@ -145,7 +145,7 @@ public final class JGroupsNetwork implements Network {
         return now == null ? 0 : now.refused();
     }
 
-    /// {@return the addresses of the hosts that `join` names, as far as they are resolved}
+    /// The addresses of the hosts that `join` names, as far as they are resolved.
     public List<InetAddress> namedHosts() {
         return seeds
                 .of(it ->
@@ -157,7 +157,7 @@ public final class JGroupsNetwork implements Network {
                 .toList();
     }
 
-    /// {@return the sources that fail and, while this peer is alone, why it meets no other}
+    /// The sources that fail and, while this peer is alone, why it meets no other.
     public List<JoinProblem> problems() {
         List<JoinProblem> all = new ArrayList<>(problems.ofSources());
         if (book.living().isEmpty()) {
@@ -176,7 +176,6 @@ public final class JGroupsNetwork implements Network {
     /// Adds an address that the mesh knows, since most peers have never contacted this one.
     /// Thread-safe.
     ///
-    /// @param peer any peer
     /// @param incarnation of the run that was heard of
     /// @param listens where it is dialled, resolved
     public void learn(PeerId peer, long incarnation, InetSocketAddress listens) {

@@ -15,7 +15,7 @@ public record Member(PeerId id, MemberState state, long since, long heardAt) {
     /// A member that left is remembered until no peer can bring its entries back.
     private static final long LEFT_NANOS = 7 * DEAD_NANOS;
 
-    /// Nobody reports on a healthy member, so it may not have been heard for days when it goes
+    /// No peer reports on a healthy member, so it may not have been heard for days when it goes
     /// down. At most this much of that silence counts towards its reaping.
     private static final long UNHEARD_NANOS = TimeUnit.MINUTES.toNanos(1);
 

@@ -53,7 +53,7 @@ public final class Membership {
     private final ProbeSchedule schedule;
     private final Suspicions suspicions;
 
-    /// For each member that this peer has pinged as a witness, the requesters and their deadlines.
+    /// For each member that this peer probes indirectly, the requesters and their deadlines.
     private final Map<PeerId, Map<PeerId, Long>> requesters = new HashMap<>();
 
     private Beat beat;
@@ -184,7 +184,7 @@ public final class Membership {
         };
     }
 
-    /// A peer that stood still may have missed a member's death.
+    /// A peer that was paused may have missed a member's death.
     private boolean isUnsure(Member member, long now) {
         boolean isUnheard = member.heardAt() - stalledAt < 0;
         return probes.isOverdue(member.id()) || (isUnheard && now - stalledAt < DETECTION_NANOS);
@@ -198,7 +198,7 @@ public final class Membership {
         broadcast.report(members.self(), reporter);
     }
 
-    /// Answers a ping, or repeats it to its target as a witness.
+    /// Answers a ping, or forwards it to its target as an indirect probe.
     public void pinged(PeerId requester, Ping ping, long now) {
         PeerId target = ping.target();
         if (target.equals(members.self())) {
@@ -234,7 +234,7 @@ public final class Membership {
         }
     }
 
-    /// Asks a member for its digest, and suspects it if it stays silent.
+    /// Requests a member's digest, and suspects the member if it does not answer.
     public void probe(PeerId id, long now) {
         if (members.state(id).isUp() && !probes.isPending(id)) {
             schedule.exchanged(id, health.clock(now));
@@ -259,13 +259,14 @@ public final class Membership {
         return probes.isContact(id);
     }
 
-    /// Asks a peer for its digest. Its silence has no consequence.
+    /// Requests a peer's digest, without a timeout.
     public void requestDigest(PeerId id, long now) {
         outbox.send(
                 id, question(new Probe(health.clock(now), schedule.announceReliance(id), false)));
     }
 
-    /// Asks at an address where no member is up. That finds the mesh, and heals partitions.
+    /// Requests a digest at addresses where no member is up. That finds the mesh, and heals
+    /// partitions.
     public void seek(long now) {
         outbox.seek(question(new Probe(health.clock(now), true, true)));
     }
@@ -284,7 +285,8 @@ public final class Membership {
         probes.report(id, Probes.Link.UNREACHABLE);
     }
 
-    /// A connection has ended. Only neighbours act on that, or each witness would start a probe.
+    /// A connection has ended. Only neighbours probe the member then. Otherwise every peer that has
+    /// just probed it indirectly would too.
     public void disconnected(PeerId id, long now) {
         wake(now);
         if (neighbours.all().contains(id)) {
@@ -304,7 +306,7 @@ public final class Membership {
         }
     }
 
-    /// Call before each event, which may be the first after this peer stood still. A timer that is
+    /// Call before each event, which may be the first after this peer was paused. A timer that is
     /// set before the stall is noticed would be late by its whole length.
     public void wake(long now) {
         if (now - awakeAt > PERIOD_NANOS + 2 * Probes.TIMEOUT_NANOS) {
@@ -340,7 +342,8 @@ public final class Membership {
         return Math.clamp(in, 1, broadcast.hasReports() ? BATCH_NANOS : PERIOD_NANOS);
     }
 
-    /// Tells the suspects again, and one neighbour, which answers if it knows later beats.
+    /// Repeats suspicions to the suspects, and to one neighbour, which answers if it knows a
+    /// refutation.
     private void repeat(List<PeerId> suspects) {
         suspects.stream()
                 .filter(neighbours.all()::contains)
@@ -351,7 +354,7 @@ public final class Membership {
     }
 
     /// Tries an unreachable member again. A probe would also find it dead if no other peer probes
-    /// it, but may cost a broadcast. So the whole mesh sends about one in a turn.
+    /// it, but may cost a broadcast. So the whole mesh sends about one in each cycle.
     private void retry(PeerId id, long now) {
         if (random.nextInt(members.rings().size()) == 0) {
             probe(id, now);
@@ -360,7 +363,7 @@ public final class Membership {
         }
     }
 
-    /// What follows from each change of a member's state.
+    /// Starts the timers and reports that a change of a member's state requires.
     private void changed(PeerId id, MemberState before, long now) {
         MemberState state = members.state(id);
         boolean isSameRun = state.beat().incarnation() == before.beat().incarnation();
@@ -380,13 +383,12 @@ public final class Membership {
             waiting.values().removeIf(until -> until < health.clock(now));
             for (PeerId requester : waiting.keySet()) {
                 broadcast.report(id, requester);
-                neighbours.setDependent(
-                        id, true); // the requester stops probing it, so this peer must
+                neighbours.setDependent(id, true); // the requester no longer probes it
             }
         }
     }
 
-    /// What this peer has found out about a member holds only while one run of it stays up.
+    /// Probes and reachability apply to one run of a member, and only while it is up.
     private void reset(PeerId id, MemberState before, long now) {
         requesters.remove(id);
         probes.reset(id);

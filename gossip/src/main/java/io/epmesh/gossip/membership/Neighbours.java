@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The members that this peer probes and broadcasts to: those next to it on the [Rings]. Owned by
 /// the gossip thread.
 ///
-/// Where firewalls make one of those unreachable, this peer takes a detour. It skips unreachable
+/// Where firewalls make one of those unreachable, this peer finds substitutes. It skips unreachable
 /// members on the rings, and adds the members that let it into the mesh, since these may be the
 /// only way to the rest. Others cannot compute that choice, so each probe and its answer say
 /// whether the sender relies on the receiver, which then counts the sender as a neighbour too.
@@ -43,7 +43,7 @@ public final class Neighbours {
 
     /// @param rings without the passive members
     /// @param adjacent the members next to this peer on the rings, reachable or not
-    /// @param reliedOn the neighbours that are detours
+    /// @param reliedOn the neighbours that are substitutes or entry points
     /// @param fanOut the neighbours that get a broadcast
     record Choice(
             Rings rings,

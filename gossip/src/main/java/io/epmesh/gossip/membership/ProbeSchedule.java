@@ -37,7 +37,7 @@ final class ProbeSchedule {
     private final Health health;
     private final Map<PeerId, Long> exchangedAt = new HashMap<>();
 
-    /// The members that were last told that this peer relies on them.
+    /// The members whose last message from this peer said that it relies on them.
     private final Set<PeerId> notified = new TreeSet<>();
 
     private long probedAt = -PERIOD_NANOS;
@@ -54,7 +54,7 @@ final class ProbeSchedule {
         exchangedAt.put(id, clock);
     }
 
-    /// Returns whether this peer relies on a member, which is about to be told.
+    /// Returns whether this peer relies on a member, for a message that is about to be sent to it.
     boolean announceReliance(PeerId id) {
         notified.remove(id);
         return neighbours.choice().reliedOn().contains(id) && notified.add(id);

@@ -22,7 +22,7 @@ public final class Rings {
     /// Each adds a successor and a predecessor.
     public static final int COUNT = 3;
 
-    /// Up to this number of peers, all are beside each other.
+    /// Up to this number of peers, all are adjacent.
     static final int FULL_MESH_SIZE = 12;
 
     static final Rings EMPTY = new Rings(Collections.nCopies(COUNT, TreePMap.empty()));

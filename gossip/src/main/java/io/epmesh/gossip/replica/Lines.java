@@ -54,7 +54,7 @@ final class Lines {
         if (sender.equals(owners.self())) {
             checkSelf(header.stamp(), header.beat());
             if (header.beat().incarnation() < membership.beat().incarnation()) {
-                outbox.reply(header, new Message.Alive()); // tells the original of this clone
+                outbox.reply(header, new Message.Alive()); // lets the original of this clone notice
             }
             return false;
         }
@@ -76,7 +76,7 @@ final class Lines {
         return true;
     }
 
-    /// Whether the sender was cloned or forgotten. It must be told, because no other message goes
+    /// Whether the sender was cloned or forgotten. It needs a reply, because no other message goes
     /// to it any more.
     private static boolean isSuperseded(Header header, Owner owner) {
         return header.beat().incarnation() < owner.beat().incarnation()

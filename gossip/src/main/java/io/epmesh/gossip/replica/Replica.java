@@ -81,7 +81,6 @@ public final class Replica {
 
     /// Creates a peer that knows no others yet.
     ///
-    /// @param self its id
     /// @param incarnation higher than any that this id ever had
     /// @param restored the journal's mappings
     /// @param random chooses peers to talk to, and the writer id; must be secure outside of tests
@@ -128,7 +127,7 @@ public final class Replica {
         publisher.ownerChanged(own.view(self));
     }
 
-    /// {@return what to do now; nothing is returned twice}
+    /// What to do now; nothing is returned twice.
     public Ready ready() {
         broadcast.flush();
         Optional<Writes.Batch> batch = writes.stage(mappings.now());
@@ -244,7 +243,6 @@ public final class Replica {
         return membership.statistics();
     }
 
-    /// {@return the survey of other peers}
     public Survey survey() {
         return survey;
     }
@@ -255,7 +253,7 @@ public final class Replica {
         return id -> Optional.ofNullable(table.get(id)).map(Member::heardAt);
     }
 
-    /// {@return the digest of all replicated state}
+    /// The digest of all replicated state.
     public Digest digest() {
         return antiEntropy.digest();
     }
@@ -270,17 +268,16 @@ public final class Replica {
         return !writes.hasBatchInFlight();
     }
 
-    /// {@return the current mappings}
     public Mappings mappings() {
         return mappings.now();
     }
 
-    /// {@return how many messages could not be read}
+    /// How many messages could not be read.
     public long malformedCount() {
         return counters.malformedCount();
     }
 
-    /// {@return how many messages had types of a newer version}
+    /// How many messages had types of a newer version.
     public long unknownCount() {
         return counters.unknownCount();
     }

@@ -50,11 +50,11 @@ final class VersionOne {
             return line;
         }
         if (known.equals(Members.UNKNOWN)) {
-            // The reporter knows no versions. The owner will correct this.
+            // Version 1 does not report versions. A message of the owner will correct this.
             neighbours.setPassive(line.owner(), true);
         }
-        boolean isSilent = line.ageMillis() * 1_000_000 >= Membership.DETECTION_NANOS;
-        return isSilent ? line.with(known.isUp() ? Mark.UNSURE : Mark.SUSPECTED) : line;
+        boolean isOverdue = line.ageMillis() * 1_000_000 >= Membership.DETECTION_NANOS;
+        return isOverdue ? line.with(known.isUp() ? Mark.UNSURE : Mark.SUSPECTED) : line;
     }
 
     OwnerLine write(OwnerLine line) {

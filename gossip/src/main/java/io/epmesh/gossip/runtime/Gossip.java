@@ -60,17 +60,15 @@ public final class Gossip implements AutoCloseable {
         void identityTaken();
 
         /// A bug has stopped the core or the journal.
-        ///
-        /// @param bug what it threw
         void failed(Throwable bug);
     }
 
     /// What this peer publishes about itself. Thread-safe.
     public interface Self {
-        /// {@return its entries, read again after each [#ownChanged]; immutable}
+        /// Its entries, read again after each [#ownChanged]; immutable.
         PMap<Key, Bytes> entries();
 
-        /// {@return its current state, without blocking}
+        /// Its current state, without blocking.
         Vitals vitals();
     }
 
@@ -181,20 +179,19 @@ public final class Gossip implements AutoCloseable {
         network.start(new NetworkEvents(inbox, received));
     }
 
-    /// {@return the newest state; it has only this peer until others are met}
+    /// The newest state; it has only this peer until others are met.
     public Snapshot snapshot() {
         return snapshot;
     }
 
-    /// {@return whether the snapshot can be taken for the whole mesh} That is so if this peer has
-    /// received another one's state, or has [nobody to wait for][Network#awaitsNobody].
+    /// Whether the snapshot can be taken for the whole mesh. That is so if this peer has received
+    /// another one's state, or has [nobody to wait for][Network#awaitsNobody].
     public boolean hasJoined() {
         return hasCaughtUp || network.awaitsNobody();
     }
 
     /// How long ago another peer was last heard, by this peer or by one that reported it.
     ///
-    /// @param peer any other peer
     /// @return empty until it is heard of
     public Optional<Duration> silence(PeerId peer) {
         return heardAt.apply(peer).map(at -> Duration.ofNanos(Math.max(0, System.nanoTime() - at)));
@@ -209,7 +206,6 @@ public final class Gossip implements AutoCloseable {
 
     /// Puts a mapping.
     ///
-    /// @param key the mapping's key
     /// @param value at most `Limits.VALUE_BYTES`
     /// @return the outcome, complete when it is durable
     public CompletionStage<WriteOutcome> put(Key key, Bytes value) {
@@ -218,7 +214,6 @@ public final class Gossip implements AutoCloseable {
 
     /// Removes what this peer now knows under a key. Succeeds if there is nothing.
     ///
-    /// @param key the mapping's key
     /// @return the outcome, complete when it is durable
     public CompletionStage<WriteOutcome> remove(Key key) {
         return write(List.of(MappingChange.remove(key)));
@@ -251,7 +246,6 @@ public final class Gossip implements AutoCloseable {
     /// Removes the entries of a peer that is not living from the mesh, for good.
     ///
     /// @param peer the owner
-    /// @return the outcome
     public CompletionStage<WriteOutcome> forget(PeerId peer) {
         CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
         offer(answer, (core, now) -> answer.complete(core.forget(peer, now)));
@@ -263,7 +257,6 @@ public final class Gossip implements AutoCloseable {
     /// @param peer the owner
     /// @param incarnation its last known one
     /// @param description its last value under [Key#DESCRIPTION]
-    /// @return the outcome
     public CompletionStage<WriteOutcome> forget(PeerId peer, long incarnation, Bytes description) {
         CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
         offer(
@@ -273,8 +266,6 @@ public final class Gossip implements AutoCloseable {
     }
 
     /// Removes this peer's entries from the mesh, for good. Call this last before [#close].
-    ///
-    /// @return the outcome
     public CompletionStage<WriteOutcome> leave() {
         CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
         offer(
@@ -450,7 +441,7 @@ public final class Gossip implements AutoCloseable {
         }
     }
 
-    /// {@return counts since the start}
+    /// Counts since the start.
     public GossipStatistics statistics() {
         return new GossipStatistics(
                 sent.counts(),

@@ -21,7 +21,6 @@ public record GossipStatistics(
         long stalls,
         MembershipStatistics membership,
         Timings syncs) {
-    /// Copies the lists.
     public GossipStatistics {
         sent = List.copyOf(sent);
         received = List.copyOf(received);
@@ -29,8 +28,6 @@ public record GossipStatistics(
 
     /// Messages of one type.
     ///
-    /// @param type its name
-    /// @param messages how many
     /// @param bytes their total size, without the network's overhead
     public record Count(String type, long messages, long bytes) {}
 
@@ -39,7 +36,6 @@ public record GossipStatistics(
     /// @param sum of all durations
     /// @param buckets in ascending order
     public record Timings(Duration sum, List<Bucket> buckets) {
-        /// Copies the list.
         public Timings {
             buckets = List.copyOf(buckets);
         }
@@ -47,7 +43,6 @@ public record GossipStatistics(
         /// One range of durations.
         ///
         /// @param bound the upper limit, included; empty for the last bucket
-        /// @param count how many
         public record Bucket(Optional<Duration> bound, long count) {}
     }
 }

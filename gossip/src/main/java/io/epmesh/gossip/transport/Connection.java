@@ -59,7 +59,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /// Receives the events of connections.
     interface Owner {
-        /// TLS is done, if there is any. Returns whether the connection may be used.
+        /// TLS, if any, is done. Returns whether the connection may be used.
         boolean opened(Connection connection);
 
         /// The other side has sent its hello.
@@ -173,12 +173,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return state == State.SECURING && System.nanoTime() - waitingSince.orElseThrow() > nanos;
     }
 
-    /// Whether this peer has proved itself here as it would with that key.
+    /// Whether this peer presented the certificate that it would present with that key.
     boolean presents(MeshKey key) {
         return presentedKey != null && presentedKey.hasIdentityOf(key);
     }
 
-    /// The step that it has reached.
     Step step() {
         return switch (state) {
             case CONNECTING -> Step.CONNECT;

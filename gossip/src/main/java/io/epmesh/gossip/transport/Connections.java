@@ -91,8 +91,8 @@ final class Connections implements Connection.Owner {
         route.ifPresentOrElse(it -> it.send(frame), () -> backlog.drop(frame));
     }
 
-    /// Reports why a frame will not arrive now. Once a handshake has timed out, the next one is no
-    /// excuse: a frozen peer would otherwise count as connecting forever.
+    /// Reports why a frame will not arrive now. After a handshake has timed out, the next one is
+    /// not reported, or a frozen peer would count as connecting forever.
     private void reportObstacle(Destination to, Optional<Connection> route) {
         boolean leadsToAnother =
                 route.flatMap(Connection::other)

@@ -5,7 +5,5 @@ import java.net.InetSocketAddress;
 
 /// One run of a peer, and its address.
 ///
-/// @param peer the peer
-/// @param incarnation of the peer
 /// @param listens where it is dialled, resolved. Peers behind NAT may all name the same address
 public record Destination(PeerId peer, long incarnation, InetSocketAddress listens) {}

@@ -40,9 +40,7 @@ public final class GossipPort implements AutoCloseable {
 
     /// Receives frames and events on the event loop. Must not block.
     public interface Listener {
-        /// A frame arrived.
-        ///
-        /// @param frame its payload
+        /// The payload of a frame has arrived.
         void received(byte[] frame);
 
         /// A frame waits for a connection, or was dropped because no dial is allowed yet.
@@ -53,7 +51,7 @@ public final class GossipPort implements AutoCloseable {
 
         /// A connection with a peer ended without a goodbye, or could not be opened.
         ///
-        /// @param peer may be gone, or the network may be broken
+        /// @param peer may have ended, or the network may be broken
         void disconnected(PeerId peer);
 
         /// A peer's host refused a connection, and there is no other one with that peer.
@@ -159,7 +157,6 @@ public final class GossipPort implements AutoCloseable {
                         });
     }
 
-    /// {@return the address that it listens on}
     public InetSocketAddress address() {
         return (InetSocketAddress) server.localAddress();
     }
@@ -172,7 +169,6 @@ public final class GossipPort implements AutoCloseable {
     /// Switches to another key. Connections are closed if their key is no longer trusted, and
     /// replaced without a gap if this peer now proves itself with another one.
     ///
-    /// @param key the new one
     /// @throws IOException if it cannot be used
     public void use(MeshKey key) throws IOException {
         Tls fresh = Tls.of(key, handshakeExecutor);
@@ -181,31 +177,23 @@ public final class GossipPort implements AutoCloseable {
 
     /// Sends a frame to a peer. Never blocks. A frame that cannot be sent is dropped and counted.
     ///
-    /// @param to the receiver
     /// @param frame 1 byte to 1 MiB; must not be changed afterwards
     public void send(Destination to, byte[] frame) {
         handOver(frame, () -> connections.send(to, frame));
     }
 
     /// Sends a frame like [#send], but never dials.
-    ///
-    /// @param to the receiver
-    /// @param frame 1 byte to 1 MiB; must not be changed afterwards
     public void sendIfConnected(Destination to, byte[] frame) {
         handOver(frame, () -> connections.sendIfConnected(to, frame));
     }
 
-    /// Sends a frame to any peer that an address leads to, like [#send].
-    ///
-    /// @param address resolved
-    /// @param frame 1 byte to 1 MiB; must not be changed afterwards
+    /// Sends a frame to any peer that an address leads to, like [#send]. It must be resolved.
     public void explore(InetSocketAddress address, byte[] frame) {
         handOver(frame, () -> connections.explore(address, frame));
     }
 
-    /// Shortens the pause before an address is dialled again. Call it on the event loop.
-    ///
-    /// @param address of a peer that has sent something
+    /// Notes that the peer that listens at an address has sent a message, which shortens the pause
+    /// before the next dial. Call it on the event loop.
     public void heardFrom(InetSocketAddress address) {
         connections.heardFrom(address);
     }

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 /// Connections that have not sent their hello yet. If there are too many, in total or from one
 /// source, a new one replaces the oldest that has not sent a byte, or otherwise the oldest. A peer
 /// sends its first bytes at once, and its hello within a few round trips, so only slow callers lose
-/// their place. A source that often sends a wrong key or garbage is barred for a moment, and for
+/// their place. A source that often sends a wrong key or garbage is barred for a second, and for
 /// twice as long each time it continues right afterwards, since every attempt costs a handshake.
 /// Owned by the event loop.
 final class PendingHellos {
