@@ -30,7 +30,7 @@ public final class OwnEntries {
     private long bytes; // of the entries
     private long version = 1;
 
-    public OwnEntries(long incarnation) {
+    OwnEntries(long incarnation) {
         if (incarnation < 1) {
             throw new IllegalArgumentException(
                     "incarnation: %d (expected: >= 1)".formatted(incarnation));

@@ -62,7 +62,7 @@ public final class Owner {
 
     private long pulledAt;
 
-    public Owner(PeerId id, long now) {
+    Owner(PeerId id, long now) {
         this.id = id;
         this.pulledAt = now - QUARANTINE_PULL_NANOS;
     }
@@ -133,7 +133,7 @@ public final class Owner {
         return announced.isAfter(stamp);
     }
 
-    public void announce(Stamp heard) {
+    void announce(Stamp heard) {
         if (heard.isAfter(announced)) {
             announced = heard;
         }
@@ -149,7 +149,7 @@ public final class Owner {
     }
 
     /// Replaces the entries with a state that has a newer stamp. Returns the changed keys.
-    public Set<Key> replace(OwnerState state) {
+    Set<Key> replace(OwnerState state) {
         OwnerLine line = state.line();
         boolean isEmpty = line.stamp().isLeft() || line.is(Mark.QUARANTINED);
         Set<Key> changed =
@@ -197,7 +197,7 @@ public final class Owner {
 
     /// Applies the owner's membership state. An orphaned owner becomes living only when its newest
     /// entries have arrived, so that names which it removed meanwhile never come back.
-    public void follow(MemberState state) {
+    void follow(MemberState state) {
         beat = state.beat();
         boolean isCurrent = !isBehind() && beat.incarnation() == stamp.incarnation();
         living = state.isUp() && (living || (isOrphaned() && isCurrent));

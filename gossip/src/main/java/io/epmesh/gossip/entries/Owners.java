@@ -54,7 +54,7 @@ public final class Owners {
     }
 
     /// Starts with other peers that are known already.
-    public Owners(
+    Owners(
             Members members,
             OwnEntries own,
             Publisher publisher,

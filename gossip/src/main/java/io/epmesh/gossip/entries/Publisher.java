@@ -22,7 +22,7 @@ public final class Publisher {
     private PMap<PeerId, OwnerView> views;
 
     /// @param views owners that are known already
-    public Publisher(PeerId self, PMap<PeerId, OwnerView> views) {
+    Publisher(PeerId self, PMap<PeerId, OwnerView> views) {
         this.self = self;
         this.views = views;
     }

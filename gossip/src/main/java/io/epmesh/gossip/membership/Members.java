@@ -44,7 +44,7 @@ public final class Members {
     }
 
     /// Starts with members that are known already.
-    public Members(PeerId self, PMap<PeerId, Member> table, Rings rings) {
+    Members(PeerId self, PMap<PeerId, Member> table, Rings rings) {
         this.self = self;
         this.table = table;
         this.rings = rings;
@@ -75,7 +75,7 @@ public final class Members {
         return rings.size() == 1;
     }
 
-    public Rings rings() {
+    Rings rings() {
         return rings;
     }
 

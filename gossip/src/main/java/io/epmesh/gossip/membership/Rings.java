@@ -42,7 +42,7 @@ public final class Rings {
         return each(ring -> rings.get(ring).plus(place(peer, ring), peer));
     }
 
-    public Rings minus(Set<PeerId> peers) {
+    Rings minus(Set<PeerId> peers) {
         return each(i -> rings.get(i).minusAll(peers.stream().map(it -> place(it, i)).toList()));
     }
 

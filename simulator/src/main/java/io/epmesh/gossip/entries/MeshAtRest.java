@@ -1,4 +1,4 @@
-package io.epmesh.gossip.replica;
+package io.epmesh.gossip.entries;
 
 import static java.util.Objects.requireNonNull;
 
@@ -6,16 +6,11 @@ import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Stamp;
-import io.epmesh.gossip.entries.OwnEntries;
-import io.epmesh.gossip.entries.Owner;
-import io.epmesh.gossip.entries.Owners;
-import io.epmesh.gossip.entries.Publisher;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.mappings.Mappings;
-import io.epmesh.gossip.membership.Member;
+import io.epmesh.gossip.membership.KnownMembers;
 import io.epmesh.gossip.membership.MemberState.Alive;
-import io.epmesh.gossip.membership.Members;
-import io.epmesh.gossip.membership.Rings;
+import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
@@ -38,8 +33,7 @@ public final class MeshAtRest {
     private static final PeerId NOBODY = new PeerId(0, 0);
 
     private final Owners all = new Owners(NOBODY, 1);
-    private final Rings rings;
-    private final PMap<PeerId, Member> members;
+    private final KnownMembers members;
     private final TreePMap<PeerId, Owner> owners;
     private final PMap<PeerId, Snapshot.OwnerView> views;
     private final long sum;
@@ -52,8 +46,7 @@ public final class MeshAtRest {
         Map<PeerId, Owner> sorted = new TreeMap<>();
         peers.forEach(peer -> sorted.put(peer.peer(), meet(peer)));
         this.owners = TreePMap.from(sorted);
-        this.rings = all.members().rings().minus(Set.of(NOBODY));
-        this.members = all.members().table();
+        this.members = new KnownMembers(all.members());
         this.views =
                 all.publisher().publish(Mappings.EMPTY.byKey()).orElseThrow().snapshot().owners();
         this.sum = sorted.values().stream().mapToLong(Owner::fingerprint).sum();
@@ -81,7 +74,7 @@ public final class MeshAtRest {
         PeerId self = identity.peer();
         return new Replica(
                 new Owners(
-                        new Members(self, members.minus(self), rings),
+                        members.of(self),
                         new OwnEntries(identity.incarnation()),
                         new Publisher(self, views),
                         new Others(owners.minus(self)),
