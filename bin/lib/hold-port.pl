@@ -58,7 +58,7 @@ sub value {
     return $options->{$key} // $ENV{$variable} // $ENV{$second // ''} // $settings->{$key};
 }
 
-# The restriction that the peer has kept in its data directory, as in KeptPort and HostFacts.
+# The restriction that the peer has kept in its data directory, as in SavedPort and HostFacts.
 sub kept_addresses {
     my ($directory) = @_;
     my $state = $ENV{XDG_STATE_HOME} // '';

@@ -198,7 +198,7 @@ public final class Daemon {
                                         replication.identity().peer().toString(),
                                         meshName,
                                         SoftwareVersion.text()),
-                        () -> dns.asBound(network.settings()),
+                        () -> dns.withBoundAddress(network.settings()),
                         channel ->
                                 channel.remoteAddress() instanceof InetSocketAddress remote
                                         && OwnAddresses.contains(remote.getAddress()),

@@ -11,9 +11,9 @@ import io.epmesh.epmd.EpmdSettings;
 import io.epmesh.epmd.Extension;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.StartResult;
-import io.epmesh.node.adoption.KeptPort;
 import io.epmesh.node.adoption.RecordedNode;
 import io.epmesh.node.adoption.RestartRecovery;
+import io.epmesh.node.adoption.SavedPort;
 import io.epmesh.node.adoption.Takeover;
 import io.epmesh.node.adoption.TakeoverCheck;
 import io.epmesh.node.config.Configuration;
@@ -53,7 +53,7 @@ final class EpmdStarter {
     private final MeshSessions sessions;
     private final Directory directory;
     private final Access access;
-    private final KeptPort keptPort;
+    private final SavedPort keptPort;
 
     EpmdStarter(
             Configuration configuration,
@@ -71,7 +71,7 @@ final class EpmdStarter {
         this.sessions = sessions;
         this.directory = directory;
         this.access = access;
-        this.keptPort = new KeptPort(configuration);
+        this.keptPort = new SavedPort(configuration);
     }
 
     /// Returns the running server; empty if it could not start, which is logged.
@@ -118,7 +118,7 @@ final class EpmdStarter {
             return false;
         }
         Takeover takeover = new Takeover(port, ListeningSockets::read, handshake);
-        return switch (takeover.look()) {
+        return switch (takeover.inspect()) {
             case Takeover.Found.Nothing _ -> true;
             case Takeover.Found.Foreign _ -> false;
             case Takeover.Found.Epmd _ -> {
@@ -146,7 +146,7 @@ final class EpmdStarter {
             return Optional.empty();
         }
         int port = configuration.epmd().port();
-        keptPort.keepAddresses();
+        keptPort.saveAddresses();
         List<Integer> sockets = ready.sockets(addresses());
         Optional<EpmdServer> onSharedSockets =
                 sockets.isEmpty() ? Optional.empty() : started(listen(port, adoptions, sockets));

@@ -32,6 +32,6 @@ record LocalNodesListener(
 
     @Override
     public void identified() {
-        adoption.learnt();
+        adoption.nodeIdentified();
     }
 }

@@ -64,7 +64,7 @@ class RelayedLookupTest {
         mesh.describe(2, "10.0.0.2", "h2");
         mesh.register(2, MeshState.verified("y@mesh", 9_002));
         x = node(1, "x", listening.getLocalPort());
-        assertThat(nodes.registered(x)).isEqualTo(LocalNodes.Admission.SHOWN);
+        assertThat(nodes.registered(x)).isEqualTo(LocalNodes.Admission.PUBLISHED);
     }
 
     @AfterEach

@@ -131,7 +131,7 @@ final class Settlement {
     /// Entries that mean the same on every host.
     private static List<NodeEntry> names(SimulatedPeer peer) {
         return peer.observer().table().entries().stream()
-                .filter(entry -> !entry.node().isOfSpeaker())
+                .filter(entry -> !entry.node().hasLoopbackHost())
                 .toList();
     }
 

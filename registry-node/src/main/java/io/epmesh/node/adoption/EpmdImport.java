@@ -34,7 +34,7 @@ public final class EpmdImport {
                 new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE);
         try {
             Takeover takeover = new Takeover(port, ListeningSockets::read, handshake);
-            return switch (takeover.look()) {
+            return switch (takeover.inspect()) {
                 case Takeover.Found.Nothing() -> {
                     LOG.log(
                             Level.INFO,
@@ -46,7 +46,7 @@ public final class EpmdImport {
                 case Takeover.Found.Epmd(List<RecordedNode> nodes) -> {
                     int code = write(configuration, nodes);
                     if (code == 0) {
-                        new KeptPort(configuration).keepAddresses();
+                        new SavedPort(configuration).saveAddresses();
                     }
                     yield code == 0 && configuration.takeover() ? end(takeover) : code;
                 }

@@ -132,7 +132,7 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
     }
 
     /// Call this when a node has identified itself.
-    public void learnt() {
+    public void nodeIdentified() {
         schedule();
     }
 

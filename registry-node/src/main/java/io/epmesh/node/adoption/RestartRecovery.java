@@ -74,7 +74,11 @@ public final class RestartRecovery implements AutoCloseable {
         this.creationFloor = log.creationFloor();
         this.recorder =
                 new Recorder(
-                        log, ListeningSockets::read, OwnAddresses::contains, nodes::said, onBug);
+                        log,
+                        ListeningSockets::read,
+                        OwnAddresses::contains,
+                        nodes::identityOf,
+                        onBug);
         this.adopted = adoptedNodes(List.of());
     }
 
@@ -94,7 +98,7 @@ public final class RestartRecovery implements AutoCloseable {
     /// may have it open.
     static RegistrationLog log(Configuration configuration) throws IOException {
         RegistrationLog log = RegistrationLog.open(file(configuration), KernelBoot.id());
-        log.usePort(configuration.epmd().port(), new KeptPort(configuration).lastServed());
+        log.usePort(configuration.epmd().port(), new SavedPort(configuration).lastServed());
         return log;
     }
 
@@ -183,9 +187,9 @@ public final class RestartRecovery implements AutoCloseable {
     }
 
     /// Call this when a node has identified itself.
-    public void learnt() {
-        recorder.learnt();
-        adopted.learn(nodes::said);
+    public void nodeIdentified() {
+        recorder.nodeIdentified();
+        adopted.learn(nodes::identityOf);
     }
 
     /// Starts to verify the adopted nodes periodically, and to retry the undecided ones.

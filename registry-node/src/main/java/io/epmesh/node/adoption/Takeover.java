@@ -90,7 +90,7 @@ public final class Takeover {
     }
 
     /// Identifies the program on the port, and reads its registrations if it is an epmd.
-    public Found look() {
+    public Found inspect() {
         if (SocketHolders.isHeldByThisProcess(listening())) {
             return new Found.Nothing(); // it was passed to this process to listen on
         }

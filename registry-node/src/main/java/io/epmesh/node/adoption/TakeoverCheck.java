@@ -42,7 +42,7 @@ public sealed interface TakeoverCheck {
         }
         Takeover takeover =
                 new Takeover(configuration.epmd().port(), ListeningSockets::read, handshake);
-        return switch (takeover.look()) {
+        return switch (takeover.inspect()) {
             case Takeover.Found.Nothing() -> new Ready(takeover, List.of(), false);
             case Takeover.Found.Epmd(List<RecordedNode> nodes) -> new Ready(takeover, nodes, true);
             case Takeover.Found.Foreign(String reason) -> new Refused(sentence(reason));

@@ -34,7 +34,7 @@ record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List
         Set<FullName> nodes = nodes();
         Set<String> hosts = hosts(nodes);
         return sides.patterns().stream()
-                .filter(NodePattern::isOfOneHost) // others may match future nodes
+                .filter(NodePattern::hasLiteralHost) // others may match future nodes
                 .filter(pattern -> !ordered.contains(pattern))
                 .filter(pattern ->
                         pattern.isName()

@@ -62,7 +62,7 @@ final class ImportPlan {
     }
 
     private boolean appliesHere(FullName node, Optional<String> writer) {
-        return !node.isOfSpeaker() || writer.map(localHostNames::contains).orElse(true);
+        return !node.hasLoopbackHost() || writer.map(localHostNames::contains).orElse(true);
     }
 
     private void addRow(Row row) {

@@ -13,7 +13,7 @@ final class SideOptions {
     private List<String> left = List.of();
     private List<String> right = List.of();
     private boolean oneWay;
-    private String duration = CutRequest.USUAL;
+    private String duration = CutRequest.DEFAULT_DURATION;
 
     Usage addTo(Usage usage) {
         return usage.operand(

@@ -1,7 +1,7 @@
 package io.epmesh.node.cli;
 
 import io.epmesh.node.Daemon;
-import io.epmesh.node.adoption.KeptPort;
+import io.epmesh.node.adoption.SavedPort;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
@@ -122,10 +122,10 @@ final class StartCommand implements Command {
         Sources sources = Sources.read(flags, Optional.ofNullable(config), terminal.environment());
         HostFacts facts = HostFacts.read(terminal.environment());
         Configuration given = Configuration.of(sources, facts);
-        KeptPort kept = new KeptPort(given);
+        SavedPort savedPort = new SavedPort(given);
         Optional<Setting> running =
-                imports || given.takeover() ? kept.addressesOfRunningEpmd() : Optional.empty();
-        Optional<Setting> addresses = running.isPresent() ? running : kept.keptAddresses();
+                imports || given.takeover() ? savedPort.addressesOfRunningEpmd() : Optional.empty();
+        Optional<Setting> addresses = running.isPresent() ? running : savedPort.savedAddresses();
         return addresses.isEmpty() ? given : Configuration.of(sources.with(addresses.get()), facts);
     }
 }

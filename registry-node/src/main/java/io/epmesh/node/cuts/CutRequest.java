@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /// @param lasts how long, at least [#SHORTEST]; empty: until it is fixed
 public record CutRequest(CutSides sides, Effect effect, boolean oneWay, Optional<Duration> lasts) {
     /// The default duration of a cut, in the form that [#lasts(String)] reads.
-    public static final String USUAL = "10m";
+    public static final String DEFAULT_DURATION = "10m";
 
     /// Used instead of a duration: until it is fixed.
     public static final String EVER = "ever";

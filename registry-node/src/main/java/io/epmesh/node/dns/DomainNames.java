@@ -42,7 +42,7 @@ final class DomainNames {
     static boolean isHostName(String name) {
         return isValid(name)
                 && !(Character.isDigit(name.charAt(0)) && NUMERIC.matcher(name).matches())
-                && !new FullName("any", lower(name)).isOfSpeaker();
+                && !new FullName("any", lower(name)).hasLoopbackHost();
     }
 
     static String firstLabel(String name) {

@@ -126,7 +126,7 @@ public final class PeerDns implements AutoCloseable {
     }
 
     /// {@return the settings, with `dns` set to the address that is actually bound}
-    public List<Setting> asBound(List<Setting> settings) {
+    public List<Setting> withBoundAddress(List<Setting> settings) {
         if (running.isEmpty()) {
             return settings;
         }

@@ -61,7 +61,7 @@ record CableOrders(Cuts cuts) {
                 sides(body),
                 effect,
                 body.flag("oneWay"),
-                CutRequest.lasts(body.text("for", CutRequest.USUAL)));
+                CutRequest.lasts(body.text("for", CutRequest.DEFAULT_DURATION)));
     }
 
     private static Optional<CutSides> fix(String text) {

@@ -1,6 +1,6 @@
 package io.epmesh.node.http;
 
-import io.epmesh.node.session.Turns;
+import io.epmesh.node.session.SendScheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -32,7 +32,7 @@ final class ChunkedBody {
     void schedule() {
         if (!scheduled && !done && ctx.channel().isWritable()) {
             scheduled = true;
-            Turns.afterSockets(this::writePart, ctx.executor());
+            SendScheduler.runAfterIo(this::writePart, ctx.executor());
         }
     }
 

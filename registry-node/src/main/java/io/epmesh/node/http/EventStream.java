@@ -9,7 +9,7 @@ import io.epmesh.node.naming.EventId;
 import io.epmesh.node.naming.NameUpdate;
 import io.epmesh.node.naming.NameWatch;
 import io.epmesh.node.session.ChangeNotifier;
-import io.epmesh.node.session.Turns;
+import io.epmesh.node.session.SendScheduler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Streams events to one connection. Owned by the thread `http`. Only the socket buffers data: the
 /// id of the last event sent determines the next batch. A client that stops reading is disconnected
-/// ([io.epmesh.node.session.Patience]), and can resume from the last id that it received.
+/// ([io.epmesh.node.session.WriteStallTimeout]), and can resume from the last id that it received.
 final class EventStream extends ChannelInboundHandlerAdapter {
     private static final System.Logger LOG = System.getLogger(EventStream.class.getName());
 
@@ -114,7 +114,7 @@ final class EventStream extends ChannelInboundHandlerAdapter {
         Optional<NameUpdate> update = names.flatMap(NameWatch::next);
         if (events.hasNext() || update.isPresent()) {
             write(ctx, out -> writeBatch(out, update));
-            Turns.afterSockets(() -> sendPending(ctx), ctx.executor());
+            SendScheduler.runAfterIo(() -> sendPending(ctx), ctx.executor());
         }
     }
 

@@ -4,7 +4,7 @@ import io.epmesh.node.config.Operator;
 import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.session.MeshSessions;
-import io.epmesh.node.session.Patience;
+import io.epmesh.node.session.WriteStallTimeout;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -153,7 +153,7 @@ public final class HttpInterface implements AutoCloseable {
             accepted.add(channel);
             ApiHandler handler = new ApiHandler(api, streams, policy);
             channel.pipeline()
-                    .addLast(new Patience())
+                    .addLast(new WriteStallTimeout())
                     .addLast(
                             new HttpServerCodec(
                                     new HttpDecoderConfig()

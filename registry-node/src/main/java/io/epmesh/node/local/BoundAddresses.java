@@ -72,7 +72,7 @@ public final class BoundAddresses {
             if (listeners.size() == 1) {
                 nodes.boundTo(registration, address);
             }
-            if (listeners.size() > 1 || nodes.said(registration).isEmpty()) {
+            if (listeners.size() > 1 || nodes.identityOf(registration).isEmpty()) {
                 learner.learnAt(registration, address);
             }
         }

@@ -60,9 +60,9 @@ public final class LocalNodes {
 
     /// The outcome of a registration.
     public enum Admission {
-        SHOWN,
+        PUBLISHED,
         /// The mesh cannot carry the name, but epmd accepts it: only this host's EPMD answers it.
-        HERE_ONLY,
+        LOCAL_ONLY,
         /// This host has reached the limits of one owner.
         NO_ROOM
     }
@@ -124,31 +124,32 @@ public final class LocalNodes {
     public Admission registered(Registration registration) {
         Optional<NodeRegistration> node = asRegistered(registration);
         if (node.isEmpty()) {
-            return Admission.HERE_ONLY;
+            return Admission.LOCAL_ONLY;
         }
         State after = state.updateAndGet(s -> s.plus(new Node(registration.id(), node.get())));
         if (!after.holds(node.get().key(), registration.id())) {
             return Admission.NO_ROOM;
         }
         announce(registration);
-        return Admission.SHOWN;
+        return Admission.PUBLISHED;
     }
 
     /// Notifies the listener of a registered node, which may have ended in the meantime.
     public void announce(Registration registration) {
         listener.changed();
         listener.appeared(registration);
-        if (holds(registration) && said(registration).isEmpty()) {
+        if (holds(registration) && identityOf(registration).isEmpty()) {
             listener.unidentified(registration);
         }
     }
 
     /// Adds a node that is adopted, with its identity if that is known. The caller must [#announce]
     /// it later: at startup there is no listener yet.
-    public void adopted(Registration registration, Optional<SelfDescription> said) {
+    public void adopted(Registration registration, Optional<SelfDescription> identity) {
         asRegistered(registration)
                 .map(node ->
-                        said.map(self -> node.verified(self.host(), Optional.of(self.creation())))
+                        identity.map(self ->
+                                        node.verified(self.host(), Optional.of(self.creation())))
                                 .orElse(node))
                 .ifPresent(node ->
                         state.updateAndGet(
@@ -176,7 +177,7 @@ public final class LocalNodes {
     }
 
     /// A registered node's verified identity; empty unless its creation is verified too.
-    public Optional<SelfDescription> said(Registration registration) {
+    public Optional<SelfDescription> identityOf(Registration registration) {
         String name = name(registration);
         Node node = state.get().nodes().get(NodeRegistration.key(name));
         return node != null

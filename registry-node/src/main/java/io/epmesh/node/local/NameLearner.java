@@ -95,7 +95,7 @@ public final class NameLearner {
         } else if (result.filter(HandshakeResult::isLogged).isEmpty()
                 && attempt.number() < RETRIES.size()
                 && nodes.holds(registration)
-                && nodes.said(registration).isEmpty()) {
+                && nodes.identityOf(registration).isEmpty()) {
             long millis = RETRIES.get(attempt.number()).toMillis();
             Attempt again = new Attempt(registration, attempt.address(), attempt.number() + 1);
             schedule(() -> enqueue(again), millis);

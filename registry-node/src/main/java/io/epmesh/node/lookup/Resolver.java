@@ -163,7 +163,7 @@ public final class Resolver {
             return UNKNOWN;
         }
         FullName node = FullName.read(question.name().value()).orElse(null);
-        if (node == null || (!fromHere && node.isOfSpeaker())) {
+        if (node == null || (!fromHere && node.hasLoopbackHost())) {
             return UNKNOWN;
         }
         Optional<NodeEntry> entry = names(table).full(node);

@@ -14,19 +14,19 @@ import org.pcollections.TreePMap;
 /// reports what it saw itself, and when. Immutable; any thread.
 public final class EventHistory {
     /// How many of the newest events are kept, a few hundred bytes each.
-    public static final int REMEMBERED = 4_096;
+    public static final int MAX_EVENTS = 4_096;
 
     /// How many older events of peers are kept too. Short-lived nodes would otherwise push out the
     /// last partition within an hour.
-    public static final int OLDER_OF_PEERS = 1_024;
+    public static final int MAX_OLDER_PEER_EVENTS = 1_024;
 
     /// Maximum number of events of one kind per change. One more event counts the rest, so that a
     /// host with 10,000 nodes does not push out everything else.
-    public static final int OF_ONE_KIND = 50;
+    public static final int MAX_PER_KIND = 50;
 
     private final EventId last;
 
-    /// Invariant: the newest [#REMEMBERED] keys are consecutive, up to the number of `last`.
+    /// Invariant: the newest [#MAX_EVENTS] keys are consecutive, up to the number of `last`.
     private final TreePMap<Long, Event> events;
 
     private EventHistory(EventId last, TreePMap<Long, Event> events) {
@@ -50,10 +50,10 @@ public final class EventHistory {
         for (Event.Draft draft : bounded(drafts)) {
             EventId id = new EventId(last.run(), ++number);
             kept = kept.plus(number, new Event(id, at, draft.kind().toString(), draft.fields()));
-            Event expired = kept.get(number - REMEMBERED);
+            Event expired = kept.get(number - MAX_EVENTS);
             if (expired != null && !isPeerEvent(expired)) {
-                kept = kept.minus(number - REMEMBERED);
-            } else if (kept.size() > REMEMBERED + OLDER_OF_PEERS) {
+                kept = kept.minus(number - MAX_EVENTS);
+            } else if (kept.size() > MAX_EVENTS + MAX_OLDER_PEER_EVENTS) {
                 kept = kept.minusFirstEntry();
             }
         }
@@ -66,19 +66,19 @@ public final class EventHistory {
     }
 
     private static List<Event.Draft> bounded(List<Event.Draft> drafts) {
-        if (drafts.size() <= OF_ONE_KIND) {
+        if (drafts.size() <= MAX_PER_KIND) {
             return drafts;
         }
         List<Event.Draft> kept = new ArrayList<>();
         Map<Event.Kind, Integer> counts = new EnumMap<>(Event.Kind.class);
         for (Event.Draft draft : drafts) {
-            if (counts.merge(draft.kind(), 1, Integer::sum) <= OF_ONE_KIND) {
+            if (counts.merge(draft.kind(), 1, Integer::sum) <= MAX_PER_KIND) {
                 kept.add(draft);
             }
         }
         counts.forEach((kind, count) -> {
-            if (count > OF_ONE_KIND) {
-                kept.add(Event.Draft.of(kind).with("more", count - OF_ONE_KIND));
+            if (count > MAX_PER_KIND) {
+                kept.add(Event.Draft.of(kind).with("more", count - MAX_PER_KIND));
             }
         });
         return kept;

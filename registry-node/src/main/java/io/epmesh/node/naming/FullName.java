@@ -45,7 +45,7 @@ public record FullName(String name, String host) implements Comparable<FullName>
 
     /// Whether the host part always means the local host, as `localhost` and 127.x do. Such names
     /// are never returned to another host.
-    public boolean isOfSpeaker() {
+    public boolean hasLoopbackHost() {
         return Hosts.isLoopback(host);
     }
 

@@ -27,7 +27,7 @@ record Listings(
 
     /// The keys under which a name may be mapped.
     Set<Key> keys(FullName name) {
-        return name.isOfSpeaker()
+        return name.hasLoopbackHost()
                 ? localKeys.getOrDefault(name, TreePSet.empty())
                 : Set.of(NodeMapping.key(name));
     }
@@ -49,7 +49,7 @@ record Listings(
                 continue;
             }
             boolean isMapped = inTable != null || isReadable(key, after.snapshot());
-            if (name.isOfSpeaker()) {
+            if (name.hasLoopbackHost()) {
                 TreePSet<Key> keys = local.getOrDefault(name, TreePSet.empty());
                 keys = isMapped ? keys.plus(key) : keys.minus(key);
                 isMapped = !keys.isEmpty();

@@ -34,7 +34,8 @@ public final class MappingChanges {
     public static Optional<MappingEntry> replaced(FullName node, NameTable table) {
         return table.mappingsOf(node).values().stream()
                 .filter(it ->
-                        !node.isOfSpeaker() || table.hostsHere().contains(it.writer().orElse("")))
+                        !node.hasLoopbackHost()
+                                || table.hostsHere().contains(it.writer().orElse("")))
                 .findFirst();
     }
 

@@ -15,13 +15,13 @@ import org.pcollections.TreePMap;
 public final class NameHistory {
     /// Number of changed names kept. An owner may have 65,536; a client that missed more than this
     /// needs everything anyway.
-    static final int REMEMBERED = 20_000;
+    static final int MAX_CHANGED_NAMES = 20_000;
 
     private final NameTable table;
     private final NameVersion version;
 
     /// The names each version changed. Invariant: the keys are consecutive up to the version's, the
-    /// values hold `nameCount` names, at most [#REMEMBERED].
+    /// values hold `nameCount` names, at most [#MAX_CHANGED_NAMES].
     private final TreePMap<Long, List<FullName>> changes;
 
     private final int nameCount;
@@ -55,7 +55,7 @@ public final class NameHistory {
         long number = version.number() + 1;
         TreePMap<Long, List<FullName>> kept = changes.plus(number, changed);
         int names = nameCount + changed.size();
-        while (names > REMEMBERED) {
+        while (names > MAX_CHANGED_NAMES) {
             names -= kept.firstEntry().getValue().size();
             kept = kept.minusFirstEntry();
         }

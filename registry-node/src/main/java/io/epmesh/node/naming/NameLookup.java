@@ -61,6 +61,6 @@ public record NameLookup(NameTable table, Own own) {
     private boolean matches(NodeEntry entry, FullName node) {
         return entry.node().equals(node)
                 || (entry.hostIs() == HostIs.ASSUMED
-                        && (node.isOfSpeaker() || table.hostsHere().contains(node.host())));
+                        && (node.hasLoopbackHost() || table.hostsHere().contains(node.host())));
     }
 }

@@ -50,7 +50,7 @@ public record NodeMapping(
 
     /// The key under which a host writes a name.
     static Key key(FullName node, String writer) {
-        return node.isOfSpeaker() ? new Key(KIND, Bytes.utf8(node + "@" + writer)) : key(node);
+        return node.hasLoopbackHost() ? new Key(KIND, Bytes.utf8(node + "@" + writer)) : key(node);
     }
 
     /// {@return the key that all hosts share for a name} Older peers use it for `localhost` too.
@@ -64,7 +64,7 @@ public record NodeMapping(
         int last = text.lastIndexOf('@');
         return last == text.indexOf('@')
                 ? FullName.read(text)
-                : FullName.read(text.substring(0, last)).filter(FullName::isOfSpeaker);
+                : FullName.read(text.substring(0, last)).filter(FullName::hasLoopbackHost);
     }
 
     public Bytes encode() {

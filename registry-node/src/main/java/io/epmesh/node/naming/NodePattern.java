@@ -29,7 +29,7 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
     }
 
     /// {@return whether all matching nodes share a host part, [#host]}
-    public boolean isOfOneHost() {
+    public boolean hasLiteralHost() {
         return isPlain(host());
     }
 

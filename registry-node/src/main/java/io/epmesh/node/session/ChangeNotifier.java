@@ -90,7 +90,7 @@ public final class ChangeNotifier {
             rest.next().run();
         }
         if (rest.hasNext()) {
-            Turns.afterSockets(() -> notifySessions(rest, loop), loop);
+            SendScheduler.runAfterIo(() -> notifySessions(rest, loop), loop);
         }
     }
 }

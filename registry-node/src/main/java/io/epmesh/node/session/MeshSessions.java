@@ -71,8 +71,8 @@ public final class MeshSessions {
     private final SourceShares registrants =
             new SourceShares(MAX_REGISTRANTS, MAX_REGISTRANTS_PER_SOURCE);
     private final SourceShares readers = new SourceShares(MAX_READERS, MAX_READERS_PER_SOURCE);
-    private final Turns localScheduler = new Turns(MAX_UNREAD_LOCAL);
-    private final Turns remoteScheduler = new Turns(MAX_UNREAD_REMOTE);
+    private final SendScheduler localScheduler = new SendScheduler(MAX_UNREAD_LOCAL);
+    private final SendScheduler remoteScheduler = new SendScheduler(MAX_UNREAD_REMOTE);
     private int localSessions;
 
     /// @param relay empty if it is configured off
@@ -142,7 +142,7 @@ public final class MeshSessions {
         channel.closeFuture().addListener(_ -> open.decrement());
         channel.pipeline()
                 .addLast(
-                        new Patience(),
+                        new WriteStallTimeout(),
                         new MeshSessionHandler(
                                 mesh,
                                 cuts,

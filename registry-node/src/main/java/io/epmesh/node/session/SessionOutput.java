@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /// with other sessions, while the socket has room. Owned by the event loop of its channel.
 final class SessionOutput {
     private final Channel channel;
-    private final Turns scheduler;
+    private final SendScheduler scheduler;
     private final Queue<PendingAnswer> queue = new ArrayDeque<>();
     private boolean scheduled;
     private boolean ended;
@@ -28,7 +28,7 @@ final class SessionOutput {
             Runnable sent) {}
 
     /// @param scheduler shared by the sessions that have a common limit
-    SessionOutput(Channel channel, Turns scheduler) {
+    SessionOutput(Channel channel, SendScheduler scheduler) {
         this.channel = channel;
         this.scheduler = scheduler;
     }

@@ -137,14 +137,14 @@ class RecorderTest {
     }
 
     @Test
-    void learnt_isWrittenOnceTheNodeHasSaidIt() throws Exception {
+    void nodeIdentified_isWrittenOnceTheNodeHasSaidIt() throws Exception {
         Registration a = registration(1, "a", 0, "127.0.0.1");
         Registration b = registration(2, "b", 0, "127.0.0.1");
         try (Recorder recorder = recorder()) {
             recorder.registered(a);
             recorder.registered(b);
             description.put(1L, A);
-            recorder.learnt();
+            recorder.nodeIdentified();
         }
         assertThat(written())
                 .containsExactly(RecordedNode.of(a).withDescription(A), RecordedNode.of(b));
@@ -162,7 +162,7 @@ class RecorderTest {
         Registration again = registration(7, "a", 0, "127.0.0.1");
         try (Recorder recorder = recorder()) {
             recorder.begin(Map.of(again, RecordedNode.of(a)), List.of());
-            recorder.learnt();
+            recorder.nodeIdentified();
         }
         assertThat(written()).containsExactly(RecordedNode.of(a).withDescription(A));
     }
@@ -203,7 +203,7 @@ class RecorderTest {
             recorder.begin(Map.of(), List.of(RecordedNode.of(a)));
             recorder.adopted(registration(7, "a", 0, "127.0.0.1"), RecordedNode.of(a));
             description.put(7L, A);
-            recorder.learnt();
+            recorder.nodeIdentified();
         }
         assertThat(written()).containsExactly(RecordedNode.of(a).withDescription(A));
     }

@@ -95,7 +95,7 @@ class TakeoverTest {
 
     @Test
     void inspect_nothingListens_isNothing() throws Exception {
-        assertThat(takeover(freePort()).look()).isEqualTo(new Takeover.Found.Nothing());
+        assertThat(takeover(freePort()).inspect()).isEqualTo(new Takeover.Found.Nothing());
     }
 
     @Tag("integration")
@@ -108,7 +108,7 @@ class TakeoverTest {
             var _ = client(port).alive(new NodeName("a"), PortInfo.ofErlangNode(node.port()));
 
             Takeover takeover = takeover(port);
-            assertThat(takeover.look())
+            assertThat(takeover.inspect())
                     .isInstanceOfSatisfying(
                             Takeover.Found.Epmd.class,
                             found -> {
@@ -124,7 +124,7 @@ class TakeoverTest {
             assertThat(epmd.isAlive()).isTrue();
             assertThat(takeover.end()).isEmpty();
             assertThat(epmd.waitFor(60, TimeUnit.SECONDS)).isTrue();
-            assertThat(takeover.look()).isEqualTo(new Takeover.Found.Nothing());
+            assertThat(takeover.inspect()).isEqualTo(new Takeover.Found.Nothing());
         } finally {
             epmd.destroyForcibly();
         }
@@ -314,14 +314,14 @@ class TakeoverTest {
             Takeover takeover = // cannot see that the port is ours
                     new Takeover(
                             node.port(), _ -> Optional.empty(), handshake, Duration.ofMillis(300));
-            assertThat(takeover.look()).isNotInstanceOf(Takeover.Found.Epmd.class);
+            assertThat(takeover.inspect()).isNotInstanceOf(Takeover.Found.Epmd.class);
         }
     }
 
     @Test
     void inspect_socketOfThisProcess_isNothingToTakeOver() throws Exception {
         try (ListeningNode node = ListeningNode.silent()) {
-            assertThat(takeover(node.port()).look()).isEqualTo(new Takeover.Found.Nothing());
+            assertThat(takeover(node.port()).inspect()).isEqualTo(new Takeover.Found.Nothing());
         }
     }
 

@@ -26,7 +26,9 @@ class PeerDnsTest {
         // The first one takes the default port, unless another program has it.
         try (PeerDns _ = start(directory, Map.of());
                 PeerDns second = start(directory, Map.of())) {
-            assertThat(second.asBound(List.of(new Setting("dns", "127.0.0.1:4373", "default"))))
+            assertThat(
+                            second.withBoundAddress(
+                                    List.of(new Setting("dns", "127.0.0.1:4373", "default"))))
                     .extracting(Setting::value)
                     .containsExactly("off");
             assertThatThrownBy(

@@ -8,7 +8,7 @@ import io.epmesh.node.naming.Event;
 import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.MeshState;
 import io.epmesh.node.naming.Samples;
-import io.epmesh.node.session.Patience;
+import io.epmesh.node.session.WriteStallTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -123,10 +123,10 @@ class EventStreamTest {
         request("/api/v1/events", "");
         read();
         reads(false);
-        for (int i = 0; i < EventHistory.REMEMBERED + 100; i++) {
+        for (int i = 0; i < EventHistory.MAX_EVENTS + 100; i++) {
             happens(Event.Kind.LOST);
         }
-        pass((Patience.SECONDS - 1) * 1_000);
+        pass((WriteStallTimeout.SECONDS - 1) * 1_000);
         assertThat(read()).isEmpty();
         reads(true);
         assertThat(read()).doesNotContain("id: 00000007-2\n").contains("id: 00000007-4197\n");
@@ -140,7 +140,7 @@ class EventStreamTest {
         read();
         reads(false);
         happens(Event.Kind.LOST);
-        pass(Patience.SECONDS * 1_000);
+        pass(WriteStallTimeout.SECONDS * 1_000);
         assertThat(channel.isOpen()).isFalse();
         assertThat(mesh.watchers).isEmpty();
     }
@@ -168,7 +168,7 @@ class EventStreamTest {
                                 new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),
                                 new WriteGuard(Operator.ANY_USER)));
         opened.pipeline()
-                .addLast(new Patience())
+                .addLast(new WriteStallTimeout())
                 .addLast(new HttpServerCodec(), new HttpObjectAggregator(100), handler);
         return opened;
     }

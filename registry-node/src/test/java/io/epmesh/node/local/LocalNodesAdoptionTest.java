@@ -47,7 +47,7 @@ class LocalNodesAdoptionTest {
         assertThat(published().host()).isEqualTo("h9");
         assertThat(published().hostIs()).isEqualTo(HostIs.VERIFIED);
         assertThat(published().creation()).isEqualTo(77);
-        assertThat(nodes.said(registration(1, 5))).contains(SAID);
+        assertThat(nodes.identityOf(registration(1, 5))).contains(SAID);
     }
 
     @Test
@@ -73,10 +73,10 @@ class LocalNodesAdoptionTest {
     @Test
     void verified_staysAdopted() {
         nodes.adopted(registration(1, 5), Optional.empty());
-        assertThat(nodes.said(registration(1, 5))).isEmpty();
+        assertThat(nodes.identityOf(registration(1, 5))).isEmpty();
         nodes.verified(registration(1, 5), "h9", Optional.of(77L));
         assertThat(published().adopted()).isTrue();
-        assertThat(nodes.said(registration(1, 5))).contains(SAID);
+        assertThat(nodes.identityOf(registration(1, 5))).contains(SAID);
     }
 
     @Test

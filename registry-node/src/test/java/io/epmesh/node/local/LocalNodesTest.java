@@ -38,7 +38,7 @@ class LocalNodesTest {
 
     @Test
     void registered_isPublishedUnderTheCanonicalHost() {
-        assertThat(nodes.registered(node(1, "a", 9001))).isEqualTo(LocalNodes.Admission.SHOWN);
+        assertThat(nodes.registered(node(1, "a", 9001))).isEqualTo(LocalNodes.Admission.PUBLISHED);
 
         NodeRegistration published = published("a").orElseThrow();
         assertThat(published.host()).isEqualTo("h1");
@@ -59,7 +59,7 @@ class LocalNodesTest {
         NameLookup lookup = new NameLookup(table, nodes::entry);
 
         assertThat(published("a@pod").orElseThrow().shortName()).isEqualTo("a");
-        assertThat(nodes.said(namesake)).contains(new SelfDescription("a", "pod", 7));
+        assertThat(nodes.identityOf(namesake)).contains(new SelfDescription("a", "pod", 7));
         assertThat(lookup.full(FullName.parse("a@pod")).orElseThrow().port()).isEqualTo(9002);
         assertThat(lookup.full(FullName.parse("a@h1")).orElseThrow().port()).isEqualTo(9001);
     }
@@ -117,7 +117,7 @@ class LocalNodesTest {
         assertThat(published.host()).isEqualTo("h9");
         assertThat(published.hostIs()).isEqualTo(HostIs.VERIFIED);
         assertThat(published.creation()).isEqualTo(77);
-        assertThat(nodes.said(full)).contains(new SelfDescription("a", "h9", 77));
+        assertThat(nodes.identityOf(full)).contains(new SelfDescription("a", "h9", 77));
     }
 
     @Test
@@ -139,7 +139,7 @@ class LocalNodesTest {
     @Test
     void registered_nameThatNoNodeCanHave_staysBetweenThisHostAndEpmd() {
         assertThat(nodes.registered(node(1, "a b", 9001)))
-                .isEqualTo(LocalNodes.Admission.HERE_ONLY);
+                .isEqualTo(LocalNodes.Admission.LOCAL_ONLY);
         assertThat(nodes.entries()).hasSize(1);
         nodes.unregistered(node(1, "a b", 9001));
     }
@@ -148,14 +148,14 @@ class LocalNodesTest {
     @Test
     void registered_beyondTheLimits_isRefusedAndChangesNothing() {
         int fit = 0;
-        while (nodes.registered(large(fit + 1)) == LocalNodes.Admission.SHOWN) {
+        while (nodes.registered(large(fit + 1)) == LocalNodes.Admission.PUBLISHED) {
             fit++;
         }
         assertThat(nodes.registered(large(fit + 1))).isEqualTo(LocalNodes.Admission.NO_ROOM);
         assertThat(nodes.entries()).hasSize(fit + 1);
         assertThat(OwnerEntries.of(nodes.entries()).areWithinLimits()).isTrue();
         nodes.unregistered(large(1));
-        assertThat(nodes.registered(large(fit + 1))).isEqualTo(LocalNodes.Admission.SHOWN);
+        assertThat(nodes.registered(large(fit + 1))).isEqualTo(LocalNodes.Admission.PUBLISHED);
     }
 
     private static Registration large(int number) {

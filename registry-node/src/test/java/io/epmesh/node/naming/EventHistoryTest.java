@@ -34,25 +34,25 @@ class EventHistoryTest {
 
     @Test
     void eventsOfPeers_outliveThoseOfNodes_withinALimit() {
-        for (int i = 0; i < EventHistory.OLDER_OF_PEERS + 5; i++) {
+        for (int i = 0; i < EventHistory.MAX_OLDER_PEER_EVENTS + 5; i++) {
             next(Draft.of(Kind.PEER_ORPHANED));
         }
-        for (int i = 0; i < 2 * EventHistory.REMEMBERED; i++) {
+        for (int i = 0; i < 2 * EventHistory.MAX_EVENTS; i++) {
             next(DRAFT);
         }
         List<Event> all = history.after(Optional.empty());
-        assertThat(all).hasSize(EventHistory.REMEMBERED + EventHistory.OLDER_OF_PEERS);
+        assertThat(all).hasSize(EventHistory.MAX_EVENTS + EventHistory.MAX_OLDER_PEER_EVENTS);
         assertThat(all.getFirst().id().number()).isEqualTo(6);
         assertThat(history.read(Optional.empty(), () -> history)).toIterable().isEqualTo(all);
     }
 
     @Test
     void old_areForgotten_andTheGapShows() {
-        for (int i = 0; i < EventHistory.REMEMBERED + 10; i++) {
+        for (int i = 0; i < EventHistory.MAX_EVENTS + 10; i++) {
             next(DRAFT);
         }
         List<Event> all = history.after(EventId.parse("0000cafe-1"));
-        assertThat(all).hasSize(EventHistory.REMEMBERED);
+        assertThat(all).hasSize(EventHistory.MAX_EVENTS);
         assertThat(all.getFirst().id().number()).isEqualTo(11);
     }
 
@@ -62,8 +62,8 @@ class EventHistoryTest {
         drafts.add(Draft.of(Kind.PEER_UP));
         history = history.next(Samples.AT, drafts);
         List<Event> told = history.after(Optional.empty());
-        assertThat(told).hasSize(EventHistory.OF_ONE_KIND + 2);
-        assertThat(told.get(EventHistory.OF_ONE_KIND).kind()).isEqualTo("peer-up");
+        assertThat(told).hasSize(EventHistory.MAX_PER_KIND + 2);
+        assertThat(told.get(EventHistory.MAX_PER_KIND).kind()).isEqualTo("peer-up");
         assertThat(told.getLast().kind()).isEqualTo("registered");
         assertThat(told.getLast().field("more")).contains("9950");
     }

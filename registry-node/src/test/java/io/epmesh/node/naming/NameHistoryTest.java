@@ -93,13 +93,13 @@ class NameHistoryTest {
         mesh.register(2, MeshState.verified("b@h2", 2));
         publish();
         NameVersion second = history.version();
-        for (int i = 0; i < NameHistory.REMEMBERED; i++) {
+        for (int i = 0; i < NameHistory.MAX_CHANGED_NAMES; i++) {
             mesh.register(2, MeshState.verified("n" + i + "@h2", 5));
         }
         publish();
 
         assertThat(changedSince(first)).isEmpty();
-        assertThat(changedSince(second).orElseThrow()).hasSize(NameHistory.REMEMBERED);
+        assertThat(changedSince(second).orElseThrow()).hasSize(NameHistory.MAX_CHANGED_NAMES);
         mesh.register(2, MeshState.verified("c@h2", 2));
         publish();
         assertThat(changedSince(second)).isEmpty();

@@ -112,7 +112,7 @@ class NameTableSequenceTest {
         for (int peer = 2; peer <= PEERS; peer++) {
             NameTable other = mesh.table(peer);
             for (NodeEntry entry : first.entries()) {
-                if (!entry.node().isOfSpeaker()) {
+                if (!entry.node().hasLoopbackHost()) {
                     assertThat(other.lookup(entry.node())).isEqualTo(first.lookup(entry.node()));
                 }
             }

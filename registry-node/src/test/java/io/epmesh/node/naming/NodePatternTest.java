@@ -19,8 +19,8 @@ class NodePatternTest {
     void parse_hostAlone_isAllOfIt() {
         assertThat(pattern("h1")).isEqualTo(pattern("*@h1"));
         assertThat(pattern("h1").isName()).isFalse();
-        assertThat(pattern("h1").isOfOneHost()).isTrue();
-        assertThat(pattern("a@h*").isOfOneHost()).isFalse();
+        assertThat(pattern("h1").hasLiteralHost()).isTrue();
+        assertThat(pattern("a@h*").hasLiteralHost()).isFalse();
         assertThat(pattern("a@h1").isName()).isTrue();
     }
 

@@ -61,7 +61,7 @@ class SessionEventsTest {
         client.send(7, new Request.Events(Optional.of(mesh.events.last()), true));
         nodes(7);
         client.reads(false);
-        for (int i = 0; i < EventHistory.REMEMBERED + 500; i++) {
+        for (int i = 0; i < EventHistory.MAX_EVENTS + 500; i++) {
             happens("n%d@h1".formatted(i));
         }
         client.pass(10);
@@ -70,7 +70,7 @@ class SessionEventsTest {
         while (client.hasAnswer()) {
             told.addAll(nodes(7));
         }
-        assertThat(told).hasSize(EventHistory.REMEMBERED).endsWith("n4595@h1");
+        assertThat(told).hasSize(EventHistory.MAX_EVENTS).endsWith("n4595@h1");
     }
 
     private void happens(String... nodes) {

@@ -72,7 +72,7 @@ class UnreadSessionTest {
     void client_readsNothingForLong_isDisconnected() {
         open(client);
         send(client, 1, NAMES);
-        pass(Patience.SECONDS - 1);
+        pass(WriteStallTimeout.SECONDS - 1);
         assertThat(client.isOpen()).isTrue();
         pass(1);
         assertThat(client.isOpen()).isFalse();
@@ -82,15 +82,15 @@ class UnreadSessionTest {
     void client_readsSomething_stays() {
         open(client);
         send(client, 1, new Request.Ping());
-        pass(Patience.SECONDS - 1);
+        pass(WriteStallTimeout.SECONDS - 1);
         client.takeAll();
-        pass(2 * Patience.SECONDS);
+        pass(2 * WriteStallTimeout.SECONDS);
         assertThat(client.isOpen()).isTrue();
     }
 
     @Test
     void sessions_beyondTheirCommonLimit_waitUntilOthersReadTheirs() {
-        Turns turns = new Turns(1_000);
+        SendScheduler turns = new SendScheduler(1_000);
         StalledClient other = new StalledClient("192.0.2.2");
         other.takeAll();
         SessionOutput first = new SessionOutput(client, turns);
@@ -111,10 +111,10 @@ class UnreadSessionTest {
     /// Answers from all peers cannot be read again part by part, so they are held whole.
     @Test
     void answers_heldWhole_areFewUntilTheirClientsReadThem() {
-        Turns turns = new Turns(Long.MAX_VALUE);
+        SendScheduler turns = new SendScheduler(Long.MAX_VALUE);
         SessionOutput unread = new SessionOutput(client, turns);
         unread.write(frame(), new Answer.Nodes(false, FakeMesh.many(2_000)));
-        for (int i = 0; i < Turns.MAX_RETAINED; i++) {
+        for (int i = 0; i < SendScheduler.MAX_RETAINED; i++) {
             unread.send(frame(), new Object(), Optional::empty, () -> {});
         }
         StalledClient other = new StalledClient("192.0.2.2");
@@ -139,7 +139,7 @@ class UnreadSessionTest {
     void bug_inOneAnswer_endsThatSessionAlone() {
         client.takeAll();
         open(client);
-        Turns turns = new Turns(1_000);
+        SendScheduler turns = new SendScheduler(1_000);
         List<String> sent = new ArrayList<>();
         SessionOutput broken = new SessionOutput(client, turns);
         StalledClient bystander = new StalledClient("192.0.2.2");

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 /// loop of the sessions.
 ///
 /// After [#TIME_SLICE_NANOS] the loop serves its sockets before it continues.
-public final class Turns {
-    private static final System.Logger LOG = System.getLogger(Turns.class.getName());
+public final class SendScheduler {
+    private static final System.Logger LOG = System.getLogger(SendScheduler.class.getName());
 
     /// Bounds how long one scheduler delays lookups on the same loop.
     private static final long TIME_SLICE_NANOS = 500_000;
@@ -34,7 +34,7 @@ public final class Turns {
     private boolean scheduled;
 
     /// @param limit unread bytes at which only short answers are still sent
-    Turns(long limit) {
+    SendScheduler(long limit) {
         this.limit = limit;
     }
 
@@ -73,7 +73,7 @@ public final class Turns {
     ///
     /// @param task short; may call this again
     /// @param loop the caller's
-    public static void afterSockets(Runnable task, EventExecutor loop) {
+    public static void runAfterIo(Runnable task, EventExecutor loop) {
         loop.schedule(task, 0, TimeUnit.NANOSECONDS)
                 .addListener((Future<Object> done) -> {
                     if (done.cause() != null && !done.isCancelled()) {
@@ -85,7 +85,7 @@ public final class Turns {
     private void schedule(EventExecutor loop) {
         if (!scheduled && hasNext()) {
             scheduled = true;
-            afterSockets(() -> run(loop), loop);
+            runAfterIo(() -> run(loop), loop);
         }
     }
 

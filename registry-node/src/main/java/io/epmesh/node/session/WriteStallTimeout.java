@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Closes a connection whose client reads nothing for [#SECONDS] while writes are pending. Unlike
 /// Netty's `WriteTimeoutHandler`, it tolerates slow readers. No timer runs while nothing is
 /// pending. Owned by its channel's event loop.
-public final class Patience extends ChannelDuplexHandler {
+public final class WriteStallTimeout extends ChannelDuplexHandler {
     /// How long a client may read nothing.
     public static final long SECONDS = 30;
 
@@ -27,7 +27,7 @@ public final class Patience extends ChannelDuplexHandler {
 
     private @Nullable ScheduledFuture<?> timer;
 
-    public Patience() {}
+    public WriteStallTimeout() {}
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class KeptPortTest {
+class SavedPortTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -23,6 +23,6 @@ class KeptPortTest {
     void restriction_opensNeitherMoreNorLess(String bound, String expected) {
         List<InetAddress> addresses =
                 Stream.of(bound.split(" ")).map(InetAddress::ofLiteral).toList();
-        assertThat(KeptPort.restriction(addresses).orElse("all")).isEqualTo(expected);
+        assertThat(SavedPort.restriction(addresses).orElse("all")).isEqualTo(expected);
     }
 }

@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 /// - `epmd-port`: the port that the peer has served. It may take that port back from an epmd.
 /// - `epmd-address`: the addresses to which a replaced epmd was restricted. They are the default of
 ///   that key until the operator sets it. The launcher and the Debian package read this file too.
-public final class KeptPort {
-    private static final Logger LOG = System.getLogger(KeptPort.class.getName());
+public final class SavedPort {
+    private static final Logger LOG = System.getLogger(SavedPort.class.getName());
     private static final InetAddress ANY_V4 = InetAddress.ofLiteral("0.0.0.0");
     private static final InetAddress ANY_V6 = InetAddress.ofLiteral("::");
     private static final int PROBE_MILLIS = 1_000;
@@ -40,7 +40,7 @@ public final class KeptPort {
     private final Path portFile;
     private final Path addressFile;
 
-    public KeptPort(Configuration configuration) {
+    public SavedPort(Configuration configuration) {
         this.configuration = configuration;
         this.portFile = configuration.dataDir().resolve("epmd-port");
         this.addressFile = configuration.dataDir().resolve("epmd-address");
@@ -49,7 +49,7 @@ public final class KeptPort {
     /// The saved value of `epmd-address`, if the operator has given none.
     ///
     /// @throws ConfigurationException if it cannot be read: the port must not open by accident
-    public Optional<Setting> keptAddresses() throws ConfigurationException {
+    public Optional<Setting> savedAddresses() throws ConfigurationException {
         if (!configuration.isDefault(ConfigurationKey.EPMD_ADDRESS)) {
             return Optional.empty();
         }
@@ -133,7 +133,7 @@ public final class KeptPort {
     }
 
     /// Saves an inherited restriction. Call it before the other epmd is ended.
-    public void keepAddresses() {
+    public void saveAddresses() {
         inherited().ifPresent(it -> write(addressFile, Optional.of(it.value())));
     }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class TurnsTest {
+class SendSchedulerTest {
     /// Lookups once waited a second each while clients were sent long lists.
     @Test
     void turns_thatNeverEnd_leaveTimeForTheSockets() throws Exception {
@@ -40,7 +40,7 @@ class TurnsTest {
                             .sync()
                             .channel();
             EventExecutor loop = server.eventLoop();
-            loop.execute(() -> again(new Turns(1), loop));
+            loop.execute(() -> again(new SendScheduler(1), loop));
             InetSocketAddress address = (InetSocketAddress) server.localAddress();
             long begin = System.nanoTime();
             for (int i = 0; i < 20; i++) {
@@ -55,7 +55,7 @@ class TurnsTest {
         }
     }
 
-    private static void again(Turns turns, EventExecutor loop) {
+    private static void again(SendScheduler turns, EventExecutor loop) {
         if (!loop.isShuttingDown()) {
             turns.enqueue(() -> again(turns, loop), loop);
         }
