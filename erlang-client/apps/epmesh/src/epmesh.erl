@@ -5,7 +5,7 @@
 -module(epmesh).
 
 -export([add_node/2, add_node/3, remove_node/1, list_nodes/0]).
--export([names/0, lookup/1, subscribe/0, unsubscribe/1, info/0]).
+-export([names/0, lookup/1, subscribe/0, unsubscribe/1, info/0, diagnose/1]).
 -export([cut_cables/2, cut_cables/3, fix_cables/2, fix_cables/0, cables/0]).
 
 -export_type([name/0, entry/0, mapping/0, event/0, reason/0, side/0, cut_options/0]).
@@ -203,6 +203,17 @@ info() ->
     maps:merge(
         (epmesh_session:info())#{asks => Peer}, #{registration => epmesh_registration:info()}
     ).
+
+%% @doc Finds out why this node cannot connect to another, without connecting the two. The finding
+%% has the cause as an atom, and as a text that says what to do.
+-spec diagnose(name()) -> epmesh_diagnosis:result() | {error, {bad_name, term()}}.
+diagnose(Node) ->
+    with_name(Node, fun(Name) ->
+        case unicode:characters_to_binary(Name) of
+            Name -> epmesh_diagnosis:run(Name);
+            _NotUtf8 -> {error, {bad_name, Node}}
+        end
+    end).
 
 with_name(Node, Do) ->
     case text(Node) of

@@ -1,0 +1,164 @@
+%% The reasons why a node cannot connect to another, and their texts.
+-module(epmesh_causes).
+
+-export([with_text/1]).
+
+-export_type([cause/0, finding/0]).
+
+-type cause() ::
+    not_distributed
+    | name_kind
+    | unresolved_host
+    | address_family
+    | no_route
+    | no_epmd
+    | unknown_name
+    | cut
+    | port_closed
+    | port_filtered
+    | no_answer
+    | tls_mismatch
+    | tls_failed
+    | other_node
+    | not_allowed
+    | cookie
+    %% These only prevent the check.
+    | allow_list
+    | old_release
+    | other_protocol.
+
+%% The other keys depend on the cause.
+-type finding() :: #{cause := cause(), node := binary(), text := string(), atom() => term()}.
+
+-spec with_text(#{cause := cause(), node := binary(), atom() => term()}) -> finding().
+with_text(#{cause := Cause, node := Node} = Facts) ->
+    {Format, Args} = text(Cause, Node, Facts),
+    Facts#{text => lists:flatten(io_lib:format(Format, Args))}.
+
+text(not_distributed, _Node, _) ->
+    {"This VM is not a node. Start it with -sname or -name.", []};
+text(name_kind, Node, #{own := Own} = Facts) ->
+    [Other] = [short, long] -- [Own],
+    {
+        "~ts has a ~s name, and this node a ~s one. Start both with -sname, or both with -name.",
+        [maps:get(found, Facts, Node), Other, Own]
+    };
+text(unresolved_host, Node, #{reason := Reason, in_mesh := true}) ->
+    {
+        "The host of ~ts does not resolve here (~0p), but the mesh knows the node. Start this node"
+        " with 'epmesh env', or with -epmd_module epmesh_epmd.",
+        [Node, Reason]
+    };
+text(unresolved_host, Node, #{reason := Reason}) ->
+    {
+        "The host of ~ts does not resolve here (~0p), and no peer knows the node. Check the name"
+        " with 'epmesh names', or add the host to DNS or the hosts file.",
+        [Node, Reason]
+    };
+text(address_family, Node, #{own := Own}) ->
+    [Other] = [inet, inet6] -- [Own],
+    {
+        "~ts can only be reached over ~s, and this node uses ~s. Start both with the same"
+        " -proto_dist, and give the host an address of that kind.",
+        [Node, family(Other), family(Own)]
+    };
+text(no_route, Node, _) ->
+    {"The peer's relay has no route to ~ts. Run 'epmesh doctor ~ts'.", [Node, Node]};
+text(no_epmd, Node, #{reason := Reason} = Facts) ->
+    {
+        "The epmd of ~ts cannot be reached at ~s (~s). Start a peer there, or open the port.~s",
+        [Node, at(Facts), posix(Reason), mesh_hint(Facts)]
+    };
+text(unknown_name, Node, #{in_mesh := true} = Facts) ->
+    {
+        "The epmd at ~s gives no port for ~ts. Check its epmd-allow, and that this is the node's"
+        " host.~s",
+        [at(Facts), Node, mesh_hint(Facts)]
+    };
+text(unknown_name, Node, Facts) ->
+    {
+        "The epmd at ~s does not know ~ts. Start the node, or check its name with 'epmesh names'.",
+        [at(Facts), Node]
+    };
+text(cut, Node, Facts) ->
+    {
+        "A cut is in force between this node and ~ts. 'epmesh cables' shows when it ends, and"
+        " 'epmesh fix ~ts' ends it now.",
+        [Node, sides(Facts)]
+    };
+text(port_closed, Node, Facts) ->
+    {
+        "Nothing listens for ~ts at ~s. Start the node, correct its mapping, or let it listen on"
+        " that address (inet_dist_use_interface).",
+        [Node, at(Facts)]
+    };
+text(port_filtered, Node, #{reason := Reason} = Facts) ->
+    {
+        "~ts cannot be reached at ~s (~s). Check that its host is up, and open the port in the"
+        " firewall (inet_dist_listen_min and _max set the range).",
+        [Node, at(Facts), posix(Reason)]
+    };
+text(no_answer, Node, Facts) ->
+    {
+        "~s accepts connections, but does not answer like a node. ~ts is suspended or overloaded,"
+        " or another program is using the port.",
+        [at(Facts), Node]
+    };
+text(tls_mismatch, Node, #{own := tcp}) ->
+    {"~ts uses TLS, and this node clear text. Start both with the same -proto_dist.", [Node]};
+text(tls_mismatch, Node, #{own := tls}) ->
+    {"~ts uses clear text, and this node TLS. Start both with the same -proto_dist.", [Node]};
+text(tls_failed, Node, #{reason := Reason}) ->
+    {
+        "TLS with ~ts fails (~0p). Each node must trust the authority of the other's certificate,"
+        " and that of ~ts must name its host.",
+        [Node, Reason, Node]
+    };
+text(other_node, Node, #{found := Found} = Facts) ->
+    {
+        "The node at ~s is ~ts, not ~ts. Use that name, or correct the mapping or the host's"
+        " address.",
+        [at(Facts), Found, Node]
+    };
+text(not_allowed, Node, #{by := this_node}) ->
+    {"~ts is not on this node's allow list. Add it with net_kernel:allow/1.", [Node]};
+text(not_allowed, Node, #{by := other_node}) ->
+    {"This node is not on the allow list of ~ts. Add it there with net_kernel:allow/1.", [Node]};
+text(cookie, Node, _) ->
+    {
+        "~ts has another cookie. Give both nodes the same one, or set it for that node with"
+        " erlang:set_cookie/2.",
+        [Node]
+    };
+text(allow_list, Node, _) ->
+    {
+        "~ts allows this node, but its allow list prevents a check of the cookie. Compare"
+        " erlang:get_cookie() on both.",
+        [Node]
+    };
+text(old_release, Node, _) ->
+    {
+        "~ts runs OTP 22 or older, which cannot be checked. OTP 25 and newer cannot connect to it.",
+        [Node]
+    };
+text(other_protocol, _Node, #{protocols := Protocols}) ->
+    {
+        "This node has -proto_dist ~ts, which cannot be checked (expected: one of inet_tcp,"
+        " inet6_tcp, inet_tls and inet6_tls).",
+        [lists:join(" ", Protocols)]
+    }.
+
+at(#{address := Address, port := Port}) ->
+    [inet:ntoa(Address), " port ", integer_to_list(Port)].
+
+family(inet) -> "IPv4";
+family(inet6) -> "IPv6".
+
+posix(timeout) -> "no answer";
+posix(Reason) -> inet:format_error(Reason).
+
+sides(#{order := #{low := Low, high := High}}) -> [$", Low, "\" \"", High, $"];
+sides(_) -> "--all".
+
+mesh_hint(#{in_mesh := true}) -> " With -epmd_module epmesh_epmd the mesh would find the node.";
+mesh_hint(#{in_mesh := false}) -> "".

@@ -1,0 +1,301 @@
+%% Finds out why this node cannot connect to another. It takes the steps of distribution in their
+%% order, with this node's epmd module and protocol, and stops at the first that fails.
+-module(epmesh_diagnosis).
+
+-export([run/1]).
+
+-export_type([result/0]).
+
+-define(ASK_MS, 5000).
+-define(CONNECT_MS, 3000).
+
+%% unknown: no cause was found, but not everything could be checked.
+-type result() :: ok | {pang | unknown, epmesh_causes:finding()}.
+
+%% Runs in its own process, so that no socket or message is left to the caller.
+-spec run(Node :: binary()) -> result().
+run(Node) ->
+    {Pid, Monitor} = spawn_monitor(fun() -> exit({result, examine(Node)}) end),
+    receive
+        {'DOWN', Monitor, process, Pid, {result, Result}} -> Result;
+        {'DOWN', Monitor, process, Pid, Reason} -> error(Reason)
+    end.
+
+examine(Node) ->
+    try
+        check_distribution(),
+        case is_in(Node, [node() | nodes(connected)]) of
+            true -> check_cable(Node);
+            false -> check_connecting(Node)
+        end
+    catch
+        throw:{Verdict, #{cause := _} = Facts} ->
+            {Verdict, epmesh_causes:with_text(Facts#{node => Node})}
+    end.
+
+-spec pang(epmesh_causes:cause(), map()) -> no_return().
+pang(Cause, Facts) ->
+    throw({pang, Facts#{cause => Cause}}).
+
+-spec unknown(epmesh_causes:cause(), map()) -> no_return().
+unknown(Cause, Facts) ->
+    throw({unknown, Facts#{cause => Cause}}).
+
+check_distribution() ->
+    case whereis(net_kernel) of
+        undefined -> pang(not_distributed, #{});
+        _ -> ok
+    end.
+
+is_in(Node, Atoms) ->
+    lists:member(Node, [atom_to_binary(Atom, utf8) || Atom <- Atoms]).
+
+check_connecting(Node) ->
+    [Name, Host] = [unicode:characters_to_list(Part) || Part <- binary:split(Node, <<"@">>)],
+    check_own_allow_list(Node),
+    check_name_kind(Host),
+    {Family, Transport} = protocol(Host),
+    {_, Port} = Endpoint = find(Node, Name, Host, Family),
+    check_cuts(Node, Port),
+    case epmesh_handshake:check(Node, Endpoint, Transport) of
+        accepted -> ok;
+        Failure -> explain(Failure, Node, Endpoint, Transport)
+    end.
+
+check_own_allow_list(Node) ->
+    {ok, Allowed} = net_kernel:allowed(),
+    case Allowed =:= [] orelse is_in(Node, [Atom || Atom <- Allowed, is_atom(Atom)]) of
+        true -> ok;
+        false -> pang(not_allowed, #{by => this_node})
+    end.
+
+check_name_kind(Host) ->
+    case {own_name_kind(), name_kind(Host)} of
+        {Kind, Theirs} when Theirs =:= Kind; Theirs =:= any -> ok;
+        {Own, _} -> pang(name_kind, #{own => Own})
+    end.
+
+own_name_kind() ->
+    case net_kernel:longnames() of
+        true -> long;
+        _ -> short
+    end.
+
+name_kind(Host) ->
+    case {lists:member($., Host), lists:member($:, Host)} of
+        {true, _} -> long;
+        {false, true} -> any;
+        {false, false} -> short
+    end.
+
+protocol(Host) ->
+    Given =
+        case init:get_argument(proto_dist) of
+            {ok, Flags} -> lists:usort(lists:append(Flags));
+            error -> ["inet_tcp"]
+        end,
+    case Given of
+        ["inet_tcp"] -> {inet, tcp};
+        ["inet6_tcp"] -> {inet6, tcp};
+        ["inet_tls"] -> {inet, {tls, Host}};
+        ["inet6_tls"] -> {inet6, {tls, Host}};
+        _ -> unknown(other_protocol, #{protocols => Given})
+    end.
+
+%% The address and the port that distribution would connect to.
+find(Node, Name, Host, Family) ->
+    Epmd = net_kernel:epmd_module(),
+    Finder =
+        case erlang:function_exported(Epmd, address_please, 3) of
+            true -> Epmd;
+            false -> erl_epmd
+        end,
+    case Finder:address_please(Name, Host, Family) of
+        {ok, Address, Port, Version} -> endpoint(Address, Port, Version);
+        {ok, Address} -> ask_epmd(Epmd, Node, Name, Address);
+        {error, no_way} -> pang(no_route, #{});
+        {error, eafnosupport} -> pang(address_family, #{own => Family});
+        {error, Reason} -> explain_unresolved(Node, Host, Family, Reason)
+    end.
+
+endpoint(_Address, _Port, Version) when Version < 6 -> unknown(old_release, #{});
+endpoint(Address, Port, _Version) -> {Address, Port}.
+
+-spec explain_unresolved(binary(), string(), inet | inet6, term()) -> no_return().
+explain_unresolved(Node, Host, Family, Reason) ->
+    case other_address(Host, Family) of
+        {ok, _} -> pang(address_family, #{own => Family});
+        error -> pang(unresolved_host, #{reason => Reason, in_mesh => entry(Node) =/= undefined})
+    end.
+
+%% The host's address in the other family. The mapped form of an IPv4 address does not count.
+other_address(Host, Family) ->
+    case inet:getaddr(Host, hd([inet, inet6] -- [Family]), ?ASK_MS) of
+        {ok, {0, 0, 0, 0, 0, 16#ffff, _, _}} -> error;
+        {ok, Address} -> {ok, Address};
+        {error, _} -> error
+    end.
+
+%% erl_epmd answers noport whether the name is unknown or the epmd is unreachable.
+ask_epmd(Epmd, Node, Name, Address) ->
+    case port_please(Epmd, Name, Address) of
+        {port, Port, Version} ->
+            endpoint(Address, Port, Version);
+        _ ->
+            Port = epmesh_connector:epmd_port(),
+            Facts = #{address => Address, port => Port, in_mesh => entry(Node) =/= undefined},
+            case connect({Address, Port}) of
+                ok -> pang(unknown_name, Facts);
+                {error, Reason} -> pang(no_epmd, Facts#{reason => Reason})
+            end
+    end.
+
+%% It may wait forever, and its time limit only covers connecting.
+port_please(Epmd, Name, Address) ->
+    {Pid, Monitor} = spawn_monitor(fun() -> exit({answer, Epmd:port_please(Name, Address)}) end),
+    receive
+        {'DOWN', Monitor, process, Pid, {answer, Answer}} -> Answer;
+        {'DOWN', Monitor, process, Pid, Reason} -> error(Reason)
+    after ?CONNECT_MS ->
+        exit(Pid, kill),
+        timeout
+    end.
+
+connect({Address, Port}) ->
+    case gen_tcp:connect(Address, Port, [], ?CONNECT_MS) of
+        {ok, Socket} -> gen_tcp:close(Socket);
+        {error, _} = Error -> Error
+    end.
+
+-spec explain(
+    epmesh_handshake:result(), binary(), epmesh_handshake:endpoint(), epmesh_handshake:transport()
+) -> no_return().
+explain(Failure, Node, {Address, Port} = Endpoint, Transport) ->
+    At = #{address => Address, port => Port},
+    case Failure of
+        wrong_cookie ->
+            pang(cookie, At);
+        {other_node, Other} ->
+            explain_other_node(Node, Other, At);
+        speaks_tls ->
+            pang(tls_mismatch, At#{own => tcp});
+        {tls_failed, Reason} ->
+            pang(tls_failed, At#{reason => Reason});
+        not_allowed ->
+            case epmesh_handshake:is_allowed(Endpoint, Transport) of
+                false -> pang(not_allowed, #{by => other_node});
+                _ -> unknown(allow_list, At)
+            end;
+        no_answer when Transport =:= tcp ->
+            pang(no_answer, At);
+        no_answer ->
+            %% No node has the empty name, so this stops before the cookie.
+            case epmesh_handshake:check(<<>>, Endpoint, tcp) of
+                {other_node, _} -> pang(tls_mismatch, At#{own => tls});
+                not_allowed -> pang(tls_mismatch, At#{own => tls});
+                _ -> pang(no_answer, At)
+            end;
+        {no_connection, econnrefused} ->
+            explain_closed(Node, Endpoint, At);
+        {no_connection, Reason} ->
+            pang(port_filtered, At#{reason => Reason})
+    end.
+
+-spec explain_other_node(binary(), binary(), map()) -> no_return().
+explain_other_node(Node, Other, At) ->
+    Own = own_name_kind(),
+    [Name, _] = binary:split(Node, <<"@">>),
+    case binary:split(Other, <<"@">>) of
+        [Name, Host] ->
+            case name_kind(binary_to_list(Host)) of
+                Kind when Kind =:= Own; Kind =:= any -> pang(other_node, At#{found => Other});
+                _ -> pang(name_kind, At#{own => Own, found => Other})
+            end;
+        _ ->
+            pang(other_node, At#{found => Other})
+    end.
+
+%% A node that listens in the other address family leaves the port closed in this one.
+-spec explain_closed(binary(), epmesh_handshake:endpoint(), map()) -> no_return().
+explain_closed(Node, {Address, Port}, At) ->
+    [_, Host] = binary:split(Node, <<"@">>),
+    {Family, Other} =
+        case Address of
+            {127, _, _, _} -> {inet, {ok, {0, 0, 0, 0, 0, 0, 0, 1}}};
+            {0, 0, 0, 0, 0, 0, 0, 1} -> {inet6, {ok, {127, 0, 0, 1}}};
+            {_, _, _, _} -> {inet, other_address(binary_to_list(Host), inet)};
+            _ -> {inet6, other_address(binary_to_list(Host), inet6)}
+        end,
+    case Other =/= error andalso connect({element(2, Other), Port}) of
+        ok -> pang(address_family, #{own => Family});
+        _ -> pang(port_closed, At)
+    end.
+
+%% Distribution notices a cut only after net_ticktime, and lists the node until then.
+check_cable(Node) ->
+    Pair = lists:sort([Node, atom_to_binary(node(), utf8)]),
+    Effects = [
+        Effect
+     || {cable, #{source := A, target := B, to_target := There, to_source := Back}} <- cables(),
+        lists:sort([A, B]) =:= Pair,
+        Effect <- [There, Back]
+    ],
+    case lists:any(fun is_cut/1, Effects) of
+        true -> pang(cut, first_cut(Node));
+        false -> ok
+    end.
+
+first_cut(Node) ->
+    hd([#{order => Order} || Order <- cuts(Node)] ++ [#{}]).
+
+%% The handshake cannot show a cut, since it uses another name. A cut only applies to connections
+%% through a relay, whose port is not the node's own.
+check_cuts(Node, Port) ->
+    case entry(Node) of
+        #{port := Own} when Own =/= Port ->
+            case cuts(Node) of
+                [Order | _] -> pang(cut, #{order => Order});
+                [] -> ok
+            end;
+        _ ->
+            ok
+    end.
+
+%% The orders that cut this node from another, in either direction.
+cuts(Node) ->
+    Peers = or_none(epmesh_session:request(peers, ?ASK_MS)),
+    [Ours, Theirs] = [{Each, hosts(Each, Peers)} || Each <- [atom_to_binary(node(), utf8), Node]],
+    [
+        Order
+     || {cut, #{low := Low, high := High} = Order} <- cables(),
+        is_cut(maps:get(low_to_high, Order)) orelse is_cut(maps:get(high_to_low, Order)),
+        (matches(Low, Ours) andalso matches(High, Theirs)) orelse
+            (matches(Low, Theirs) andalso matches(High, Ours))
+    ].
+
+is_cut(Effect) -> Effect =:= stall orelse Effect =:= reset.
+
+%% *@HOST also stands for the nodes that run there under another host part.
+matches(Pattern, {Node, Hosts}) ->
+    {ok, Compiled} = epmesh_pattern:compile(Pattern),
+    epmesh_pattern:matches(Node, Compiled) orelse
+        lists:member(Pattern, [<<"*@", Host/binary>> || Host <- Hosts]).
+
+hosts(Node, Peers) ->
+    case entry(Node) of
+        #{peer := Owner} -> [H || #{id := Id, hosts := Hosts} <- Peers, Id =:= Owner, H <- Hosts];
+        undefined -> []
+    end.
+
+%% The other steps need no peer, and without one there is no relay to cut anything.
+cables() ->
+    or_none(epmesh_session:request(cables, ?ASK_MS)).
+
+or_none({ok, List}) -> List;
+or_none({error, _}) -> [].
+
+entry(Node) ->
+    case epmesh:lookup(Node) of
+        {ok, Entry} -> Entry;
+        {error, _} -> undefined
+    end.

@@ -1,0 +1,208 @@
+%% The distribution handshake on a plain socket, to find out why a node rejects this one. This
+%% node's own distribution takes no part in it.
+%%
+%% A node proves its cookie only in the last message, and then counts the other side as connected.
+%% So the handshake runs as a hidden node under a name of its own, and disconnects at once: it never
+%% replaces a connection of this node, and only monitors of hidden nodes see it.
+-module(epmesh_handshake).
+
+-export([check/3, is_allowed/2]).
+
+-export_type([endpoint/0, transport/0, result/0]).
+
+-define(CONNECT_MS, 3000).
+-define(ANSWER_MS, 3000).
+%% The flags that OTP 25 to 29 require. Without PUBLISHED (1) this is a hidden node.
+-define(FLAGS, 16#407070f94).
+-define(TLS_ALERT, 21).
+%% The other node keeps each name as an atom until it stops.
+-define(NAME_POOL_SIZE, 256).
+
+-type endpoint() :: {inet:ip_address(), inet:port_number()}.
+%% With TLS: the host name that the certificate must have.
+-type transport() :: tcp | {tls, Host :: string()}.
+-type result() ::
+    accepted
+    | wrong_cookie
+    | not_allowed
+    | {other_node, binary()}
+    %% It answered clear text with a TLS alert.
+    | speaks_tls
+    | {tls_failed, Reason :: term()}
+    | no_answer
+    | {no_connection, Reason :: term()}.
+
+%% The module that sends and receives, its socket, and the size of a message's length field.
+-type link() :: {module(), Socket :: term(), LengthBits :: 16 | 32}.
+
+%% Checks that this node's cookie for a node opens that node. The cookie is not used if another
+%% node answers.
+-spec check(Node :: binary(), endpoint(), transport()) -> result().
+check(Node, Endpoint, Transport) ->
+    with_link(Endpoint, Transport, fun(Link) ->
+        case send_name(Link, probe_name()) of
+            {ok, <<"sok">>} -> answer_challenge(Link, Node, recv(Link));
+            {ok, <<"snot_allowed">>} -> not_allowed;
+            {ok, _} -> no_answer;
+            {error, Result} -> Result
+        end
+    end).
+
+%% Whether a node with an allow list accepts this node's own name. It stops before the cookie, since
+%% a complete handshake would replace any connection of that name.
+-spec is_allowed(endpoint(), transport()) -> boolean() | result().
+is_allowed(Endpoint, Transport) ->
+    with_link(Endpoint, Transport, fun(Link) ->
+        case send_name(Link, atom_to_binary(node(), utf8)) of
+            {ok, Status} -> Status =/= <<"snot_allowed">>;
+            {error, Result} -> Result
+        end
+    end).
+
+%% It has this node's host part, which an allow list may name.
+probe_name() ->
+    Host = lists:last(binary:split(atom_to_binary(node(), utf8), <<"@">>)),
+    Number = erlang:unique_integer([positive, monotonic]) rem ?NAME_POOL_SIZE,
+    iolist_to_binary(
+        io_lib:format("epmesh-diagnose-~b-~b@~s", [erlang:phash2(node()), Number, Host])
+    ).
+
+send_name(Link, Name) ->
+    exchange(Link, <<$N, ?FLAGS:64, 0:32, (byte_size(Name)):16, Name/binary>>).
+
+answer_challenge(Link, Node, {ok, <<$N, _:64, Theirs:32, _:32, Size:16, Rest/bits>>}) ->
+    case Rest of
+        <<Name:Size/binary, _/bits>> ->
+            case to_utf8(Name) of
+                Node -> prove_cookie(Link, Node, Theirs);
+                Other -> {other_node, Other}
+            end;
+        _ ->
+            no_answer
+    end;
+answer_challenge(_Link, _Node, _NoChallenge) ->
+    no_answer.
+
+%% Nodes write their names in Latin-1.
+to_utf8(Name) ->
+    <<<<Char/utf8>> || <<Char>> <= Name>>.
+
+%% A node that has another cookie closes the connection without an answer.
+prove_cookie({Module, Socket, Bits} = Link, Node, Theirs) ->
+    {Ours, _} = rand:uniform_s(16#ffffffff, rand:seed_s(exsss)),
+    Expected = digest(Node, Ours),
+    _ = send(Link, <<$r, Ours:32, (digest(Node, Theirs))/binary>>),
+    case Module:recv(Socket, Bits div 8 + 17, ?ANSWER_MS) of
+        {ok, <<17:Bits, $a, Expected:16/binary>>} -> accepted;
+        {ok, _} -> wrong_cookie;
+        {error, timeout} -> no_answer;
+        {error, _Closed} -> wrong_cookie
+    end.
+
+digest(Node, Challenge) ->
+    erlang:md5([atom_to_list(cookie(Node)), integer_to_list(Challenge)]).
+
+%% A name that is not an atom yet cannot have a cookie of its own.
+cookie(Node) ->
+    try binary_to_existing_atom(Node, utf8) of
+        Atom -> auth:get_cookie(Atom)
+    catch
+        error:badarg -> auth:get_cookie(node())
+    end.
+
+exchange(Link, Message) ->
+    %% If sending fails, receiving does too, and it has the better reason.
+    _ = send(Link, Message),
+    recv(Link).
+
+send({Module, Socket, Bits}, Message) ->
+    Module:send(Socket, <<(byte_size(Message)):Bits, Message/binary>>).
+
+-spec recv(link()) -> {ok, binary()} | {error, result()}.
+recv({Module, Socket, Bits}) ->
+    case Module:recv(Socket, Bits div 8, ?ANSWER_MS) of
+        {ok, <<?TLS_ALERT, 3>>} ->
+            {error, speaks_tls};
+        {ok, <<Size:Bits>>} when Size > 0, Size =< 2048 ->
+            case Module:recv(Socket, Size, ?ANSWER_MS) of
+                {ok, Message} -> {ok, Message};
+                {error, _} -> {error, no_answer}
+            end;
+        %% With TLS 1.3 a server rejects a certificate after the client's handshake has ended.
+        {error, {tls_alert, _} = Alert} ->
+            {error, tls_failed(Alert)};
+        _ ->
+            {error, no_answer}
+    end.
+
+with_link({Address, Port}, Transport, Use) ->
+    case gen_tcp:connect(Address, Port, [binary, {active, false}], ?CONNECT_MS) of
+        {ok, Socket} ->
+            try
+                case Transport of
+                    tcp -> Use({gen_tcp, Socket, 16});
+                    {tls, Host} -> with_tls(ssl, Socket, Host, Use)
+                end
+            after
+                gen_tcp:close(Socket)
+            end;
+        {error, Reason} ->
+            {no_connection, Reason}
+    end.
+
+%% The module is an argument because the application must not depend on ssl. A node that uses TLS
+%% has it.
+with_tls(Ssl, Socket, Host, Use) ->
+    Ours = [{server_name_indication, Host}, {log_level, none}],
+    Theirs = tls_options(inet_tls_dist),
+    Options = [Option || {Key, _} = Option <- Ours, not lists:keymember(Key, 1, Theirs)] ++ Theirs,
+    case Ssl:connect(Socket, Options, ?ANSWER_MS) of
+        {ok, Encrypted} ->
+            try
+                Use({Ssl, Encrypted, 32})
+            after
+                Ssl:close(Encrypted)
+            end;
+        {error, Reason} when Reason =:= timeout; Reason =:= closed ->
+            no_answer;
+        {error, Reason} ->
+            tls_failed(Reason)
+    end.
+
+tls_failed({tls_alert, {Alert, _Text}}) -> {tls_failed, Alert};
+%% The option's value may be a password or a key.
+tls_failed({options, Option}) when is_tuple(Option) -> {tls_failed, {option, element(1, Option)}};
+tls_failed(Reason) -> {tls_failed, Reason}.
+
+%% The options with which distribution connects. OTP 25 and older do not export them.
+tls_options(Dist) ->
+    case erlang:function_exported(Dist, get_ssl_client_options, 0) of
+        true ->
+            Dist:get_ssl_client_options();
+        false ->
+            Given = configured_tls_options(),
+            Versions = [{versions, ['tlsv1.2']} || not lists:keymember(versions, 1, Given)],
+            [{erl_dist, true} | Versions ++ Given]
+    end.
+
+configured_tls_options() ->
+    case ets:whereis(ssl_dist_opts) =/= undefined andalso ets:lookup(ssl_dist_opts, client) of
+        [{client, Options}] ->
+            Options;
+        _ ->
+            case init:get_argument(ssl_dist_opt) of
+                {ok, Flags} -> from_flags(lists:append(Flags));
+                error -> []
+            end
+    end.
+
+from_flags(["client_verify", Value | Rest]) ->
+    [{verify, list_to_atom(Value)} | from_flags(Rest)];
+from_flags(["client_" ++ Key, Value | Rest]) when
+    Key =:= "certfile"; Key =:= "keyfile"; Key =:= "cacertfile"; Key =:= "password"
+->
+    [{list_to_atom(Key), Value} | from_flags(Rest)];
+from_flags([_, _ | Rest]) ->
+    from_flags(Rest);
+from_flags(_) ->
+    [].

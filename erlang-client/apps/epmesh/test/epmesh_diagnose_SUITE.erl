@@ -1,0 +1,247 @@
+%% epmesh:diagnose/1 among real nodes: one test for each cause. Each also checks that ping fails.
+-module(epmesh_diagnose_SUITE).
+
+-include_lib("common_test/include/ct.hrl").
+-include_lib("stdlib/include/assert.hrl").
+
+-compile([export_all, nowarn_export_all]).
+
+-import(epmesh_world, [call/2, until/1]).
+
+all() ->
+    [
+        allWell_leavesNoConnectionAndNoNodeup,
+        connected_keepsTheConnection,
+        badInput,
+        unknownName,
+        unresolvedHost,
+        closedPort,
+        filteredPort,
+        anotherProgram,
+        anotherNode,
+        shortAgainstLongNames,
+        ipv4AgainstIpv6,
+        tlsAgainstClearText,
+        cookie,
+        allowList,
+        cut
+    ].
+
+suite() ->
+    [{timetrap, {minutes, 2}}].
+
+%% The tests share a peer and two nodes, since starting them takes longer than a test.
+init_per_suite(Config) ->
+    Suite = self(),
+    Keeper = spawn(fun() -> keep(Suite, Config) end),
+    Monitor = monitor(process, Keeper),
+    receive
+        {Keeper, Shared} -> [{keeper, Keeper} | Shared];
+        {'DOWN', Monitor, process, _, Reason} -> ct:fail(Reason)
+    end.
+
+keep(Suite, Config) ->
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(?config(priv_dir, Config), Port),
+    WithPort = [{port, Port} | Config],
+    Nodes = [{client, start(WithPort, client, #{})}, {plain, start(WithPort, plain, ordinary())}],
+    Suite ! {self(), Nodes ++ WithPort},
+    receive
+        stop -> epmesh_world:stop_all()
+    end.
+
+end_per_suite(Config) ->
+    Monitor = monitor(process, ?config(keeper, Config)),
+    ?config(keeper, Config) ! stop,
+    receive
+        {'DOWN', Monitor, process, _, _} -> ok
+    end.
+
+end_per_testcase(_Case, _Config) ->
+    epmesh_world:stop_all().
+
+allWell_leavesNoConnectionAndNoNodeup(Config) ->
+    B = start(Config, well, #{}),
+    Nodes = [B | both(Config)],
+    Monitors = [{Node, monitor_nodes(Node)} || Node <- Nodes],
+    [?assertEqual(ok, diagnose(A, well@localhost)) || A <- both(Config)],
+    [until(fun() -> call(Node, {erlang, nodes, [connected]}) =:= [] end) || Node <- Nodes],
+    [?assertEqual([], messages(Node, Monitor)) || {Node, Monitor} <- Monitors],
+    ?assertEqual(<<>>, log(B)),
+    {_, OfB} = hd(Monitors),
+    pong = call(?config(client, Config), {net_adm, ping, [well@localhost]}),
+    ?assertEqual([{nodeup, client@localhost}], messages(B, OfB)).
+
+connected_keepsTheConnection(Config) ->
+    [A, B] = both(Config),
+    pong = call(A, {net_adm, ping, [plain@localhost]}),
+    Owner = call(B, {net_kernel, node_info, [client@localhost, owner]}),
+    ?assertEqual(ok, diagnose(A, plain@localhost)),
+    ?assertEqual(ok, diagnose(A, client@localhost)),
+    ?assertEqual(Owner, call(B, {net_kernel, node_info, [client@localhost, owner]})),
+    true = call(A, {erlang, disconnect_node, [plain@localhost]}).
+
+badInput(Config) ->
+    A = ?config(client, Config),
+    [?assertEqual({error, {bad_name, Bad}}, diagnose(A, Bad)) || Bad <- [a, 1, <<255, "@h">>]],
+    NoNode = start(Config, undefined, ordinary()),
+    ?assertMatch({pang, #{cause := not_distributed}}, diagnose(NoNode, "client@localhost")).
+
+unknownName(Config) ->
+    [pang(A, nobody@localhost, unknown_name, "does not know nobody@") || A <- both(Config)].
+
+%% The nodes resolve from the hosts file alone, so no name server is asked.
+unresolvedHost(Config) ->
+    [Client, Plain] = both(Config),
+    pang(Client, b@nowhere, unresolved_host, "no peer knows the node"),
+    map(Config, b@nowhere, 1),
+    pang(Plain, b@nowhere, unresolved_host, "epmesh env").
+
+closedPort(Config) ->
+    Port = epmesh_world:free_port(),
+    map(Config, closed@localhost, Port),
+    Finding = pang(?config(client, Config), closed@localhost, port_closed, "Nothing listens"),
+    ?assertMatch(#{address := {127, 0, 0, 1}, port := Port}, Finding).
+
+%% Linux drops the packets for a listener whose queue is full, as a firewall does.
+filteredPort(Config) ->
+    {ok, Listener} = gen_tcp:listen(0, [{ip, {127, 0, 0, 1}}, {backlog, 0}]),
+    {ok, Port} = inet:port(Listener),
+    until(fun() -> gen_tcp:connect({127, 0, 0, 1}, Port, [], 200) =:= {error, timeout} end),
+    map(Config, filtered@localhost, Port),
+    ?assertMatch(
+        {pang, #{cause := port_filtered, reason := timeout, port := Port}},
+        diagnose(?config(client, Config), filtered@localhost)
+    ).
+
+anotherProgram(Config) ->
+    Port = epmesh_world:listener(fun(Socket) -> gen_tcp:send(Socket, "HTTP/1.1 400\r\n\r\n") end),
+    map(Config, web@localhost, Port),
+    pang(?config(client, Config), web@localhost, no_answer, "another program").
+
+anotherNode(Config) ->
+    [Client, _] = both(Config),
+    {ok, #{port := Port}} = call(Client, {epmesh, lookup, [plain@localhost]}),
+    map(Config, old@localhost, Port),
+    Finding = pang(Client, old@localhost, other_node, "is plain@localhost, not old@localhost"),
+    ?assertMatch(#{found := <<"plain@localhost">>}, Finding).
+
+shortAgainstLongNames(Config) ->
+    Short = ?config(plain, Config),
+    Long = start(Config, long, #{longnames => true, host => "127.0.0.1"}),
+    pang(Short, 'long@127.0.0.1', name_kind, "has a long name, and this node a short one"),
+    pang(Short, long@localhost, name_kind, "long@127.0.0.1 has a long name"),
+    pang(Long, plain@localhost, name_kind, "has a short name, and this node a long one").
+
+ipv4AgainstIpv6(Config) ->
+    case gen_tcp:listen(0, [inet6, {ip, {0, 0, 0, 0, 0, 0, 0, 1}}]) of
+        {ok, _} ->
+            Flags = ["-proto_dist", "inet6_tcp", "-kernel", "inet_dist_use_interface"],
+            Six = start(Config, six, #{args => Flags ++ ["{0,0,0,0,0,0,0,1}"]}),
+            Four = ?config(plain, Config),
+            pang(Four, six@localhost, address_family, "only be reached over IPv6"),
+            pang(Six, plain@localhost, address_family, "only be reached over IPv4");
+        {error, _} ->
+            {skip, "this host has no IPv6"}
+    end.
+
+tlsAgainstClearText(Config) ->
+    Tls = #{args => ["-proto_dist", "inet_tls" | epmesh_world:tls(?config(priv_dir, Config))]},
+    [A, _] = [start(Config, Name, Tls) || Name <- [tls1, tls2]],
+    pang(?config(client, Config), tls2@localhost, tls_mismatch, "uses TLS, and this node clear"),
+    ?assertMatch({pang, #{cause := tls_mismatch, own := tls}}, diagnose(A, plain@localhost)),
+    ?assertEqual(ok, diagnose(A, tls2@localhost)),
+    true = call(A, {erlang, set_cookie, [tls2@localhost, another]}),
+    pang(A, tls2@localhost, cookie, "another cookie"),
+    %% Its own certificate is not the authority of the others.
+    Pem = filename:join(?config(priv_dir, Config), "node.pem"),
+    Flags = ["server_certfile", Pem, "client_cacertfile", Pem, "client_verify", "verify_peer"],
+    Strict = start(Config, tls3, #{args => ["-proto_dist", "inet_tls", "-ssl_dist_opt" | Flags]}),
+    pang(Strict, tls2@localhost, tls_failed, "unknown_ca").
+
+cookie(Config) ->
+    B = start(Config, locked, #{}),
+    true = call(B, {erlang, set_cookie, [locked@localhost, s3cret]}),
+    [pang(A, locked@localhost, cookie, "has another cookie") || A <- both(Config)],
+    ?assertMatch({match, _}, re:run(log(B), "epmesh-diagnose-.* Invalid challenge reply")),
+    A = ?config(client, Config),
+    true = call(A, {erlang, set_cookie, [locked@localhost, s3cret]}),
+    ?assertEqual(ok, diagnose(A, "locked@localhost")).
+
+allowList(Config) ->
+    [Client, Plain] = both(Config),
+    B = start(Config, picky, #{}),
+    ok = call(B, {net_kernel, allow, [[client@localhost]]}),
+    pang(Plain, picky@localhost, not_allowed, "This node is not on the allow list"),
+    pang(B, plain@localhost, not_allowed, "is not on this node's allow list"),
+    ?assertMatch({unknown, #{cause := allow_list}}, diagnose(Client, picky@localhost)),
+    ?assertEqual(pong, call(Client, {net_adm, ping, [picky@localhost]})).
+
+cut(Shared) ->
+    Port = epmesh_world:free_port(),
+    Flags = ["--gossip-port", "0", "--relay", "all"],
+    _ = epmesh_world:peer(?config(priv_dir, Shared), Port, Flags, []),
+    Config = [{port, Port} | Shared],
+    [A, B, _] = [start(Config, Name, ordinary()) || Name <- [a, b, c]],
+    pong = call(A, {net_adm, ping, [b@localhost]}),
+    {ok, _} = call(A, {epmesh, cut_cables, [a@localhost, b@localhost]}),
+    ?assertMatch({pang, #{cause := cut}}, diagnose(B, a@localhost)),
+    {ok, _} = call(A, {epmesh, cut_cables, [a@localhost, b@localhost, #{treatment => reset}]}),
+    until(fun() -> call(A, {erlang, nodes, []}) =:= [] end),
+    pang(A, b@localhost, cut, "'epmesh fix \"a@localhost\" \"b@localhost\"' ends it"),
+    ?assertEqual(ok, diagnose(A, c@localhost)),
+    ok = call(A, {epmesh, fix_cables, []}),
+    ?assertEqual(ok, diagnose(A, b@localhost)).
+
+pang(From, Node, Cause, Words) ->
+    Result = diagnose(From, Node),
+    ?assertMatch({pang, #{cause := Cause}}, Result),
+    {pang, #{text := Text} = Finding} = Result,
+    ?assertNotEqual(nomatch, string:find(Text, Words), Text),
+    ?assertEqual(pang, call(From, {net_adm, ping, [Node]})),
+    ct:log("~ts", [Text]),
+    Finding.
+
+diagnose(From, Node) ->
+    call(From, {epmesh, diagnose, [Node]}).
+
+%% With the epmd module, and without.
+both(Config) ->
+    [?config(client, Config), ?config(plain, Config)].
+
+ordinary() ->
+    Paths = ["-pa", epmesh_world:ebin(), epmesh_world:tests()],
+    #{flags => ["-start_epmd", "false", "-setcookie", "epmesh" | Paths]}.
+
+start(Config, Name, Options) ->
+    Node = epmesh_world:node(?config(priv_dir, Config), Name, Options#{
+        port => ?config(port, Config)
+    }),
+    ok = call(Node, {inet_db, set_lookup, [[file]]}),
+    ok = call(Node, {inet_db, add_host, [{127, 0, 0, 1}, ["localhost"]]}),
+    Node.
+
+map(Config, Node, Port) ->
+    ok = call(?config(client, Config), {epmesh, add_node, [Node, {127, 0, 0, 1}, Port]}).
+
+%% A process that keeps its nodeup and nodedown messages. It is interpreted, since the node may run
+%% another release than this module was compiled for.
+monitor_nodes(Node) ->
+    {ok, Tokens, _} = erl_scan:string(
+        "Caller = self(),"
+        "spawn(fun() ->"
+        "    net_kernel:monitor_nodes(true), Caller ! self(), timer:sleep(infinity)"
+        "end),"
+        "receive Pid -> Pid end."
+    ),
+    {ok, Exprs} = erl_parse:parse_exprs(Tokens),
+    {value, Pid, _} = call(Node, {erl_eval, exprs, [Exprs, []]}),
+    Pid.
+
+messages(Node, Process) ->
+    {messages, Messages} = call(Node, {erlang, process_info, [Process, messages]}),
+    Messages.
+
+log(Node) ->
+    ok = call(Node, {logger_std_h, filesync, [default]}),
+    epmesh_world:log(Node).
