@@ -12,12 +12,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Joins connections into cables, and treats them as a policy says. The event loop `relay` owns all
 /// state. Any other thread may call the methods; those that return a stage never block.
 public final class Relay implements AutoCloseable {
     private final RelayLoop loop;
     private final Cables cables;
+    private final Connector connector;
     private final RouteListeners listeners;
     private final Optional<TunnelListener> tunnel;
     private final TunnelClient tunnels;
@@ -25,12 +27,14 @@ public final class Relay implements AutoCloseable {
     private Relay(
             RelayLoop loop,
             Cables cables,
+            Connector connector,
             RouteListeners listeners,
             Optional<TunnelListener> tunnel,
             TunnelClient tunnels,
             RelayLimits limits) {
         this.loop = loop;
         this.cables = cables;
+        this.connector = connector;
         this.listeners = listeners;
         this.tunnel = tunnel;
         this.tunnels = tunnels;
@@ -52,8 +56,33 @@ public final class Relay implements AutoCloseable {
         return start(tunnelSettings, TunnelVersions.OURS, limits, sources);
     }
 
+    /// Starts a relay that has no tunnel port, but calls those of others.
+    ///
+    /// @param tls for new connections to them; clear text if empty
+    /// @throws IOException as [#start] declares; no port is opened here
+    public static Relay startWithoutTunnel(
+            Supplier<Optional<TunnelSettings.Tls>> tls, RelayLimits limits, SourceFinder sources)
+            throws IOException {
+        return start(Optional.empty(), tls, TunnelVersions.OURS, limits, sources);
+    }
+
     static Relay start(
             Optional<TunnelSettings> tunnelSettings,
+            TunnelVersions versions,
+            RelayLimits limits,
+            SourceFinder sources)
+            throws IOException {
+        return start(
+                tunnelSettings,
+                () -> tunnelSettings.flatMap(settings -> settings.tls().get()),
+                versions,
+                limits,
+                sources);
+    }
+
+    private static Relay start(
+            Optional<TunnelSettings> tunnelSettings,
+            Supplier<Optional<TunnelSettings.Tls>> tls,
             TunnelVersions versions,
             RelayLimits limits,
             SourceFinder sources)
@@ -61,12 +90,7 @@ public final class Relay implements AutoCloseable {
         RelayLoop loop = new RelayLoop();
         ServerBootstrap accepting = loop.accepting();
         Bootstrap connecting = loop.connecting(limits.connect());
-        TunnelClient tunnels =
-                new TunnelClient(
-                        connecting,
-                        () -> tunnelSettings.flatMap(settings -> settings.tls().get()),
-                        versions,
-                        loop.computing());
+        TunnelClient tunnels = new TunnelClient(connecting, tls, versions, loop.computing());
         Cables cables = new Cables(limits.cables());
         Connector connector = new Connector(connecting, tunnels, limits.connect().toNanos());
         RouteListeners listeners =
@@ -88,7 +112,7 @@ public final class Relay implements AutoCloseable {
                                         accepting.clone().childHandler(port),
                                         tunnelSettings.get().listenOn()));
             }
-            return new Relay(loop, cables, listeners, tunnel, tunnels, limits);
+            return new Relay(loop, cables, connector, listeners, tunnel, tunnels, limits);
         } catch (IOException e) {
             loop.shutDown();
             throw e;
@@ -121,6 +145,12 @@ public final class Relay implements AutoCloseable {
                 },
                 () -> result.complete(new OpenResult.Refused("the relay is closed")));
         return result;
+    }
+
+    /// Makes a cable of another server's connection, which belongs to the relay from now on. Call
+    /// it on the connection's event loop.
+    public void adopt(Handover handover) {
+        loop.adopt(handover.channel(), () -> handover.start(cables, connector));
     }
 
     /// Applies a new policy to all cables, present and future.

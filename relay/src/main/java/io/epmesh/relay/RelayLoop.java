@@ -2,6 +2,7 @@ package io.epmesh.relay;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -82,6 +83,25 @@ final class RelayLoop {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
+    }
+
+    /// Moves an accepted connection from another event loop to this one, with the options of
+    /// [#accepting]. Closes it if that fails.
+    ///
+    /// @param moved run on this loop
+    void adopt(Channel channel, Runnable moved) {
+        channel.config().setOption(ChannelOption.TCP_NODELAY, true);
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
+        // If the loop has ended, or the channel is closed, Netty closes it and fails the future.
+        channel.deregister()
+                .addListener(_ ->
+                        loop().register(channel)
+                                .addListener(registered -> {
+                                    if (registered.isSuccess()) {
+                                        moved.run();
+                                    }
+                                }));
     }
 
     /// Runs a task on the loop, or runs `closed` at once if the loop has ended.

@@ -23,7 +23,7 @@ public record Route(
         TunnelCodec.checkName("fallback", fallback);
     }
 
-    Policy.Span span() {
+    static Policy.Span span(Place place) {
         return switch (place) {
             case Place.Near _ -> Policy.Span.WHOLE;
             case Place.Far _ -> Policy.Span.HALF;

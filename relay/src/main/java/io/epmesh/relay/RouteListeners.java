@@ -209,7 +209,7 @@ final class RouteListeners {
                             channel,
                             source,
                             route.target(),
-                            route.span(),
+                            Route.span(route.place()),
                             cable -> connector.connect(cable, route.place(), new Silent()))
                     .ifPresentOrElse(
                             cable -> {
