@@ -222,8 +222,8 @@ public final class Membership {
         if (summary.answerWanted()) {
             schedule.exchanged(sender, health.clock(now));
             var echo =
-                    probe.map(it ->
-                            new Probe(it.number(), schedule.announceReliance(sender), it.seeks()));
+                    probe.map(
+                            it -> new Probe(it.number(), neighbours.reliesOn(sender), it.seeks()));
             outbox.send(sender, new Summary(false, payload.digest(), echo));
         } else if (probe.isPresent()) {
             health.measured(health.clock(now) - probe.get().number());
@@ -261,8 +261,7 @@ public final class Membership {
 
     /// Requests a peer's digest, without a timeout.
     public void requestDigest(PeerId id, long now) {
-        outbox.send(
-                id, question(new Probe(health.clock(now), schedule.announceReliance(id), false)));
+        outbox.send(id, question(new Probe(health.clock(now), neighbours.reliesOn(id), false)));
     }
 
     /// Requests a digest at addresses where no member is up. That finds the mesh, and heals

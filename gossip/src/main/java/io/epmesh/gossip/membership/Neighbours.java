@@ -88,6 +88,10 @@ public final class Neighbours {
         set(unreachable, id, is);
     }
 
+    boolean reliesOn(PeerId id) {
+        return choice().reliedOn().contains(id);
+    }
+
     boolean hasDependents() {
         return !dependents.isEmpty();
     }

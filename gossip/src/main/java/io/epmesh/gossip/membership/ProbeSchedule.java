@@ -10,8 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /// Decides which member to probe next: in each period, the neighbour whose last exchange with this
 /// peer is the oldest. So a member that vanishes is soon due at one of its neighbours, and the cost
@@ -21,10 +19,9 @@ import java.util.TreeSet;
 ///
 /// - every neighbour, while a probe fails: a part of the mesh may be cut off
 /// - an unreachable member next to this peer, after a loss: the lost one may have been its prober
-/// - every unreachable member, while a member seems lost here: a whole site may be gone
+/// - every unreachable member, while indirect probes fail too: a whole site may be gone
 /// - a neighbour that is quiet for two periods, while members rely on this peer: those may have no
 ///   other prober, and must not crowd out the rest
-/// - a member that this peer has begun or ceased to rely on, so that it learns of that
 final class ProbeSchedule {
     /// Probes at this period are most of what a peer costs at rest.
     static final long PERIOD_NANOS = 1_500_000_000L;
@@ -36,9 +33,6 @@ final class ProbeSchedule {
     private final Probes probes;
     private final Health health;
     private final Map<PeerId, Long> exchangedAt = new HashMap<>();
-
-    /// The members whose last message from this peer said that it relies on them.
-    private final Set<PeerId> notified = new TreeSet<>();
 
     private long probedAt = -PERIOD_NANOS;
     private long lossAt = Long.MIN_VALUE;
@@ -54,17 +48,10 @@ final class ProbeSchedule {
         exchangedAt.put(id, clock);
     }
 
-    /// Returns whether this peer relies on a member, for a message that is about to be sent to it.
-    boolean announceReliance(PeerId id) {
-        notified.remove(id);
-        return neighbours.choice().reliedOn().contains(id) && notified.add(id);
-    }
-
     /// A run of a member has begun or ended. A newcomer queues by when it was heard: if it went
     /// first, a stream of newcomers would keep all others from their turn.
     void reset(PeerId id, MemberState before, long now) {
         lossAt = before.isUp() ? health.clock(now) : lossAt;
-        notified.remove(id);
         exchangedAt.remove(id);
         members.find(id).ifPresent(member -> exchanged(id, health.clock(member.heardAt())));
     }
@@ -87,8 +74,8 @@ final class ProbeSchedule {
     }
 
     private List<PeerId> urgent() {
-        List<PeerId> urgent = new ArrayList<>();
-        List.of(notified, neighbours.all(), neighbours.unreachable()).forEach(urgent::addAll);
+        List<PeerId> urgent = new ArrayList<>(neighbours.all());
+        urgent.addAll(neighbours.unreachable());
         long failingSince = probes.failingSince();
         boolean isAnyFailing = probes.isAnyFailingIndirectly();
         urgent.removeIf(id -> probes.isPending(id) || !isUrgent(id, failingSince, isAnyFailing));
@@ -101,9 +88,8 @@ final class ProbeSchedule {
             boolean isOurs = isAnyFailing || neighbours.choice().adjacent().contains(id);
             return (isOurs && last < lossAt) || (isAnyFailing && last < failingSince);
         }
-        boolean needsNotice = neighbours.choice().reliedOn().contains(id) != notified.contains(id);
         boolean isQuiet = neighbours.hasDependents() && probedAt - last > 2 * PERIOD_NANOS;
-        return needsNotice || isQuiet || last < failingSince;
+        return isQuiet || last < failingSince;
     }
 
     private long exchangedAt(PeerId id) {

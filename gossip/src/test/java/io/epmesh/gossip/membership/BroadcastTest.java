@@ -51,7 +51,7 @@ class BroadcastTest extends MembershipScene {
 
     /// Otherwise the seed of a large mesh would be the neighbour of all.
     @Test
-    void entrance_afterATurn_isReleased() {
+    void entryPoint_afterACycle_isReleasedAtItsNextProbe() {
         PeerId seed = grow();
         answer(seed, new Probe(0, true, true));
         run(5_000);
@@ -59,6 +59,9 @@ class BroadcastTest extends MembershipScene {
 
         run(7_000);
         assertThat(membership.neighbours().all()).doesNotContain(seed);
+        Probe question = new Probe(0, false, false);
+        membership.probed(seed, new Summary(true, DIGEST, Optional.of(question)), now);
+        run(0);
         assertThat(sent)
                 .anyMatch(it ->
                         it.to().equals(seed)
