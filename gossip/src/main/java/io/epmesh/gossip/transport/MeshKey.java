@@ -2,7 +2,6 @@ package io.epmesh.gossip.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.epmesh.gossip.text.TextFile;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
@@ -10,8 +9,8 @@ import io.netty.handler.ssl.OpenSslCertificateException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.Socket;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -21,22 +20,19 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.interfaces.ECPrivateKey;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import javax.crypto.KDF;
 import javax.crypto.Mac;
+import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocketFactory;
@@ -51,11 +47,6 @@ import org.jspecify.annotations.Nullable;
 /// the file: first the old one in front, on all hosts, then the new one in front, then the new one
 /// alone.
 public final class MeshKey {
-    private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z ]+)-----([A-Za-z0-9+/=\\s]+)-----END \\1-----");
-
-    private static final int MAX_FILE_BYTES = 64 * 1_024;
-
     /// A shared identity ends when it is replaced, not on a date that everyone has forgotten.
     private static final int DAYS = 36_500;
 
@@ -100,49 +91,16 @@ public final class MeshKey {
     /// @throws IOException says in one sentence what is wrong with the file
     public static MeshKey read(Path file) throws IOException {
         checkPermissions(file);
-        if (Files.size(file) > MAX_FILE_BYTES) {
-            throw new IOException(
-                    "%s: too large (expected: at most %d bytes)".formatted(file, MAX_FILE_BYTES));
+        Pem pem = pem(file);
+        if (pem.keys().isEmpty() || pem.certificates().isEmpty()) {
+            throw new IOException("%s: %s (expected: at least one of each)".formatted(file, pem));
         }
-        List<PrivateKey> keys = new ArrayList<>();
-        List<X509Certificate> certificates = new ArrayList<>();
-        Matcher blocks = BLOCK.matcher(text(file));
-        try {
-            while (blocks.find()) {
-                byte[] der = Base64.getMimeDecoder().decode(blocks.group(2));
-                switch (blocks.group(1)) {
-                    case "PRIVATE KEY" ->
-                            keys.add(
-                                    KeyFactory.getInstance("EC")
-                                            .generatePrivate(new PKCS8EncodedKeySpec(der)));
-                    case "CERTIFICATE" ->
-                            certificates.add(
-                                    (X509Certificate)
-                                            CertificateFactory.getInstance("X.509")
-                                                    .generateCertificate(
-                                                            new ByteArrayInputStream(der)));
-                    default ->
-                            throw new IOException(
-                                    "%s: contains a '%s' (expected: PRIVATE KEY and CERTIFICATE)"
-                                            .formatted(file, blocks.group(1)));
-                }
-            }
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
-        }
-        if (keys.isEmpty() || certificates.isEmpty()) {
-            throw new IOException(
-                    "%s: %d keys and %d certificates (expected: at least one of each)"
-                            .formatted(file, keys.size(), certificates.size()));
-        }
-        return new MeshKey(keys, certificates);
+        return new MeshKey(pem.keys(), pem.certificates());
     }
 
-    private static String text(Path file) throws IOException {
+    private static Pem pem(Path file) throws IOException {
         try {
-            return TextFile.read(file);
-        } catch (TextFile.NotTextException e) {
-            throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
+            return Pem.read(file);
         } catch (AccessDeniedException e) {
             throw new IOException(
                     ("%s: this user cannot read it. Give it a group of the peer's user with"
@@ -163,9 +121,8 @@ public final class MeshKey {
             keytool(store);
             KeyStore made = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
             PrivateKey key = (PrivateKey) made.getKey(ALIAS, PASSWORD.toCharArray());
-            String pem =
-                    pem("PRIVATE KEY", key.getEncoded())
-                            + pem("CERTIFICATE", made.getCertificate(ALIAS).getEncoded());
+            X509Certificate certificate = (X509Certificate) made.getCertificate(ALIAS);
+            String pem = new Pem(List.of(key), List.of(certificate)).text();
             Files.createFile(file, OWNER_ONLY);
             Files.writeString(file, pem);
         } catch (GeneralSecurityException e) {
@@ -211,11 +168,6 @@ public final class MeshKey {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while creating the key", e);
         }
-    }
-
-    private static String pem(String type, byte[] der) {
-        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-        return "-----BEGIN %s-----%n%s%n-----END %s-----%n".formatted(type, body, type);
     }
 
     private static void checkPermissions(Path file) throws IOException {
@@ -302,6 +254,31 @@ public final class MeshKey {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has " + MAC, e);
         }
+    }
+
+    /// Derives secrets for another purpose, with HKDF-SHA256 (RFC 5869). They reveal nothing about
+    /// the key, or about the secrets of other labels.
+    ///
+    /// @return one for each identity whose private key and certificate are both in the file, first
+    ///   that of the identity shown to others
+    public List<byte[]> derive(String label, int length) throws GeneralSecurityException {
+        List<byte[]> secrets = new ArrayList<>();
+        List<BigInteger> seen = new ArrayList<>();
+        for (PrivateKey key : keys) {
+            // The number, because tools encode one key in different ways.
+            BigInteger scalar = ((ECPrivateKey) key).getS();
+            if (!seen.contains(scalar)
+                    && (seen.isEmpty() || trusted.stream().anyMatch(it -> Pem.isPair(key, it)))) {
+                seen.add(scalar);
+                secrets.add(
+                        KDF.getInstance("HKDF-SHA256")
+                                .deriveData(
+                                        HKDFParameterSpec.ofExtract()
+                                                .addIKM(scalar.toByteArray())
+                                                .thenExpand(label.getBytes(UTF_8), length)));
+            }
+        }
+        return secrets;
     }
 
     private SslContext build(SslContextBuilder builder, SslProvider provider) throws IOException {
