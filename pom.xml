@@ -40,6 +40,7 @@
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <bouncycastle.version>1.84</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <postgresql.version>42.7.13</postgresql.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -97,6 +98,11 @@
         <groupId>org.jgroups</groupId>
         <artifactId>jgroups</artifactId>
         <version>${jgroups.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>

@@ -47,6 +47,12 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
+    <!-- In target/app, but not on the class path: IssuerLoader says why. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
@@ -111,6 +117,17 @@
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/app</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+          <execution>
+            <id>certificates</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>bcprov-jdk18on</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/app</outputDirectory>
             </configuration>
           </execution>
         </executions>

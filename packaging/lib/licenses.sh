@@ -4,6 +4,7 @@
 # Prints the licence and the authors of the jar named $1. Fails for one that nobody has checked.
 licenses_of() {
     case $1 in
+    bcprov-*) echo "MIT, The Legion of the Bouncy Castle Inc." ;;
     caffeine-*) echo "Apache-2.0, Ben Manes" ;;
     checker-qual-*) echo "MIT, the Checker Framework developers" ;;
     error_prone_annotations-*) echo "Apache-2.0, the Error Prone authors" ;;

@@ -33,6 +33,7 @@ import io.epmesh.node.mesh.Replication;
 import io.epmesh.node.session.MeshSessions;
 import io.epmesh.node.session.Welcome;
 import io.epmesh.node.tasks.TaskThread;
+import io.epmesh.node.tls.CertificateKeeper;
 import io.netty.util.internal.PlatformDependent;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
@@ -64,8 +65,8 @@ public final class Daemon {
     private final Operator operator;
     private final Lifetime lifetime = new Lifetime();
     private final TaskThread scheduler = new TaskThread("verify", lifetime::stopForBug);
-    private final DistributionHandshake handshake =
-            new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE);
+    private final Optional<CertificateKeeper> certificates;
+    private final DistributionHandshake handshake;
     private final LocalNodes nodes;
     private final PeerNetwork network;
     private final Replication replication;
@@ -120,7 +121,7 @@ public final class Daemon {
                     configuration.operatorFile().isPresent()
                             ? Operator.read(configuration.operatorFile().get())
                             : Operator.ANY_USER;
-            return new Daemon(configuration, TunnelKey.of(key), operator).run(up);
+            return new Daemon(configuration, key, operator).run(up);
         } catch (DataDirectory.InUseException | IOException e) {
             LOG.log(Level.ERROR, e.getMessage());
             return 1;
@@ -128,7 +129,7 @@ public final class Daemon {
     }
 
     /// Builds each part once, after the parts that it uses. No port is opened yet.
-    private Daemon(Configuration configuration, TunnelKey key, Operator operator)
+    private Daemon(Configuration configuration, Optional<MeshKey> meshKey, Operator operator)
             throws DataDirectory.InUseException, IOException {
         this.configuration = configuration;
         this.operator = operator;
@@ -136,9 +137,28 @@ public final class Daemon {
         String meshName = configuration.gossip().meshName();
         Configuration.Epmd epmd = configuration.epmd();
 
+        // What is made from the mesh's key.
+        TunnelKey key = TunnelKey.of(meshKey);
+        certificates =
+                configuration.nodeTls()
+                        ? Optional.of(
+                                new CertificateKeeper(configuration, meshKey.orElseThrow(), onBug))
+                        : Optional.empty();
+        handshake =
+                new DistributionHandshake(
+                        DistributionHandshake.DEFAULT_DEADLINE,
+                        () -> certificates.flatMap(it -> it.client()));
+
         // The registry.
         nodes = new LocalNodes(PeerNetwork.description(configuration));
-        network = new PeerNetwork(configuration, nodes, key);
+        network =
+                new PeerNetwork(
+                        configuration,
+                        nodes,
+                        fresh -> {
+                            key.use(fresh);
+                            certificates.ifPresent(it -> it.use(fresh));
+                        });
         replication =
                 new Replication(configuration.dataDir(), meshName, nodes, network::create, onBug);
         adoption =
@@ -236,6 +256,9 @@ public final class Daemon {
     private int run(Consumer<Ports> up) throws InterruptedException, IOException {
         addListeners();
         try {
+            if (certificates.isPresent()) {
+                certificates.get().start();
+            }
             relay.start();
         } catch (IOException e) {
             return failed(e, List.of());
@@ -336,6 +359,7 @@ public final class Daemon {
         sources.close();
         scheduler.shutdownNow();
         handshake.close();
+        certificates.ifPresent(it -> it.close());
         adoption.close();
         replication.close();
         cuts.close();

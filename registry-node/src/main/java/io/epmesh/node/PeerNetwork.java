@@ -10,7 +10,7 @@ import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.gossip.journal.Identity;
-import io.epmesh.node.cables.TunnelKey;
+import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.SoftwareVersion;
@@ -37,7 +37,7 @@ final class PeerNetwork {
 
     private final Configuration configuration;
     private final LocalNodes nodes;
-    private final TunnelKey key;
+    private final Consumer<MeshKey> onNewKey;
     private final ReachableAddress reachable;
     private final List<Consumer<InetAddress>> listeners = new CopyOnWriteArrayList<>();
 
@@ -47,11 +47,11 @@ final class PeerNetwork {
     /// The network of the current identity; empty before the first.
     private volatile Optional<JGroupsNetwork> network = Optional.empty();
 
-    PeerNetwork(Configuration configuration, LocalNodes nodes, TunnelKey key) {
+    PeerNetwork(Configuration configuration, LocalNodes nodes, Consumer<MeshKey> onNewKey) {
         this.configuration = configuration;
         this.effective = configuration;
         this.nodes = nodes;
-        this.key = key;
+        this.onNewKey = onNewKey;
         this.reachable =
                 new ReachableAddress(
                         configuration.gossip().address(),
@@ -89,7 +89,7 @@ final class PeerNetwork {
                                         Optional.of(configuration.dataDir().resolve("peers"))),
                                 gossip.keyFile()),
                         this::gossipBound,
-                        key::use);
+                        onNewKey);
         network = Optional.of(created);
         return created;
     }

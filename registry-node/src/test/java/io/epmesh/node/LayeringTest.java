@@ -52,6 +52,7 @@ class LayeringTest {
         mayKnow("kernel");
         mayKnow("config", "kernel", "naming");
         mayKnow("handshake");
+        mayKnow("tls", "config", "kernel", "tasks");
         mayKnow("metrics", "kernel");
         mayKnow("local", "config", "handshake", "kernel", "naming");
         mayKnow("lookup", "config", "kernel", "local", "naming");
@@ -82,7 +83,8 @@ class LayeringTest {
                 "kernel",
                 "mesh",
                 "naming",
-                "session");
+                "session",
+                "tls");
     }
 
     @Test

@@ -157,7 +157,7 @@ public final class Prover {
 
     private static Proof proof(SelfDescription description, HandshakeResult result) {
         return switch (result) {
-            case HandshakeResult.Identified(var fullName, var creation) ->
+            case HandshakeResult.Identified(var fullName, var creation, _) ->
                     fullName.equals(description.fullName())
                                     && creation.isPresent()
                                     && creation.getAsLong() == description.creation()

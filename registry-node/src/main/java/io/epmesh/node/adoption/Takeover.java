@@ -158,7 +158,7 @@ public final class Takeover {
                         .toCompletableFuture()
                         .join();
         String prefix = node.name().value() + "@";
-        return result instanceof HandshakeResult.Identified(var full, var creation)
+        return result instanceof HandshakeResult.Identified(var full, var creation, _)
                         && full.startsWith(prefix)
                         && creation.isPresent()
                 ? node.withDescription(

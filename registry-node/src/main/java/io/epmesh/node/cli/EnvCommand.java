@@ -7,11 +7,14 @@ import io.epmesh.node.config.Sources;
 import io.epmesh.node.dns.Inetrc;
 import io.epmesh.node.dns.ResolverFile;
 import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.tls.ErlFlags;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,8 @@ final class EnvCommand implements Command {
 
     private final PeerOptions peer;
     private @Nullable Path extended;
+    private boolean tls;
+    private boolean ipv6;
 
     EnvCommand(Terminal terminal) {
         peer = new PeerOptions(terminal);
@@ -34,34 +39,71 @@ final class EnvCommand implements Command {
                         "FILE",
                         "an application's own inetrc, to which the settings are added",
                         text -> extended = Arguments.file("--extend", text))
+                .flag(
+                        List.of("--tls"),
+                        "nodes encrypt their connections with this host's certificate",
+                        () -> tls = true)
+                .flag(List.of("--ipv6"), "with --tls: nodes connect over IPv6", () -> ipv6 = true)
                 .example("eval \"$(epmesh env)\"");
     }
 
     @Override
     public int run() throws IOException {
+        int exit = ExitCode.BUG;
+        try {
+            exit = tryToPrint();
+            return exit;
+        } finally {
+            if (tls && exit != ExitCode.OK && peer.format == Format.TABLE) {
+                // eval ignores our exit code: it returns that of the last command that we print.
+                ErlFlags.refusing(environment()).forEach(this::export);
+                peer.terminal().out().println("false");
+            }
+        }
+    }
+
+    private int tryToPrint() throws IOException {
+        if (ipv6 && !tls) {
+            peer.terminal().error("--ipv6 needs --tls. In clear text, use -proto_dist inet6_tcp");
+            return ExitCode.USAGE;
+        }
         try {
             // A node may start before its peer. Then the configuration says where the peer will be.
             Sources sources = peer.sourcesOfPeer().orElse(peer.sources());
-            return print(Configuration.of(sources, HostFacts.read(environment())));
+            HostFacts host = HostFacts.read(environment());
+            return print(Configuration.of(sources, host), host);
         } catch (ConfigurationException e) {
             peer.terminal().error(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
         }
     }
 
-    private int print(Configuration configuration) throws ConfigurationException, IOException {
+    private int print(Configuration configuration, HostFacts host)
+            throws ConfigurationException, IOException {
+        Map<String, String> variables = new LinkedHashMap<>();
+        if (tls) {
+            try {
+                variables.putAll(
+                        ErlFlags.variables(
+                                configuration, ipv6 || hasOnlyIpv6(host), environment()));
+            } catch (IOException e) {
+                peer.terminal().error(String.valueOf(e.getMessage()));
+                return ExitCode.NO;
+            }
+        }
         Optional<InetSocketAddress> dns = configuration.dns().filter(it -> it.getPort() != 0);
-        if (dns.isEmpty()) {
+        if (dns.isPresent()) {
+            Inetrc inetrc = new Inetrc(dns.get(), configuration.dataDir());
+            variables.put(
+                    INETRC, file(inetrc.after(applicationSettings()), configuration).toString());
+            checkAccess(configuration.dataDir());
+        } else if (!tls || extended != null) {
             peer.terminal()
                     .error(
                             "the peer has no DNS port: it is off, or was taken at the start."
                                     + " Set dns to a free ADDRESS:PORT and restart the peer");
             return ExitCode.NO;
         }
-        Inetrc inetrc = new Inetrc(dns.get(), configuration.dataDir());
-        Map<String, String> variables = new LinkedHashMap<>();
-        variables.put(INETRC, file(inetrc.after(applicationSettings()), configuration).toString());
-        checkAccess(configuration.dataDir());
         int port = peer.port();
         if (port != Configuration.EPMD_PORT) {
             variables.put("ERL_EPMD_PORT", Integer.toString(port));
@@ -71,6 +113,11 @@ final class EnvCommand implements Command {
             case TABLE -> variables.forEach(this::export);
         }
         return ExitCode.OK;
+    }
+
+    private static boolean hasOnlyIpv6(HostFacts host) {
+        return !host.addresses().isEmpty()
+                && host.addresses().stream().allMatch(Inet6Address.class::isInstance);
     }
 
     /// Erlang treats a hosts file that it cannot read as empty, and says nothing.

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /// The configuration of a peer. It is read once, at startup. Immutable.
 ///
 /// @param takeover whether to replace an epmd that has the port, and to keep its names
+/// @param nodeTls whether the peer keeps a certificate for its nodes; only with a key file
 /// @param leavesOnStop whether a signal makes the peer leave the mesh before it exits
 /// @param operatorFile holds the token for writes; empty: any user of this host may write
 /// @param dataDir an absolute path
@@ -30,6 +31,7 @@ public record Configuration(
         boolean takeover,
         Host host,
         Gossip gossip,
+        boolean nodeTls,
         boolean leavesOnStop,
         Optional<Path> operatorFile,
         Path dataDir,
@@ -166,6 +168,7 @@ public record Configuration(
                 takeover,
                 newHost,
                 gossip.withAddress(address),
+                nodeTls,
                 leavesOnStop,
                 operatorFile,
                 dataDir,

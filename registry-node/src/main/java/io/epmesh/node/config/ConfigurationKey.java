@@ -33,6 +33,7 @@ public enum ConfigurationKey {
     JOIN("LIST", null, "peers to join: HOST[:PORT],…, dns:, srv:, file:, jdbc: or multicast"),
     JOIN_PASSWORD_FILE("FILE", null, "the password for a database in join"),
     KEY_FILE("FILE", null, "the mesh's shared key, made by 'epmesh keys new'"),
+    NODE_TLS("BOOLEAN", null, "keep a certificate for this host's nodes; see 'epmesh env --tls'"),
     INSECURE_GOSSIP("BOOLEAN", null, "allow gossip in clear text beyond loopback"),
     LEAVE_ON_STOP("BOOLEAN", null, "leave the mesh on SIGTERM, for hosts that never come back"),
     OPERATOR_FILE(
@@ -107,7 +108,13 @@ public enum ConfigurationKey {
 
     public Group group() {
         return switch (this) {
-            case MESH_NAME, JOIN, JOIN_PASSWORD_FILE, KEY_FILE, INSECURE_GOSSIP, LEAVE_ON_STOP ->
+            case MESH_NAME,
+                    JOIN,
+                    JOIN_PASSWORD_FILE,
+                    KEY_FILE,
+                    NODE_TLS,
+                    INSECURE_GOSSIP,
+                    LEAVE_ON_STOP ->
                     Group.MESH;
             case HOST_NAME, ADVERTISE, GOSSIP_ADDRESS, GOSSIP_PORT, GOSSIP_ADVERTISE, DNS ->
                     Group.ADDRESSES;

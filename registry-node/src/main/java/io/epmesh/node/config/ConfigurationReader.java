@@ -60,6 +60,7 @@ final class ConfigurationReader {
                 value(ConfigurationKey.TAKEOVER, "false", Syntax.BOOLEAN),
                 new Configuration.Host(names, advertise),
                 gossip,
+                nodeTls(gossip),
                 value(ConfigurationKey.LEAVE_ON_STOP, "false", Syntax.BOOLEAN),
                 file(ConfigurationKey.OPERATOR_FILE),
                 directory(ConfigurationKey.DATA_DIR, facts.stateDir()),
@@ -72,6 +73,17 @@ final class ConfigurationReader {
                 file(ConfigurationKey.LOG_FILE),
                 value(ConfigurationKey.LOG_FORMAT, "text", Syntax.LOG_FORMAT),
                 settingsInKeyOrder());
+    }
+
+    private boolean nodeTls(Configuration.Gossip gossip) throws ConfigurationException {
+        boolean on = value(ConfigurationKey.NODE_TLS, "false", Syntax.BOOLEAN);
+        if (on && gossip.keyFile().isEmpty()) {
+            throw new ConfigurationException(
+                    ("node-tls: the nodes' certificates are derived from the mesh's key (expected:"
+                                    + " a key-file, made with 'epmesh keys new FILE'; from %s)")
+                            .formatted(sources.setting(ConfigurationKey.NODE_TLS, "").origin()));
+        }
+        return on;
     }
 
     private Configuration.Gossip gossip() throws ConfigurationException {

@@ -291,12 +291,13 @@ final class NodeCheck {
     /// @param refusedAdvice the advice if the port cannot be reached
     private void checkHandshake(String step, InetSocketAddress at, String refusedAdvice) {
         switch (inspector.identify(at)) {
-            case HandshakeResult.Identified(String full, var _) when full.equals(node.toString()) ->
+            case HandshakeResult.Identified(String full, var _, _)
+                    when full.equals(node.toString()) ->
                     ok(
                             step,
                             "%s answers there; if a node still cannot connect, check its cookie"
                                     .formatted(full));
-            case HandshakeResult.Identified(String full, var _) ->
+            case HandshakeResult.Identified(String full, var _, _) ->
                     wrong(
                             step,
                             "the node on port %d is %s".formatted(at.getPort(), full),

@@ -1,9 +1,11 @@
 package io.epmesh.node.handshake;
 
 import io.epmesh.node.handshake.HandshakeResult.Accepts;
+import io.epmesh.node.handshake.HandshakeResult.Encrypted;
 import io.epmesh.node.handshake.HandshakeResult.OutOfSockets;
 import io.epmesh.node.handshake.HandshakeResult.Refused;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFactory;
@@ -20,25 +22,31 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /// Asks Erlang nodes for their full names and creations. It connects to a node's distribution port,
 /// sends `send_name` as a hidden node, reads both values from the challenge, and disconnects. The
 /// cookie is only needed after that point, and the node logs nothing.
 ///
-/// Two kinds of node do log each attempt (OTP 25): those that use TLS ([HandshakeResult.Encrypted])
-/// and those with an allow list ([HandshakeResult.NotAllowed]). Call [#ask] only once for them,
-/// then use [#reach].
+/// With this host's node certificate it tries TLS first, and clear text if the node disconnects
+/// without an answer. [io.epmesh.node.tls.NodeClient] explains why neither kind logs that.
+///
+/// Two kinds of node do log each attempt (OTP 25): those that use TLS with another authority, or
+/// are asked without a certificate ([HandshakeResult.Encrypted]), and those with an allow list
+/// ([HandshakeResult.NotAllowed]). Call [#ask] only once for them, then use [#reach].
 ///
 /// Each handshake uses a different node name: two at once under one name would conflict, and a node
 /// logs an error if it receives its own name. But a node keeps every name it receives as an atom
@@ -58,6 +66,7 @@ public final class DistributionHandshake implements AutoCloseable {
             new MultiThreadIoEventLoopGroup(
                     1, new DefaultThreadFactory("handshake", true), NioIoHandler.newFactory());
     private final Duration deadline;
+    private final Supplier<Optional<SslContext>> tls;
     private final ChannelFactory<? extends Channel> sockets;
     private final ChannelGroup channels = new DefaultChannelGroup(group.next(), true);
     private final String namePrefix;
@@ -66,14 +75,25 @@ public final class DistributionHandshake implements AutoCloseable {
     /// @param deadline the total time for one node, at least 1 ms; slower nodes are not identified
     /// @throws IllegalArgumentException if the deadline is shorter
     public DistributionHandshake(Duration deadline) {
-        this(deadline, NioSocketChannel::new);
+        this(deadline, Optional::empty, NioSocketChannel::new);
     }
 
-    DistributionHandshake(Duration deadline, ChannelFactory<? extends Channel> sockets) {
+    /// Also identifies nodes with TLS.
+    ///
+    /// @param tls gives the current [io.epmesh.node.tls.NodeCertificate#forClient], if there is one
+    public DistributionHandshake(Duration deadline, Supplier<Optional<SslContext>> tls) {
+        this(deadline, tls, NioSocketChannel::new);
+    }
+
+    DistributionHandshake(
+            Duration deadline,
+            Supplier<Optional<SslContext>> tls,
+            ChannelFactory<? extends Channel> sockets) {
         if (deadline.toMillis() < 1) {
             throw new IllegalArgumentException("deadline: " + deadline + " (expected: >= 1 ms)");
         }
         this.deadline = deadline;
+        this.tls = tls;
         this.sockets = sockets;
         byte[] random = new byte[8];
         new SecureRandom().nextBytes(random);
@@ -89,19 +109,54 @@ public final class DistributionHandshake implements AutoCloseable {
     /// @throws IllegalArgumentException if the address is not resolved
     /// @throws RejectedExecutionException after [#close]
     public CompletionStage<HandshakeResult> ask(InetSocketAddress address, int highestVersion) {
+        long end = begin(address);
+        return tls.get()
+                .map(context -> askWithTls(address, highestVersion, end, context))
+                .orElseGet(() -> askInClearText(address, highestVersion, end));
+    }
+
+    private CompletionStage<HandshakeResult> askWithTls(
+            InetSocketAddress address, int highestVersion, long end, SslContext context) {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
-        HandshakeHandler handler = new HandshakeHandler(nextName(), highestVersion, result);
+        FirstByte answer = new FirstByte();
         return connect(
-                address,
-                result,
-                new TlsAlertDetector(result),
-                new LengthFieldBasedFrameDecoder(
-                        HandshakeCodec.MESSAGE_LIMIT,
-                        0,
-                        HandshakeCodec.LENGTH_BYTES,
-                        0,
-                        HandshakeCodec.LENGTH_BYTES),
-                handler);
+                        address,
+                        end,
+                        result,
+                        answer,
+                        context.newHandler(ByteBufAllocator.DEFAULT),
+                        frames(HandshakeCodec.TLS_LENGTH_BYTES),
+                        new HandshakeHandler(nextName(), highestVersion, result))
+                .thenCompose(outcome -> {
+                    boolean disconnected =
+                            outcome instanceof Accepts
+                                    && System.nanoTime() - end < 0
+                                    && !group.isShuttingDown();
+                    if (disconnected && answer.isMissing()) {
+                        return askInClearText(address, highestVersion, end);
+                    }
+                    return CompletableFuture.completedStage(
+                            disconnected && answer.isTls() ? new Encrypted() : outcome);
+                });
+    }
+
+    private CompletionStage<HandshakeResult> askInClearText(
+            InetSocketAddress address, int highestVersion, long end) {
+        CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
+        FirstByte answer = new FirstByte();
+        return connect(
+                        address,
+                        end,
+                        result,
+                        answer,
+                        frames(HandshakeCodec.LENGTH_BYTES),
+                        new HandshakeHandler(nextName(), highestVersion, result))
+                .thenApply(outcome -> answer.isTls() ? new Encrypted() : outcome);
+    }
+
+    private static ChannelHandler frames(int lengthBytes) {
+        return new LengthFieldBasedFrameDecoder(
+                HandshakeCodec.MESSAGE_LIMIT, 0, lengthBytes, 0, lengthBytes);
     }
 
     /// Connects and disconnects without sending anything, which a node does not log. Use it after a
@@ -112,6 +167,7 @@ public final class DistributionHandshake implements AutoCloseable {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
         return connect(
                 address,
+                begin(address),
                 result,
                 new ChannelInboundHandlerAdapter() {
                     @Override
@@ -122,16 +178,22 @@ public final class DistributionHandshake implements AutoCloseable {
                 });
     }
 
-    private CompletionStage<HandshakeResult> connect(
-            InetSocketAddress address,
-            CompletableFuture<HandshakeResult> result,
-            ChannelHandler... handlers) {
+    /// Checks a request, and returns its deadline in [System#nanoTime].
+    private long begin(InetSocketAddress address) {
         if (address.isUnresolved()) {
             throw new IllegalArgumentException("address: " + address + " (expected: resolved)");
         }
         if (group.isShuttingDown()) {
             throw new RejectedExecutionException("handshake with " + address + " after close");
         }
+        return System.nanoTime() + deadline.toNanos();
+    }
+
+    private CompletionStage<HandshakeResult> connect(
+            InetSocketAddress address,
+            long end,
+            CompletableFuture<HandshakeResult> result,
+            ChannelHandler... handlers) {
         ChannelFuture connecting = bootstrap(handlers).connect(address);
         if (connecting.cause() instanceof ChannelException noSocket) { // no channel was created
             return CompletableFuture.completedStage(new OutOfSockets(reason(noSocket)));
@@ -146,8 +208,8 @@ public final class DistributionHandshake implements AutoCloseable {
                 channel.eventLoop()
                         .schedule(
                                 () -> timeOut(channel, result),
-                                deadline.toMillis(),
-                                TimeUnit.MILLISECONDS);
+                                end - System.nanoTime(),
+                                TimeUnit.NANOSECONDS);
         channel.closeFuture().addListener(_ -> timeout.cancel(false));
         return result.minimalCompletionStage();
     }

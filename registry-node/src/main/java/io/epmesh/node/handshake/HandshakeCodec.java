@@ -24,6 +24,9 @@ final class HandshakeCodec {
     /// Size of the length field before each message, in bytes.
     static final int LENGTH_BYTES = 2;
 
+    /// The same over TLS.
+    static final int TLS_LENGTH_BYTES = 4;
+
     /// The longest message that is read, in bytes: a challenge with the longest name, doubled for
     /// what later versions may append.
     static final int MESSAGE_LIMIT = 2_048;

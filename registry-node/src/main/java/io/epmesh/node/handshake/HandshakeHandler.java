@@ -7,7 +7,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /// The handshake on one connection: sends `send_name`, reads the status and the challenge, and
 /// closes. Owned by the event loop. Receives whole messages without their length.
@@ -29,19 +33,24 @@ final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         ByteBuf sendName = context.alloc().buffer();
+        if (context.pipeline().get(SslHandler.class) != null) {
+            sendName.writeZero(HandshakeCodec.TLS_LENGTH_BYTES - HandshakeCodec.LENGTH_BYTES);
+        }
         HandshakeCodec.writeName(sendName, ownName, highestVersion);
         // Failed writes are reported to exceptionCaught.
         ChannelFuture _ = context.writeAndFlush(sendName, context.voidPromise());
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, ByteBuf message) {
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf message)
+            throws SSLPeerUnverifiedException {
         if (statusOk) {
+            Optional<X509Certificate> certificate = certificate(context);
             finish(
                     context,
                     HandshakeCodec.readChallenge(message)
-                            .<HandshakeResult>map(
-                                    seen -> new Identified(seen.fullName(), seen.creation()))
+                            .<HandshakeResult>map(seen ->
+                                    new Identified(seen.fullName(), seen.creation(), certificate))
                             .orElseGet(Accepts::new));
             return;
         }
@@ -52,12 +61,21 @@ final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
+    private static Optional<X509Certificate> certificate(ChannelHandlerContext context)
+            throws SSLPeerUnverifiedException {
+        SslHandler tls = context.pipeline().get(SslHandler.class);
+        return tls == null
+                ? Optional.empty()
+                : Optional.of((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
+    }
+
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         result.complete(new Accepts());
     }
 
-    // An oversized message or a reset. Both are the other side's fault, so nothing is logged.
+    // An oversized message, a reset or a TLS error. All are the other side's fault, so nothing is
+    // logged.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         finish(context, new Accepts());

@@ -1,5 +1,7 @@
 package io.epmesh.node.handshake;
 
+import java.security.cert.X509Certificate;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /// What a distribution port revealed about its node. Immutable.
@@ -18,10 +20,21 @@ public sealed interface HandshakeResult {
     /// @param fullName `name@host`, exactly one `@`, both parts non-empty, no control characters
     /// @param creation the node's creation, 1..2^32-1; empty if the node does not send it (OTP 22
     ///   and older) or does not know it
-    record Identified(String fullName, OptionalLong creation) implements HandshakeResult {}
+    /// @param certificate the one that the node showed; empty if it speaks clear text
+    record Identified(String fullName, OptionalLong creation, Optional<X509Certificate> certificate)
+            implements HandshakeResult {
+        /// A node that speaks clear text.
+        public Identified(String fullName, OptionalLong creation) {
+            this(fullName, creation, Optional.empty());
+        }
 
-    /// The node uses TLS and rejected the plain handshake. We only know that it accepts
-    /// connections.
+        public boolean usesTls() {
+            return certificate.isPresent();
+        }
+    }
+
+    /// The node uses TLS and did not give its name: we have no certificate, it has another
+    /// authority, or its allow list excludes this host. We only know that it accepts connections.
     record Encrypted() implements HandshakeResult {}
 
     /// The node has an allow list, usually from `net_kernel:allow/1`.

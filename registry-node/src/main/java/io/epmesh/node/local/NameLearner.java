@@ -83,7 +83,7 @@ public final class NameLearner {
         Registration registration = attempt.registration();
         String name = registration.name().value();
         if (result.isPresent()
-                && result.get() instanceof HandshakeResult.Identified(var full, var creation)
+                && result.get() instanceof HandshakeResult.Identified(var full, var creation, _)
                 && full.startsWith(name + "@")
                 && isNodeName(full)) {
             Optional<Long> known =

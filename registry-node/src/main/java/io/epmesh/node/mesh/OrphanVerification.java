@@ -221,7 +221,7 @@ public final class OrphanVerification {
     /// @return empty: the node was not probed
     static Optional<Probe> probe(NodeRegistration node, HandshakeResult result) {
         return switch (result) {
-            case HandshakeResult.Identified(var full, var creation) -> {
+            case HandshakeResult.Identified(var full, var creation, _) -> {
                 boolean sameName =
                         node.hostIs() == HostIs.VERIFIED
                                 ? full.equals(node.shortName() + "@" + node.host())

@@ -36,7 +36,7 @@ class DocumentsTest {
     private static final Set<String> COMMON =
             Set.of("--format", "--epmd-port", "--config", "--operator-file", "--help", "--version");
 
-    private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--?[a-z][a-z-]*");
+    private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--?[a-z][a-z0-9-]*");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
     /// A line that runs epmesh, with or without a prompt and variables.

@@ -56,6 +56,7 @@ class ConfigurationTest {
         defaults.put(ConfigurationKey.JOIN, "none");
         defaults.put(ConfigurationKey.JOIN_PASSWORD_FILE, "none");
         defaults.put(ConfigurationKey.KEY_FILE, "none");
+        defaults.put(ConfigurationKey.NODE_TLS, "false");
         defaults.put(ConfigurationKey.INSECURE_GOSSIP, "false");
         defaults.put(ConfigurationKey.LEAVE_ON_STOP, "false");
         defaults.put(ConfigurationKey.OPERATOR_FILE, "none");
@@ -111,6 +112,7 @@ class ConfigurationTest {
                                         Optional.empty(),
                                         false),
                                 false,
+                                false,
                                 Optional.empty(),
                                 Path.of("/state/epmesh"),
                                 Optional.of(new InetSocketAddress(address("127.0.0.1"), 4371)),
@@ -149,6 +151,7 @@ class ConfigurationTest {
                         gossip-advertise = 192.0.2.8:4000
                         join = h2, h3:99, [2001:db8::3]:98, dns:peers.test, multicast
                         key-file = /etc/epmesh/mesh.pem
+                        node-tls = true
                         insecure-gossip = true
                         leave-on-stop = true
                         operator-file = /etc/epmesh/operator
@@ -228,6 +231,7 @@ class ConfigurationTest {
                                                 Map.of("mesh", List.of(address("127.77.0.1"))))),
                                 14372,
                                 new PortRange(29000, 29099)));
+        assertThat(configuration.nodeTls()).isTrue();
         assertThat(configuration.logLevel()).isEqualTo(Level.DEBUG);
         assertThat(configuration.logFormat()).isEqualTo(LogFormat.JSON);
         assertThat(configuration.settings()).allMatch(s -> s.origin().startsWith("file "));
@@ -351,6 +355,7 @@ class ConfigurationTest {
                 "gossip-advertise | 10.0.0.1:x | gossip-address, or ADDRESS[:PORT] where other"
                         + " peers can connect",
                 "gossip-port | many | a port, 1..65535, or 0 for any free one",
+                "node-tls | 2 | true or false",
                 "insecure-gossip | 2 | true or false",
                 "http | 10.0.0.1:80 | off, or ADDRESS:PORT with a loopback address",
                 "dns | 0.0.0.0:53 | off, or ADDRESS:PORT with a loopback address",

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -61,6 +62,7 @@ final class DistributionHandshakeTest {
         try (DistributionHandshake poor =
                 new DistributionHandshake(
                         SHORT,
+                        Optional::empty,
                         () -> {
                             throw new ChannelException(
                                     "Failed to open a socket.",

@@ -1,0 +1,134 @@
+package io.epmesh.node.tls;
+
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.kernel.OwnAddresses;
+import io.epmesh.node.tasks.TaskThread;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Keeps the [TlsFiles] in step with the mesh's key and with this host's names and addresses. After
+/// [#start], the thread `node-tls` owns all fields that are not volatile.
+public final class CertificateKeeper implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(CertificateKeeper.class.getName());
+
+    private static final long CHECK_SECONDS = 2;
+
+    private final TlsFiles files;
+    private final Supplier<CertifiedHosts> hosts;
+    private final TaskThread thread;
+    private volatile MeshKey key;
+    private volatile Optional<SslContext> client = Optional.empty();
+
+    /// What the files were last written for.
+    private Optional<Inputs> written = Optional.empty();
+
+    /// Whether the last attempt failed, which is logged only once.
+    private boolean failing;
+
+    private record Inputs(MeshKey key, CertifiedHosts hosts) {}
+
+    public CertificateKeeper(Configuration configuration, MeshKey key, Consumer<Throwable> onBug) {
+        this(new TlsFiles(configuration.dataDir()), key, () -> hostsNow(configuration), onBug);
+    }
+
+    CertificateKeeper(
+            TlsFiles files,
+            MeshKey key,
+            Supplier<CertifiedHosts> hosts,
+            Consumer<Throwable> onBug) {
+        this.files = files;
+        this.key = key;
+        this.hosts = hosts;
+        this.thread = new TaskThread("node-tls", onBug);
+    }
+
+    private static CertifiedHosts hostsNow(Configuration configuration) {
+        List<InetAddress> addresses = OwnAddresses.nonLoopback();
+        return CertifiedHosts.of(
+                addresses.isEmpty()
+                        ? configuration
+                        : configuration.movedTo(addresses.getFirst(), addresses),
+                addresses);
+    }
+
+    /// Writes the files, so that nodes which start after the peer find them, and follows changes
+    /// from then on. The data directory must be locked.
+    ///
+    /// @throws IOException says in one sentence why there is no certificate
+    public void start() throws IOException {
+        update();
+        var _ =
+                thread.scheduleWithFixedDelay(
+                        this::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /// Issues with another key from the next check on. Any thread.
+    public void use(MeshKey fresh) {
+        key = fresh;
+    }
+
+    /// {@return the context with which the peer connects to nodes; empty before the start} Any
+    /// thread.
+    public Optional<SslContext> client() {
+        return client;
+    }
+
+    void check() {
+        try {
+            update();
+            failing = false;
+        } catch (IOException e) {
+            if (!failing && !thread.isShutdown()) {
+                LOG.log(Level.WARNING, "{0}. Nodes keep the last one", e.getMessage());
+            }
+            failing = true;
+        }
+    }
+
+    void update() throws IOException {
+        Inputs now = new Inputs(key, hosts.get());
+        if (written.equals(Optional.of(now)) && files.exist()) {
+            return;
+        }
+        Optional<NodeCertificate> old = stored();
+        try {
+            NodeCertificate wanted = Renewal.of(old, now.key(), now.hosts());
+            files.write(wanted);
+            client = Optional.of(wanted.forClient());
+            written = Optional.of(now);
+            if (!old.equals(Optional.of(wanted))) {
+                LOG.log(
+                        Level.INFO,
+                        "node-tls: nodes have a certificate for {0}; trusted authorities: {1}",
+                        String.join(", ", now.hosts().all()),
+                        wanted.authorities().size());
+            }
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IOException(
+                    "node-tls: cannot write the certificate %s: %s".formatted(files.node(), e), e);
+        }
+    }
+
+    private Optional<NodeCertificate> stored() {
+        try {
+            return Optional.of(files.read());
+        } catch (IOException missingOrDamaged) {
+            return Optional.empty(); // all is written again
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}

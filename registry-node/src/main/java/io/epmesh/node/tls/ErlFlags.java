@@ -1,0 +1,117 @@
+package io.epmesh.node.tls;
+
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/// The environment variables with which `erl` uses this host's certificate. They keep the flags
+/// that the user has set, and replace those of an earlier call.
+public final class ErlFlags {
+    private static final String AFLAGS = "ERL_AFLAGS";
+
+    /// `erl` adds all three to its command line.
+    private static final List<String> VARIABLES = List.of(AFLAGS, "ERL_FLAGS", "ERL_ZFLAGS");
+
+    /// Given `-proto_dist` twice, as by a `vm.args`, OTP 25 ignores both and uses clear text
+    /// without a warning. This ends such a node.
+    private static final String GUARD =
+            "-eval 'case init:get_argument(proto_dist) of {ok,[_,_|_]} -> io:put_chars("
+                    + "standard_error, \"epmesh env --tls sets -proto_dist: remove the other one\""
+                    + " ++ [10]), halt(1); _ -> ok end'";
+
+    /// No node can read this, so none starts.
+    private static final Path NO_OPTIONS =
+            Path.of("/dev/null/epmesh-env-failed/tls", TlsFiles.OPTIONS_NAME);
+
+    private static final Pattern CARRIER =
+            Pattern.compile("(?<!\\S)-proto_dist\\s+['\"]?(\\w+)['\"]?\\s*");
+    private static final Pattern OWN_OPTIONS =
+            Pattern.compile(
+                    "(?<!\\S)-ssl_dist_optfile (\\\\.|[^\\s\\\\])*/tls/"
+                            + Pattern.quote(TlsFiles.OPTIONS_NAME)
+                            + "(\\s+|$)");
+
+    private ErlFlags() {}
+
+    /// The variables to set for a node or a tool.
+    ///
+    /// @param peer the configuration of this host's peer
+    /// @param ipv6 whether nodes use IPv6; they also do if the user's flags say so
+    /// @param environment the variables that are set now
+    /// @throws IOException says why this user's nodes cannot use TLS, and what to do
+    public static Map<String, String> variables(
+            Configuration peer, boolean ipv6, Map<String, String> environment) throws IOException {
+        // A stopped peer's configuration may be unknown. Then its files decide.
+        if (!peer.nodeTls() && !peer.isDefault(ConfigurationKey.NODE_TLS)) {
+            throw new IOException(
+                    "the peer keeps no certificate for nodes. Set node-tls = true and restart it");
+        }
+        TlsFiles files = new TlsFiles(peer.dataDir());
+        var _ = files.read();
+        boolean useIpv6 = ipv6;
+        for (String variable : VARIABLES) {
+            String flags = environment.getOrDefault(variable, "");
+            for (MatchResult carrier : CARRIER.matcher(flags).results().toList()) {
+                if (!carrier.group(1).matches("inet6?_(tcp|tls)")) {
+                    throw new IOException(
+                            "%s has -proto_dist %s, which cannot be combined with TLS. Remove it"
+                                    .formatted(variable, carrier.group(1)));
+                }
+                useIpv6 |= carrier.group(1).startsWith("inet6");
+            }
+            if (usersPart(flags).contains("-ssl_dist_optfile")) {
+                throw new IOException(
+                        "%s has another -ssl_dist_optfile, and Erlang accepts only one. Remove it"
+                                .formatted(variable));
+            }
+        }
+        Map<String, String> variables = with(files.options(), useIpv6, environment);
+        // Otherwise the script of a rebar3 release uses erl_call, which has no TLS.
+        variables.put("USE_NODETOOL", "1");
+        return variables;
+    }
+
+    /// {@return variables with which no distributed node starts} A shell that evaluates the output
+    /// of a failed command goes on, and its node would use clear text.
+    public static Map<String, String> refusing(Map<String, String> environment) {
+        boolean ipv6 =
+                VARIABLES.stream()
+                        .flatMap(it -> CARRIER.matcher(environment.getOrDefault(it, "")).results())
+                        .anyMatch(carrier -> carrier.group(1).startsWith("inet6"));
+        return with(NO_OPTIONS, ipv6, environment);
+    }
+
+    private static Map<String, String> with(
+            Path options, boolean ipv6, Map<String, String> environment) {
+        Map<String, String> variables = new LinkedHashMap<>();
+        for (String variable : VARIABLES) {
+            String flags = environment.getOrDefault(variable, "");
+            if (variable.equals(AFLAGS)) {
+                // Ours come first, because the user's may end with -extra.
+                variables.put(
+                        variable,
+                        "%s -proto_dist %s -ssl_dist_optfile %s %s"
+                                .formatted(
+                                        GUARD,
+                                        ipv6 ? "inet6_tls" : "inet_tls",
+                                        options.toString().replaceAll("[\\s'\"\\\\#]", "\\\\$0"),
+                                        usersPart(flags))
+                                .strip());
+            } else if (!usersPart(flags).equals(flags)) {
+                variables.put(variable, usersPart(flags));
+            }
+        }
+        return variables;
+    }
+
+    private static String usersPart(String flags) {
+        String rest = flags.replace(GUARD + " ", "");
+        return OWN_OPTIONS.matcher(CARRIER.matcher(rest).replaceAll("")).replaceAll("");
+    }
+}

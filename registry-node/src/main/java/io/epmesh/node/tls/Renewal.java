@@ -1,0 +1,66 @@
+package io.epmesh.node.tls;
+
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.gossip.transport.Pem;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.security.spec.ECGenParameterSpec;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Works out a host's certificate and authorities, and keeps what still fits. If everything does,
+/// as after most restarts, the certificate library is not loaded.
+final class Renewal {
+    private Renewal() {}
+
+    /// @param old what the files hold now
+    static NodeCertificate of(Optional<NodeCertificate> old, MeshKey mesh, CertifiedHosts hosts)
+            throws IOException, GeneralSecurityException {
+        try (IssuerLoader library = new IssuerLoader()) {
+            List<ECPrivateKey> keys = AuthorityKeys.of(mesh);
+            List<X509Certificate> authorities = new ArrayList<>();
+            for (ECPrivateKey key : keys) {
+                Optional<X509Certificate> known =
+                        old.stream()
+                                .flatMap(it -> it.authorities().stream())
+                                .filter(it -> Pem.isPair(key, it))
+                                .findFirst();
+                authorities.add(known.isPresent() ? known.get() : library.issuer().authority(key));
+            }
+            X509Certificate issuer = authorities.getFirst();
+            // The order of the key file changes during a key change; this file need not.
+            authorities.sort(Comparator.comparing(it -> it.getSubjectX500Principal().getName()));
+
+            // A new authority certifies a new key, so a key change also retires a stolen node key.
+            Optional<NodeCertificate> kept =
+                    old.filter(
+                            it -> it.isIssuedBy(issuer) && Pem.isPair(it.key(), it.certificate()));
+            Set<String> certified =
+                    kept.map(it -> NodeCertificate.hosts(it.certificate())).orElse(Set.of());
+            if (kept.isPresent() && hosts.areServedBy(certified)) {
+                return new NodeCertificate(kept.get().key(), kept.get().certificate(), authorities);
+            }
+            KeyPair pair =
+                    kept.isPresent()
+                            ? new KeyPair(kept.get().certificate().getPublicKey(), kept.get().key())
+                            : newKeyPair();
+            return new NodeCertificate(
+                    pair.getPrivate(),
+                    library.issuer().node(pair.getPublic(), hosts.all(), issuer, keys.getFirst()),
+                    authorities);
+        }
+    }
+
+    private static KeyPair newKeyPair() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec(AuthorityKeys.CURVE));
+        return generator.generateKeyPair();
+    }
+}

@@ -1,0 +1,161 @@
+package io.epmesh.node.tls;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.epmesh.gossip.transport.Pem;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Set;
+
+/// The directory `tls` in a peer's data directory, which the nodes of the host read.
+///
+/// The private key and its certificate share a file, so one rename replaces both. The authorities
+/// have their own, because Erlang would trust the node's certificate as an issuer if it were among
+/// them. Only the owner and the group can read any of the files.
+public final class TlsFiles {
+    static final String OPTIONS_NAME = "ssl_dist.conf";
+
+    private static final Set<PosixFilePermission> DIRECTORY_MODE =
+            PosixFilePermissions.fromString("rwxr-x---");
+    private static final Set<PosixFilePermission> FILE_MODE =
+            PosixFilePermissions.fromString("rw-r-----");
+
+    /// Erlang evaluates this once, when the distribution starts.
+    private static final String OPTIONS =
+            """
+            % Written by epmesh, for -ssl_dist_optfile. It finds the other files next to itself,
+            % so the directory can be mounted or copied anywhere.
+            (fun({ok, [[File]]}) ->
+                 Directory = filename:dirname(File),
+                 Both = [{certfile, filename:join(Directory, "node.pem")},
+                         {keyfile, filename:join(Directory, "node.pem")},
+                         {cacertfile, filename:join(Directory, "authorities.pem")},
+                         {verify, verify_peer},
+                         {depth, 0},
+                         {versions, ['tlsv1.3']}],
+                 [{server, [{fail_if_no_peer_cert, true} | Both]}, {client, Both}]
+             end)(init:get_argument(ssl_dist_optfile)).
+            """;
+
+    private final Path directory;
+
+    /// @param dataDir the peer's data directory
+    public TlsFiles(Path dataDir) {
+        directory = dataDir.toAbsolutePath().resolve("tls");
+    }
+
+    /// {@return the file with the private key and the certificate}
+    public Path node() {
+        return directory.resolve("node.pem");
+    }
+
+    Path authorities() {
+        return directory.resolve("authorities.pem");
+    }
+
+    Path options() {
+        return directory.resolve(OPTIONS_NAME);
+    }
+
+    boolean exist() {
+        return Files.exists(node()) && Files.exists(authorities()) && Files.exists(options());
+    }
+
+    /// Reads what a node of this user would read.
+    ///
+    /// @throws IOException says in a sentence or two what is wrong, and what to do
+    public NodeCertificate read() throws IOException {
+        try {
+            Files.newInputStream(options()).close();
+            Pem own = Pem.read(node());
+            List<X509Certificate> trusted = Pem.read(authorities()).certificates();
+            if (own.keys().size() != 1 || own.certificates().size() != 1 || trusted.isEmpty()) {
+                throw new IOException(
+                        "the files in %s are incomplete. Restart the peer, which writes them again"
+                                .formatted(directory));
+            }
+            return new NodeCertificate(
+                    own.keys().getFirst(), own.certificates().getFirst(), trusted);
+        } catch (NoSuchFileException e) {
+            throw new IOException(
+                    ("there is no certificate for nodes in %s. Set node-tls = true and restart the"
+                                    + " peer; while it is down, name its configuration with"
+                                    + " --config")
+                            .formatted(directory),
+                    e);
+        } catch (AccessDeniedException e) {
+            throw new IOException(
+                    "this user cannot read the nodes' key in %s. %s"
+                            .formatted(directory, accessAdvice()),
+                    e);
+        }
+    }
+
+    private String accessAdvice() {
+        try {
+            return "Add the user to the group %s, and log in again"
+                    .formatted(
+                            Files.readAttributes(directory, PosixFileAttributes.class)
+                                    .group()
+                                    .getName());
+        } catch (IOException e) {
+            return "Let it enter the data directory: chmod o+x " + directory.getParent();
+        }
+    }
+
+    /// Replaces the files that differ. The authorities come first, so a node never has a
+    /// certificate that its own host does not trust yet.
+    ///
+    /// An existing directory keeps its group and mode. With the set-group-ID bit, it decides which
+    /// group can read the key.
+    void write(NodeCertificate wanted) throws IOException, GeneralSecurityException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(DIRECTORY_MODE));
+            Files.setPosixFilePermissions(directory, DIRECTORY_MODE); // whatever the umask
+        }
+        replace(authorities(), new Pem(List.of(), wanted.authorities()).text());
+        replace(node(), new Pem(List.of(wanted.key()), List.of(wanted.certificate())).text());
+        replace(options(), OPTIONS);
+    }
+
+    private static void replace(Path file, String text) throws IOException {
+        if (Files.isReadable(file)
+                && Files.getPosixFilePermissions(file).equals(FILE_MODE)
+                && Files.size(file) == text.length()
+                && Files.readString(file, ISO_8859_1).equals(text)) {
+            return;
+        }
+        Path draft = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(draft);
+        try {
+            try (FileChannel out =
+                    FileChannel.open(
+                            draft,
+                            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                            PosixFilePermissions.asFileAttribute(FILE_MODE))) {
+                ByteBuffer bytes = ISO_8859_1.encode(text);
+                while (bytes.hasRemaining()) {
+                    out.write(bytes);
+                }
+                out.force(true);
+            }
+            Files.setPosixFilePermissions(draft, FILE_MODE); // whatever the umask
+            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
+}
