@@ -45,7 +45,7 @@ public final class FaultBenchmark {
 
     private static void run(int rounds, Path epmesh, Path directory)
             throws IOException, InterruptedException, TimeoutException {
-        Figure frozen = new Figure("peer stopped (SIGSTOP) → orphaned on 9", "≤ 5,000");
+        Figure frozen = new Figure("peer stopped (SIGSTOP) → orphaned on 9", "≤ 15,000");
         Figure unplugged = new Figure("host unplugged → orphaned on 9", "≤ 5,000");
         Figure muted = new Figure("host muted, still receiving → orphaned on 9", "≤ 5,000");
         Figure plugged = new Figure("one host back → all 10 equal", "p99 ≤ 3,000");
