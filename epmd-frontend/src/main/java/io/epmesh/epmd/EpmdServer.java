@@ -195,7 +195,8 @@ public final class EpmdServer implements AutoCloseable {
                                 new ListenerPipeline(
                                         new AcceptFaultHandler(pending, counters),
                                         new ReplyDelay(settings.replyDelay()),
-                                        new FastLookupHandler(admission, requests, counters)))
+                                        new FastLookupHandler(
+                                                admission, pending, requests, counters)))
                         .childHandler(
                                 new ConnectionSetup(
                                         channels,

@@ -14,76 +14,75 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 
-/// Refuses clients that may not ask, and answers lookups before their connections get a pipeline.
-/// The request of a stock node has usually arrived when its connection is accepted, so it is read
-/// at once. If it is one whole PORT_PLEASE2_REQ, the reply is written and the connection closed.
-/// Any other goes on to [ConnectionSetup], with the bytes that were read. All listeners share one,
-/// on the event loop.
+/// Answers lookups, and closes useless connections, before they get a pipeline. The request of a
+/// stock node has usually arrived when its connection is accepted, so it is read at once. If it is
+/// one whole PORT_PLEASE2_REQ, the reply is written and the connection closed. So are, without a
+/// reply, connections that are not allowed, have ended, break the protocol or exceed a limit. Any
+/// other goes on to [ConnectionSetup], with the bytes that were read. All listeners share one, on
+/// the event loop.
 ///
 /// Registering, polling and closing a channel in Netty's way takes five more system calls, and its
-/// pipeline costs as much again. Without epoll there is no descriptor to read, and every connection
-/// goes on.
+/// pipeline costs as much again. A client could then open connections faster than they are closed,
+/// and lookups would wait behind them in the kernel's queue. Without epoll there is no descriptor
+/// to read, so only the source of a connection is checked here.
 @Sharable
 final class FastLookupHandler extends ChannelInboundHandlerAdapter {
     /// A name and an Extra field of 1,020 bytes each, and the fixed fields.
     private static final int MAX_REPLY_BYTES = 4_096;
 
     private static final System.Logger LOG = System.getLogger(FastLookupHandler.class.getName());
-    private static final int LENGTH_BYTES = 2;
 
     private final Admission admission;
+    private final PendingConnections pending;
     private final RequestHandler requests;
     private final RequestCounters counters;
+    private final FaultHandler faults;
     private final ByteBuffer in = ByteBuffer.allocateDirect(FrameDecoder.READ_BYTES);
     private final ByteBuf request = Unpooled.wrappedBuffer(in);
     private final ByteBuf reply =
             Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(MAX_REPLY_BYTES)).clear();
 
-    FastLookupHandler(Admission admission, RequestHandler requests, RequestCounters counters) {
+    FastLookupHandler(
+            Admission admission,
+            PendingConnections pending,
+            RequestHandler requests,
+            RequestCounters counters) {
         this.admission = admission;
+        this.pending = pending;
         this.requests = requests;
         this.counters = counters;
+        this.faults = new FaultHandler(counters);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
-        // No addresses: it was reset before it was accepted.
-        if (accepted instanceof Channel channel
-                && channel.remoteAddress() instanceof InetSocketAddress
-                && channel.localAddress() instanceof InetSocketAddress
-                && (isTurnedAway(channel)
-                        || (channel instanceof EpollSocketChannel socket && isDone(socket)))) {
+        Channel channel = (Channel) accepted;
+        request.clear();
+        if (isDone(channel)) {
+            counters.count(RequestCounters.Event.CONNECTION);
             channel.unsafe().closeForcibly();
         } else {
-            ctx.fireChannelRead(accepted);
+            keepRequest(channel);
+            ctx.fireChannelRead(channel);
         }
-    }
-
-    private boolean isTurnedAway(Channel channel) {
-        if (admission.mayAsk(channel)) {
-            return false;
-        }
-        counters.count(RequestCounters.Event.CONNECTION);
-        return true;
     }
 
     /// Whether the connection only needs to be closed.
-    private boolean isDone(EpollSocketChannel channel) {
+    private boolean isDone(Channel channel) {
+        // No addresses: it was reset before it was accepted.
+        if (!(channel.remoteAddress() instanceof InetSocketAddress remote)
+                || !(channel.localAddress() instanceof InetSocketAddress)
+                || !admission.mayAsk(channel)) {
+            return true;
+        }
         try {
-            int size = channel.fd().read(in, 0, in.capacity());
-            if (size <= 0) {
-                return false;
-            }
-            request.setIndex(0, size);
-            Optional<NodeName> name = lookedUp();
-            if (name.isPresent() && !requests.detours(channel)) {
-                answer(channel, name.get());
+            if (channel instanceof EpollSocketChannel socket && (!read(socket) || serve(socket))) {
                 return true;
             }
-            keep(channel);
-            return false;
+        } catch (ProtocolViolation violation) {
+            faults.report(channel, violation);
+            return true;
         } catch (IOException reset) {
             LOG.log(Level.DEBUG, "connection ended before its request, {0}", reset.getMessage());
             return true;
@@ -91,31 +90,51 @@ final class FastLookupHandler extends ChannelInboundHandlerAdapter {
             LOG.log(Level.ERROR, "bug while answering a lookup", bug);
             return true;
         }
+        if (pending.hasRoom(remote.getAddress(), admission.isLocal(channel))) {
+            return false;
+        }
+        counters.count(RequestCounters.Event.TURNED_AWAY);
+        return true;
     }
 
-    /// The name, if the bytes are one whole lookup and nothing else.
-    private Optional<NodeName> lookedUp() {
-        int size = request.readableBytes();
-        if (size > LENGTH_BYTES
-                && request.getUnsignedShort(0) == size - LENGTH_BYTES
-                && request.getUnsignedByte(LENGTH_BYTES) == RequestCodec.PORT_PLEASE2) {
-            try {
-                ByteBuf body = request.slice(LENGTH_BYTES, size - LENGTH_BYTES);
-                if (RequestCodec.decode(body) instanceof PortPlease2(NodeName name)) {
-                    return Optional.of(name);
-                }
-            } catch (ProtocolViolation _) {
-                // Handled like any other request, so that it is counted and closed in one place.
-                return Optional.empty();
-            }
+    /// Reads what has arrived of the first frame.
+    ///
+    /// @return false if the stream ended before the frame did
+    private boolean read(EpollSocketChannel channel) throws IOException {
+        int size = channel.fd().read(in, 0, in.capacity());
+        if (size > 0 && !FrameDecoder.isWhole(request.writerIndex(size))) {
+            size = channel.fd().read(in, size, in.capacity());
+            request.writerIndex(request.writerIndex() + Math.max(size, 0));
         }
-        return Optional.empty();
+        return size >= 0;
+    }
+
+    /// Answers the request if it is a whole lookup whose reply is known at once, and refuses it if
+    /// it is a forbidden command.
+    ///
+    /// @return whether the connection only needs to be closed
+    /// @throws ProtocolViolation if the connection must be closed without a reply
+    private boolean serve(EpollSocketChannel channel) throws IOException {
+        if (!FrameDecoder.isWhole(request) || requests.isExtension(FrameDecoder.opcode(request))) {
+            return false;
+        }
+        FrameDecoder.refuseSurplus(request);
+        ByteBuf body = request.slice().skipBytes(FrameDecoder.LENGTH_BYTES);
+        EpmdRequest decoded = RequestCodec.decode(body);
+        if (decoded instanceof PortPlease2(NodeName name) && !requests.detours(channel)) {
+            answer(channel, name);
+            return true;
+        }
+        if (requests.forbids(channel, decoded)) {
+            counters.count(RequestCounters.Event.NOT_ALLOWED);
+            return true;
+        }
+        return false;
     }
 
     private void answer(EpollSocketChannel channel, NodeName name) throws IOException {
         reply.clear();
         ResponseCodec.encode(requests.lookup(channel, name), reply);
-        counters.count(RequestCounters.Event.CONNECTION);
         counters.count(RequestCounters.Event.REPLY);
         // Corked, the reply and the end of the connection travel in one packet.
         channel.config().setTcpCork(true);
@@ -132,9 +151,11 @@ final class FastLookupHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void keep(Channel channel) {
-        byte[] bytes = new byte[request.readableBytes()];
-        request.readBytes(bytes);
-        channel.pipeline().addLast(new EarlyBytes(Unpooled.wrappedBuffer(bytes)));
+    private void keepRequest(Channel channel) {
+        if (request.isReadable()) {
+            byte[] bytes = new byte[request.readableBytes()];
+            request.readBytes(bytes);
+            channel.pipeline().addLast(new EarlyBytes(Unpooled.wrappedBuffer(bytes)));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.epmd;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
@@ -21,23 +22,28 @@ final class FaultHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        report(ctx.channel(), cause);
+        ChannelFuture _ = ctx.close();
+    }
+
+    /// Counts and logs why a connection ends. The channel need not be registered.
+    void report(Channel channel, Throwable cause) {
         switch (cause) {
             case ProtocolViolation violation -> {
                 counters.count(RequestCounters.Event.VIOLATION);
                 LOG.log(
                         Level.DEBUG,
                         "protocol violation, remote={0} {1}",
-                        ctx.channel().remoteAddress(),
+                        channel.remoteAddress(),
                         violation.getMessage());
             }
             case IOException reset ->
                     LOG.log(
                             Level.DEBUG,
                             "connection ended, remote={0} {1}",
-                            ctx.channel().remoteAddress(),
+                            channel.remoteAddress(),
                             reset.getMessage());
             case Throwable bug -> LOG.log(Level.ERROR, "bug while handling a connection", bug);
         }
-        ChannelFuture _ = ctx.close();
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
 /// whose connection continues.
 final class FrameDecoder extends ByteToMessageDecoder {
     static final int MAX_LENGTH = 3057;
-    private static final int LENGTH_BYTES = 2;
+    static final int LENGTH_BYTES = 2;
 
     /// Most bytes in one read of a connection. With less, surplus would come in a later read.
     static final int READ_BYTES = LENGTH_BYTES + MAX_LENGTH;
@@ -37,33 +37,47 @@ final class FrameDecoder extends ByteToMessageDecoder {
             // rest.
             return;
         }
-        if (isWhole(in)) {
-            int length = in.getUnsignedShort(in.readerIndex());
-            int surplus = Math.min(in.readableBytes(), READ_BYTES) - LENGTH_BYTES - length;
-            int opcode = in.getUnsignedByte(in.readerIndex() + LENGTH_BYTES);
-            done = true;
-            if (!lengthSeen && surplus > 0 && !goesOn.test(opcode)) {
-                throw violation(in, "frame: followed by %d unexpected bytes".formatted(surplus));
+        try {
+            if (isWhole(in)) {
+                done = true;
+                if (!lengthSeen && !goesOn.test(opcode(in))) {
+                    refuseSurplus(in);
+                }
+                out.add(in.readRetainedSlice(in.readUnsignedShort()));
             }
-            out.add(in.skipBytes(LENGTH_BYTES).readRetainedSlice(length));
+        } catch (ProtocolViolation violation) {
+            done = true;
+            in.skipBytes(in.readableBytes());
+            throw violation;
         }
         lengthSeen = in.readableBytes() >= LENGTH_BYTES;
     }
 
-    private boolean isWhole(ByteBuf in) {
+    /// Whether the bytes start with a whole frame.
+    ///
+    /// @throws ProtocolViolation if its length is out of range
+    static boolean isWhole(ByteBuf in) {
         if (in.readableBytes() < LENGTH_BYTES) {
             return false;
         }
         int length = in.getUnsignedShort(in.readerIndex());
         if (length < 1 || length > MAX_LENGTH) {
-            done = true;
-            throw violation(in, "Length: %d (expected: 1..%d)".formatted(length, MAX_LENGTH));
+            throw new ProtocolViolation("Length: " + length + " (expected: 1.." + MAX_LENGTH + ")");
         }
         return in.readableBytes() >= LENGTH_BYTES + length;
     }
 
-    private static ProtocolViolation violation(ByteBuf in, String message) {
-        in.skipBytes(in.readableBytes());
-        return new ProtocolViolation(message);
+    /// The opcode of a whole frame.
+    static int opcode(ByteBuf in) {
+        return in.getUnsignedByte(in.readerIndex() + LENGTH_BYTES);
+    }
+
+    /// @throws ProtocolViolation if the first read holds more than its whole frame
+    static void refuseSurplus(ByteBuf in) {
+        int length = in.getUnsignedShort(in.readerIndex());
+        int surplus = Math.min(in.readableBytes(), READ_BYTES) - LENGTH_BYTES - length;
+        if (surplus > 0) {
+            throw new ProtocolViolation("frame: followed by " + surplus + " unexpected bytes");
+        }
     }
 }

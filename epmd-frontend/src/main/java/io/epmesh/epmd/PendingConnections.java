@@ -55,13 +55,17 @@ final class PendingConnections {
                         Math.max(1, limits.unidentified() / 2), limits.unidentifiedPerSource());
     }
 
+    boolean hasRoom(InetAddress remote, boolean isLocal) {
+        return entries.size() < limits.unidentified() && (isLocal || strangers.hasRoom(remote));
+    }
+
     /// Admits a connection, or returns empty; the caller then closes it.
     Optional<Pending> enter(Channel channel, InetAddress remote, boolean isLocal) {
-        Optional<InetAddress> stranger = isLocal ? Optional.empty() : Optional.of(remote);
-        if (entries.size() >= limits.unidentified() || (!isLocal && !strangers.hasRoom(remote))) {
+        if (!hasRoom(remote, isLocal)) {
             counters.count(RequestCounters.Event.TURNED_AWAY);
             return Optional.empty();
         }
+        Optional<InetAddress> stranger = isLocal ? Optional.empty() : Optional.of(remote);
         Pending entry = new Pending(channel, stranger, nanoTime.getAsLong());
         entries.add(entry);
         stranger.ifPresent(strangers::take);

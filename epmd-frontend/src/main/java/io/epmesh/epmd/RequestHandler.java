@@ -80,6 +80,11 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void answer(ChannelHandlerContext ctx, EpmdRequest request) {
+        if (forbids(ctx.channel(), request)) {
+            counters.count(RequestCounters.Event.NOT_ALLOWED);
+            close(ctx);
+            return;
+        }
         switch (request) {
             case PortPlease2(NodeName name) when detours(ctx.channel()) -> detour(ctx, name);
             case PortPlease2(NodeName name) -> reply(ctx, lookup(ctx.channel(), name));
@@ -94,13 +99,25 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                             counters);
             case RefusedAlive2 refused when admission.mayRegister(ctx.channel()) ->
                     refuse(ctx, refused);
-            case Dump() when isLocal(ctx) -> reply(ctx, dump(ctx.channel()));
-            case Kill() when isLocal(ctx) -> kill(ctx);
-            case Stop(NodeName name) when relaxed && isLocal(ctx) -> stop(ctx, name);
-            case StopNoName() when relaxed && isLocal(ctx) -> reply(ctx, Word.NOEXIST);
+            case Dump() -> reply(ctx, dump(ctx.channel()));
+            case Kill() -> kill(ctx);
+            case Stop(NodeName name) -> stop(ctx, name);
+            case StopNoName() -> reply(ctx, Word.NOEXIST);
             case Alive2 _, RefusedAlive2 _ -> close(ctx); // counted by the admission
-            case Dump _, Kill _, Stop _, StopNoName _ -> notAllowed(ctx);
         }
+    }
+
+    /// Whether the request is a command that this client may not give.
+    boolean forbids(Channel channel, EpmdRequest request) {
+        return switch (request) {
+            case PortPlease2 _, Names _, Alive2 _, RefusedAlive2 _ -> false;
+            case Dump _, Kill _ -> !admission.isLocal(channel);
+            case Stop _, StopNoName _ -> !relaxed || !admission.isLocal(channel);
+        };
+    }
+
+    boolean isExtension(int opcode) {
+        return extensions.containsKey(opcode);
     }
 
     /// Whether the reply to a lookup may take a while.
@@ -190,11 +207,6 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         unread.add(ctx.channel());
     }
 
-    private void notAllowed(ChannelHandlerContext ctx) {
-        counters.count(RequestCounters.Event.NOT_ALLOWED);
-        close(ctx);
-    }
-
     private static void close(ChannelHandlerContext ctx) {
         ChannelFuture _ = ctx.close();
     }
@@ -223,10 +235,6 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
         if (event instanceof ChannelInputShutdownEvent) {
             ChannelFuture _ = ctx.close();
         }
-    }
-
-    private boolean isLocal(ChannelHandlerContext ctx) {
-        return admission.isLocal(ctx.channel());
     }
 
     private static InetAddress remote(Channel channel) {
