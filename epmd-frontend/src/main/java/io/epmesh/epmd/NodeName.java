@@ -1,12 +1,10 @@
 package io.epmesh.epmd;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.util.Arrays;
 import java.util.Optional;
 
 /// The name under which a node registers (`rabbit`), or a full one in a lookup (`rabbit@host`).
@@ -39,35 +37,23 @@ public record NodeName(String value) {
             return Optional.empty();
         }
         byte[] bytes = ByteBufUtil.getBytes(buffer, index, length);
-        return text(bytes).filter(NodeName::isName).map(NodeName::new);
-    }
-
-    private static Optional<String> text(byte[] bytes) {
-        if (isAscii(bytes)) {
-            return Optional.of(new String(bytes, ISO_8859_1));
-        }
-        try {
-            // A new decoder reports malformed input; String's constructor would replace it.
-            return Optional.of(UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
-        } catch (CharacterCodingException malformed) {
-            return Optional.empty();
-        }
-    }
-
-    private static boolean isAscii(byte[] bytes) {
-        for (byte b : bytes) {
-            if (b < 0) {
-                return false;
-            }
-        }
-        return true;
+        // Malformed bytes are replaced, so they do not survive the round trip. A strict decoder
+        // would throw, and any client could make the server fill in a stack trace.
+        String text = new String(bytes, UTF_8);
+        return Arrays.equals(text.getBytes(UTF_8), bytes) && isName(text)
+                ? Optional.of(new NodeName(text))
+                : Optional.empty();
     }
 
     private static boolean isName(String value) {
-        return !value.isEmpty()
-                && value.length() <= 2 * MAX_CODE_POINTS
-                && value.codePointCount(0, value.length()) <= MAX_CODE_POINTS
-                && value.codePoints().noneMatch(c -> c == 0 || isSurrogate(c));
+        int count = 0;
+        for (int i = 0; i < value.length(); i = value.offsetByCodePoints(i, 1)) {
+            int c = value.codePointAt(i);
+            if (c == 0 || isSurrogate(c) || ++count > MAX_CODE_POINTS) {
+                return false;
+            }
+        }
+        return count > 0;
     }
 
     private static boolean isSurrogate(int codePoint) {

@@ -3,6 +3,8 @@ package io.epmesh.epmd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.Unpooled;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +23,22 @@ class NodeNameTest {
         assertThat(new NodeName("😀".repeat(255)).toBytes()).hasSize(NodeName.MAX_BYTES);
         assertThatThrownBy(() -> new NodeName("x".repeat(256)))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ff", "78 c3", "c080", "eda080", "f09f98", "f4908080", "78 00 78"})
+    void decode_malformedOrWithNul_isEmpty(String hex) {
+        assertThat(decode(hex)).isEmpty();
+    }
+
+    @Test
+    void decode_replacementCharacterThatWasSent_isKept() {
+        assertThat(decode("78 efbfbd")).contains(new NodeName("x\ufffd"));
+    }
+
+    private static Optional<NodeName> decode(String hex) {
+        byte[] bytes = Golden.hex(hex);
+        return NodeName.decode(Unpooled.wrappedBuffer(bytes), 0, bytes.length);
     }
 
     @Test
