@@ -28,13 +28,10 @@ public interface Access {
     /// Whether a source on another host may do something.
     ///
     /// @param wish what it wants to do
-    /// @param remote its address
-    /// @return whether it may
     boolean allows(Wish wish, InetAddress remote);
 
     /// A source was refused. An EPMD connection is then closed without a reply.
     ///
     /// @param wish what it wanted to do
-    /// @param remote its address
     void refused(Wish wish, InetAddress remote);
 }

@@ -6,8 +6,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /// The [Registrar] of a connection that was handed over.
-///
-/// @param channel the connection
 record ConnectionRegistrar(Channel channel, Admission admission, Claims claims)
         implements Registrar {
     @Override

@@ -12,14 +12,11 @@ import java.util.concurrent.CompletionStage;
 public interface Directory {
     /// A node has registered. Called before the node gets its reply.
     ///
-    /// @param registration the new entry
     /// @return false if there is no room for it: the node is refused, and nothing was stored
     boolean registered(Registration registration);
 
     /// A registration has ended. Not called for those that exist when the server closes: their
     /// nodes live on.
-    ///
-    /// @param registration the former entry
     void unregistered(Registration registration);
 
     /// Looks up a name that is not registered here: any full name, or a short one without a

@@ -38,8 +38,6 @@ public record EpmdLimits(
                     32_768,
                     512);
 
-    /// Checks the ranges.
-    ///
     /// @throws IllegalArgumentException if a limit is not positive (the grace: negative)
     public EpmdLimits {
         positive("packetTimeout", packetTimeout.toNanos());
@@ -58,9 +56,6 @@ public record EpmdLimits(
     }
 
     /// The same limits with another packet timeout.
-    ///
-    /// @param timeout positive
-    /// @return the limits
     public EpmdLimits withPacketTimeout(Duration timeout) {
         return new EpmdLimits(
                 timeout,
@@ -73,9 +68,6 @@ public record EpmdLimits(
     }
 
     /// The same limits with another request deadline.
-    ///
-    /// @param deadline positive
-    /// @return the limits
     public EpmdLimits withRequestDeadline(Duration deadline) {
         return new EpmdLimits(
                 packetTimeout,
@@ -88,10 +80,6 @@ public record EpmdLimits(
     }
 
     /// The same limits with other bounds on registrations.
-    ///
-    /// @param most positive
-    /// @param perSource positive
-    /// @return the limits
     public EpmdLimits withRegistrations(int most, int perSource) {
         return new EpmdLimits(
                 packetTimeout,
@@ -104,10 +92,6 @@ public record EpmdLimits(
     }
 
     /// The same limits with other bounds on connections that have not registered.
-    ///
-    /// @param inAll positive
-    /// @param perSource positive
-    /// @return the limits
     public EpmdLimits withUnidentified(int inAll, int perSource) {
         return new EpmdLimits(
                 packetTimeout,

@@ -37,7 +37,6 @@ public sealed interface EpmdResult {
     /// @param epmdPort the port that the server says it has
     /// @param names in the server's order
     record Listed(int epmdPort, List<NamedPort> names) implements OfNames {
-        /// Copies the list.
         public Listed {
             names = List.copyOf(names);
         }

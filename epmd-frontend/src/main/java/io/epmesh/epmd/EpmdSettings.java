@@ -38,8 +38,6 @@ public record EpmdSettings(
                     Duration.ZERO,
                     EpmdLimits.DEFAULTS);
 
-    /// Checks the ranges.
-    ///
     /// @throws IllegalArgumentException if a number is out of its range
     public EpmdSettings {
         Unsigned.u16("port", port);
@@ -50,7 +48,6 @@ public record EpmdSettings(
     /// The same settings with another port.
     ///
     /// @param newPort 0..65535
-    /// @return the settings
     public EpmdSettings withPort(int newPort) {
         return new EpmdSettings(
                 newPort, addresses, relaxedCommandCheck, creationFloor, access, replyDelay, limits);
@@ -59,15 +56,12 @@ public record EpmdSettings(
     /// The same settings with other addresses.
     ///
     /// @param newAddresses none means all
-    /// @return the settings
     public EpmdSettings withAddresses(List<InetAddress> newAddresses) {
         return new EpmdSettings(
                 port, newAddresses, relaxedCommandCheck, creationFloor, access, replyDelay, limits);
     }
 
     /// The same settings, with STOP_REQ allowed, and KILL_REQ while nodes are registered.
-    ///
-    /// @return the settings
     public EpmdSettings relaxed() {
         return new EpmdSettings(port, addresses, true, creationFloor, access, replyDelay, limits);
     }
@@ -75,7 +69,6 @@ public record EpmdSettings(
     /// The same settings with another creation floor.
     ///
     /// @param floor 32 bits
-    /// @return the settings
     public EpmdSettings withCreationFloor(long floor) {
         return new EpmdSettings(
                 port, addresses, relaxedCommandCheck, floor, access, replyDelay, limits);
@@ -84,7 +77,6 @@ public record EpmdSettings(
     /// The same settings with other limits.
     ///
     /// @param newLimits what the server tolerates
-    /// @return the settings
     public EpmdSettings withLimits(EpmdLimits newLimits) {
         return new EpmdSettings(
                 port, addresses, relaxedCommandCheck, creationFloor, access, replyDelay, newLimits);
@@ -93,7 +85,6 @@ public record EpmdSettings(
     /// The same settings for a server that seems busy.
     ///
     /// @param delay how long each connection waits before it is read
-    /// @return the settings
     public EpmdSettings withReplyDelay(Duration delay) {
         return new EpmdSettings(
                 port, addresses, relaxedCommandCheck, creationFloor, access, delay, limits);
@@ -102,7 +93,6 @@ public record EpmdSettings(
     /// The same settings with other access rules.
     ///
     /// @param newAccess what other hosts may do
-    /// @return the settings
     public EpmdSettings withAccess(Access newAccess) {
         return new EpmdSettings(
                 port, addresses, relaxedCommandCheck, creationFloor, newAccess, replyDelay, limits);

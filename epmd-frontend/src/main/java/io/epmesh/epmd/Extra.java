@@ -23,7 +23,6 @@ public final class Extra {
     /// A field with these bytes, which are copied.
     ///
     /// @param bytes 0 to [#MAX_BYTES] bytes
-    /// @return the field
     /// @throws IllegalArgumentException if there are more bytes
     public static Extra of(byte[] bytes) {
         if (bytes.length > MAX_BYTES) {

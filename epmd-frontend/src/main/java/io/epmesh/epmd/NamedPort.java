@@ -5,8 +5,6 @@ package io.epmesh.epmd;
 /// @param name the short name
 /// @param port PortNo, 0..65535
 public record NamedPort(NodeName name, int port) {
-    /// Checks the ranges.
-    ///
     /// @throws IllegalArgumentException if the port is out of its range
     public NamedPort {
         Unsigned.u16("PortNo", port);

@@ -20,8 +20,6 @@ public record NodeName(String value) {
     /// Most bytes in a name: 255 code points of four bytes.
     public static final int MAX_BYTES = 4 * MAX_CODE_POINTS;
 
-    /// Checks the ranges.
-    ///
     /// @throws IllegalArgumentException if the value is not a name, with the value in the message
     public NodeName {
         if (!isName(value)) {

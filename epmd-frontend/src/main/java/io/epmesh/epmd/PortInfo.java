@@ -13,8 +13,6 @@ public record PortInfo(
     /// NodeType of an Erlang node; hidden ones send it too.
     public static final int NORMAL_NODE = 77;
 
-    /// Checks the ranges.
-    ///
     /// @throws IllegalArgumentException if a number is out of its range
     public PortInfo {
         Unsigned.u16("PortNo", port);
@@ -27,7 +25,6 @@ public record PortInfo(
     /// What an Erlang node of OTP 23 or newer registers: type 77, TCP, versions 6 to 5, no Extra.
     ///
     /// @param port PortNo, 0..65535
-    /// @return the entry
     public static PortInfo ofErlangNode(int port) {
         return new PortInfo(port, NORMAL_NODE, 0, 6, 5, Extra.NONE);
     }
@@ -35,15 +32,11 @@ public record PortInfo(
     /// The same entry with another port.
     ///
     /// @param newPort 0..65535
-    /// @return the entry
     public PortInfo withPort(int newPort) {
         return new PortInfo(newPort, nodeType, protocol, highestVersion, lowestVersion, extra);
     }
 
     /// The same entry with another Extra field.
-    ///
-    /// @param newExtra the field
-    /// @return the entry
     public PortInfo withExtra(Extra newExtra) {
         return new PortInfo(port, nodeType, protocol, highestVersion, lowestVersion, newExtra);
     }

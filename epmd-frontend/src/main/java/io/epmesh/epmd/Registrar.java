@@ -22,13 +22,11 @@ public interface Registrar {
 
     /// Claims a name. The owner is notified, at once or within the grace for taken names.
     ///
-    /// @param request what is claimed
     /// @param owner the registration ends when it does
     void claim(Alive2 request, RegistrationHolder owner);
 
     /// Withdraws a claim whose owner ended before it was notified.
     ///
-    /// @param name the claimed name
     /// @param owner as it was passed in
     void withdraw(NodeName name, RegistrationHolder owner);
 

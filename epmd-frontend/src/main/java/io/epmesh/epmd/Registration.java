@@ -42,8 +42,6 @@ public record Registration(
         this(id, name, info, creation, since, source, Optional.empty(), OptionalLong.empty());
     }
 
-    /// Checks the ranges.
-    ///
     /// @throws IllegalArgumentException if the creation is not an unsigned 32-bit number
     public Registration {
         Unsigned.u32("Creation", creation);

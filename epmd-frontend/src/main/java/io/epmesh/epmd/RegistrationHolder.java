@@ -16,8 +16,6 @@ public interface RegistrationHolder {
     void granted(Registration registration);
 
     /// The name was refused.
-    ///
-    /// @param reason why
     void refused(Refusal reason);
 
     /// The registration must end, because of a STOP_REQ.
@@ -60,7 +58,6 @@ public interface RegistrationHolder {
     /// Another node claims the name, and waits. An open connection need not do anything: it is
     /// itself the proof of life.
     ///
-    /// @param claim the request
     /// @param source where the claim comes from
     /// @param newcomer the owner that waits
     default void contested(Alive2 claim, InetAddress source, RegistrationHolder newcomer) {}

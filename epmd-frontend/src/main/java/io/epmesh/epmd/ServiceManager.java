@@ -18,7 +18,6 @@ import java.util.Optional;
 /// The service manager that started this process, usually systemd: the sockets it passed, and where
 /// it wants notifications (`Type=notify`). Used by the threads that start and close the server.
 ///
-/// @param sockets the listening sockets
 /// @param notifySocket its unix datagram socket, a path or `@` and an abstract name; empty if it
 ///   wants no notifications
 record ServiceManager(InheritedSockets sockets, Optional<String> notifySocket) {

@@ -16,7 +16,6 @@ public sealed interface StartResult {
 
     /// The server cannot listen on an address. Nothing is left open.
     ///
-    /// @param address the address
     /// @param reason what the system says
     record CannotListen(InetSocketAddress address, String reason) implements StartResult {}
 }
