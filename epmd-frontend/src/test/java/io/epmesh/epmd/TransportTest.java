@@ -43,6 +43,8 @@ class TransportTest {
                                         }
                                     })
                             .childOption(ChannelOption.AUTO_READ, false)
+                            // Netty sees the end even without reading, and would close the channel.
+                            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                             .childHandler(new ChannelHandlerAdapter() {})
                             .bind(InetAddress.getLoopbackAddress(), 0)
                             .sync()
