@@ -35,6 +35,7 @@
     | {watch, Glob :: binary() | undefined, Since :: version() | undefined}
     | {unwatch, Watch :: non_neg_integer()}
     | {way, Node :: binary(), inet | inet6}
+    | {connect, Node :: binary()}
     | {register, registration()}
     | cables
     | {cut, sides(), OneWay :: boolean(), stall | reset, Millis :: pos_integer() | undefined}
@@ -185,6 +186,8 @@ body({way, Node, inet}) ->
     {52, <<(string(Node))/binary, 0>>};
 body({way, Node, inet6}) ->
     {52, <<(string(Node))/binary, 1>>};
+body({connect, Node}) ->
+    {53, string(Node)};
 body({register, #{node := Node, port := Port, highest := Highest, lowest := Lowest} = Own}) ->
     #{creation := Creation, resume := Resume} = Own,
     {40, <<
@@ -286,7 +289,7 @@ answer(40, Body) ->
 answer(52, Body) ->
     {Way, _} = optional_field(Body, fun way/1),
     {way, Way};
-answer(Done, _) when Done =:= 5; Done =:= 6; Done =:= 11; Done =:= 33 ->
+answer(Done, _) when Done =:= 5; Done =:= 6; Done =:= 11; Done =:= 33; Done =:= 53 ->
     ok;
 answer(_, _) ->
     unknown.

@@ -51,20 +51,24 @@ try_hosts([Host | Others], Port, _) ->
 family(Host) when tuple_size(Host) =:= 8 -> [inet6];
 family(_) -> [].
 
-%% Where the peer is: EPMESH_PEER, or this host at epmd's port.
+%% Where the peer is: EPMESH_VIA, EPMESH_PEER, or this host at epmd's port.
 -spec peer() -> {ok, peer()} | {error, {bad_peer, string()}}.
 peer() ->
-    case os:getenv("EPMESH_PEER") of
-        Unset when Unset =:= false; Unset =:= "" ->
-            {ok, {[{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}], epmd_port()}};
-        Text ->
-            parse(Text, epmd_port())
+    case configured() of
+        "" -> {ok, {[{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 1}], epmd_port()}};
+        Text -> parse(Text, epmd_port())
+    end.
+
+configured() ->
+    case os:getenv("EPMESH_VIA", "") of
+        "" -> os:getenv("EPMESH_PEER", "");
+        Via -> Via
     end.
 
 %% The same as text, for the log.
 -spec describe() -> string().
 describe() ->
-    case os:getenv("EPMESH_PEER", "") of
+    case configured() of
         "" -> "127.0.0.1:" ++ integer_to_list(epmd_port());
         Text -> Text
     end.

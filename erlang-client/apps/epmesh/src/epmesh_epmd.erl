@@ -4,6 +4,8 @@
 %% not know the node, they use the resolver and the host's own epmd, like erl_epmd. net_kernel
 %% itself never waits for a lookup: it only gets what the table has. At start it waits two seconds
 %% at most.
+%%
+%% With EPMESH_VIA the node registers nothing, and epmesh_via carries all its connections.
 -module(epmesh_epmd).
 
 -export([start_link/0, start/0, stop/0, open/0, open/1, open/2]).
@@ -66,13 +68,18 @@ register_node(Name, Port, _Driver) when not is_integer(Port); Port < 0; Port > 6
 register_node(Name, Port, Driver) ->
     case epmesh_text:to_binary(Name) of
         {ok, Short} when Short =/= <<>> ->
-            Own = own_name(Short),
-            case epmesh_registration:register(Own, Port, family(Driver), on_taken()) of
+            case register_own(own_name(Short), Port, family(Driver)) of
                 {ok, -1} -> {ok, own_creation()};
                 Result -> Result
             end;
         _ ->
             {error, {bad_name, Name}}
+    end.
+
+register_own(Node, Port, Family) ->
+    case epmesh_via:is_set() of
+        true -> {ok, -1};
+        false -> epmesh_registration:register(Node, Port, Family, on_taken())
     end.
 
 family(inet_tcp) -> inet;
@@ -136,17 +143,30 @@ own_name(Short) ->
     | {ok, inet:ip_address()}
     | {error, term()}.
 address_please(Name, Host, Family) ->
-    case epmesh_text:full_name(Name, Host) of
-        {ok, Node} ->
+    case {epmesh_text:full_name(Name, Host), epmesh_via:is_set()} of
+        {{ok, Node}, true} ->
+            via(Node, Family);
+        {{ok, Node}, false} ->
             Direct =
                 case epmesh_names:endpoint(Node) of
                     undefined -> unknown(Node, Host, Family);
                     Endpoint -> reach(Endpoint, Family)
                 end,
             led(Node, Family, Direct);
-        error ->
+        {error, _} ->
             resolve(Host, Family)
     end.
+
+%% net_kernel does not connect, see unknown/3.
+via(Node, Family) ->
+    case self() =/= whereis(net_kernel) andalso epmesh_via:listen(Node, Family) of
+        false -> {ok, any(Family)};
+        {ok, Address, Port} -> {ok, Address, Port, version(epmesh_names:endpoint(Node))};
+        {error, _} = Error -> Error
+    end.
+
+version({_Address, _Port, Version}) -> Version;
+version(undefined) -> 6.
 
 %% If the peer routes connections through its relay, asks it for the way. If it does not answer, the
 %% node is reached directly, since the relay is gone too.

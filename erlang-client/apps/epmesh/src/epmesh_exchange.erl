@@ -1,32 +1,57 @@
 %% Sends one request to the peer over a separate connection, and waits for the answer. Used for
-%% requests with a token, and in VMs without a session, which are not nodes, or not yet.
+%% requests with a token, for connections to nodes, and in VMs without a session, which are not
+%% nodes, or not yet.
 -module(epmesh_exchange).
 
--export([ask/3]).
+-export([ask/3, connect/2]).
 
 -spec ask(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask(Token, Request, Timeout) ->
+    case exchange(<<>>, Token, Request, Timeout) of
+        {ok, Socket, Answer, _Rest} ->
+            ok = gen_tcp:close(Socket),
+            {ok, Answer};
+        Error ->
+            Error
+    end.
+
+%% Has the peer connect to a node. The caller gets a socket that leads there, and the bytes that
+%% were already read from it.
+-spec connect(Node :: binary(), Timeout :: pos_integer()) ->
+    {ok, gen_tcp:socket(), Early :: binary()} | {error, epmesh_session:failure()}.
+connect(Node, Timeout) ->
+    case exchange(epmesh_session:own_name(), <<>>, {connect, Node}, Timeout) of
+        {ok, Socket, _Done, Early} -> {ok, Socket, Early};
+        Error -> Error
+    end.
+
+%% The socket stays open only if the request succeeds.
+exchange(Own, Token, Request, Timeout) ->
     Deadline = erlang:monotonic_time(millisecond) + Timeout,
     {Pid, Mon} = epmesh_connector:start(inet),
     receive
         {'DOWN', Mon, process, Pid, {connected, Socket}} ->
-            Answer = greet(Socket, Token, Request, Deadline),
-            ok = gen_tcp:close(Socket),
-            Answer;
+            case greet(Socket, Own, Token, Request, Deadline) of
+                {ok, Answer, Rest} ->
+                    {ok, Socket, Answer, Rest};
+                Error ->
+                    ok = gen_tcp:close(Socket),
+                    Error
+            end;
         {'DOWN', Mon, process, Pid, {unreachable, {bad_peer, _} = Reason}} ->
             {error, Reason};
         {'DOWN', Mon, process, Pid, _} ->
             {error, no_peer}
     end.
 
-greet(Socket, Token, Request, Deadline) ->
+greet(Socket, Own, Token, Request, Deadline) ->
     Shown =
         case is_of_this_host(Socket) of
             true -> Token;
             false -> <<>>
         end,
-    case send(Socket, epmesh_codec:hello(<<>>, Shown)) of
+    case send(Socket, epmesh_codec:hello(Own, Shown)) of
         ok ->
             case frame(Socket, <<>>, Deadline) of
                 {{welcome, _}, Rest} -> ask_now(Socket, Request, Rest, Deadline);
@@ -54,11 +79,17 @@ ask_now(Socket, Request, Rest, Deadline) ->
 
 answer(Socket, Received, Parts, Deadline) ->
     case frame(Socket, Received, Deadline) of
-        {{answer, 1, {part, true, Part}}, Rest} -> answer(Socket, Rest, [Part | Parts], Deadline);
-        {{answer, 1, Answer}, _} -> epmesh_session:result(Answer, Parts);
-        {{error, _, Code, Text}, _} -> {error, {Code, Text}};
-        {error, Reason} -> {error, Reason};
-        _ -> {error, closed}
+        {{answer, 1, {part, true, Part}}, Rest} ->
+            answer(Socket, Rest, [Part | Parts], Deadline);
+        {{answer, 1, Answer}, Rest} ->
+            {ok, Result} = epmesh_session:result(Answer, Parts),
+            {ok, Result, Rest};
+        {{error, _, Code, Text}, _} ->
+            {error, {Code, Text}};
+        {error, Reason} ->
+            {error, Reason};
+        _ ->
+            {error, closed}
     end.
 
 send(Socket, Frame) ->

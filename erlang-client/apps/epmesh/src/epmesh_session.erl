@@ -8,7 +8,7 @@
 -behaviour(gen_server).
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
--export([subscribe/1, unsubscribe/1, result/2]).
+-export([subscribe/1, unsubscribe/1, result/2, own_name/0]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([link/0, failure/0]).
@@ -169,7 +169,11 @@ handle_cast(reconnect, State) ->
 handle_info({tcp, Socket, Data}, #state{link = {_, Socket}, received = Before} = State) ->
     {noreply, frames(State#state{received = <<Before/binary, Data/binary>>, heard = true})};
 handle_info({tcp_closed, Socket}, #state{link = {greeting, Socket}, received = <<>>} = State) ->
-    {noreply, fail(plain_epmd, State)};
+    %% A forwarded port closes like a C epmd while the peer behind it restarts.
+    case epmesh_via:is_set() of
+        true -> {noreply, fail(closed, State)};
+        false -> {noreply, fail(plain_epmd, State)}
+    end;
 handle_info({tcp_closed, Socket}, #state{link = {_, Socket}} = State) ->
     {noreply, fail(closed, State)};
 handle_info({tcp_error, Socket, Reason}, #state{link = {_, Socket}} = State) ->
@@ -220,6 +224,8 @@ greet(Socket, State) ->
     }),
     send(epmesh_codec:hello(own_name(), <<>>), Greeting).
 
+%% The name for a hello; empty if this VM has none yet.
+-spec own_name() -> binary().
 own_name() ->
     case is_alive() of
         true -> atom_to_binary(node(), utf8);
@@ -301,6 +307,7 @@ fail(Cause, #state{link = {Was, Socket}, requests = Requests, retry_ms = Ms} = S
 
 failure(plain_epmd) -> plain_epmd;
 failure({unreachable, {bad_peer, _} = Bad}) -> Bad;
+failure({not_allowed, _} = Refusal) -> Refusal;
 failure(_) -> no_peer.
 
 forget_later(#state{forget = undefined} = State) ->

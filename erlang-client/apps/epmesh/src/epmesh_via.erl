@@ -1,0 +1,105 @@
+%% Leads this node's connections through the peer at EPMESH_VIA, usually a forwarded port.
+%%
+%% An epmd module can only tell distribution an address and a port, and the peer must first be told
+%% which node is meant. So each connection gets a listener on loopback, and two processes that copy
+%% its bytes. They never look at these bytes, so any protocol over TCP works, including TLS.
+-module(epmesh_via).
+
+-export([is_set/0, listen/2, explain/2]).
+
+%% Distribution connects at once, unless it only wanted to know whether there is an address.
+-define(ACCEPT_MS, 10000).
+%% More than the 5 s in which the peer tries to reach a node, less than the 7 s of distribution.
+-define(JOIN_MS, 6500).
+-define(BUFFER_BYTES, 65536).
+
+-spec is_set() -> boolean().
+is_set() ->
+    os:getenv("EPMESH_VIA", "") =/= "".
+
+%% Opens a port that leads one connection to a node. The peer is not asked before that connection.
+-spec listen(Node :: binary(), inet | inet6) ->
+    {ok, inet:ip_address(), inet:port_number()} | {error, term()}.
+listen(Node, Family) ->
+    Address = loopback(Family),
+    case gen_tcp:listen(0, [Family, {ip, Address}, binary, {active, false}]) of
+        {ok, Listener} ->
+            {ok, Port} = inet:port(Listener),
+            Acceptor = spawn(fun() ->
+                receive
+                    owned -> accept(Listener, Node)
+                after ?ACCEPT_MS -> ok
+                end
+            end),
+            ok = gen_tcp:controlling_process(Listener, Acceptor),
+            Acceptor ! owned,
+            {ok, Address, Port};
+        {error, Reason} ->
+            report(Node, {listen, Reason}),
+            {error, Reason}
+    end.
+
+loopback(inet) -> {127, 0, 0, 1};
+loopback(inet6) -> {0, 0, 0, 0, 0, 0, 0, 1}.
+
+accept(Listener, Node) ->
+    Accepted = gen_tcp:accept(Listener, ?ACCEPT_MS),
+    ok = gen_tcp:close(Listener),
+    case Accepted of
+        {ok, Near} -> join(Near, Node);
+        {error, timeout} -> ok;
+        {error, Reason} -> report(Node, {listen, Reason})
+    end.
+
+%% This process owns both sockets, so they close when it ends.
+join(Near, Node) ->
+    case epmesh_exchange:connect(Node, ?JOIN_MS) of
+        {ok, Far, Early} ->
+            %% A receiver may be slow for any time: distribution decides when it is dead.
+            Options = [{nodelay, true}, {buffer, ?BUFFER_BYTES}, {send_timeout, infinity}],
+            _ = [inet:setopts(Socket, Options) || Socket <- [Near, Far]],
+            {_, Monitor} = spawn_monitor(fun() -> copy(<<>>, Near, Far) end),
+            copy(Early, Far, Near),
+            receive
+                {'DOWN', Monitor, process, _, _} -> ok
+            end;
+        {error, Reason} ->
+            report(Node, Reason)
+    end.
+
+%% Reads no more until the data is sent, so a slow receiver slows the sender down. Closing the
+%% receiver also ends the other direction.
+copy(Data, From, To) ->
+    case gen_tcp:send(To, Data) =:= ok andalso gen_tcp:recv(From, 0) of
+        {ok, Next} -> copy(Next, From, To);
+        _Closed -> gen_tcp:close(To)
+    end.
+
+%% Distribution gives no reason. This is not logged: a remote shell that cannot connect halts the
+%% VM before the logger has written anything.
+report(Node, Reason) ->
+    io:put_chars(standard_error, [explain(Node, Reason), $\n]).
+
+%% One sentence that says why a node was not reached, and what to do.
+-spec explain(Node :: binary(), epmesh_session:failure() | {listen, term()}) -> unicode:chardata().
+explain(Node, Reason) ->
+    io_lib:format("epmesh: cannot reach ~ts through EPMESH_VIA=~ts: ~ts", [
+        Node, os:getenv("EPMESH_VIA", ""), reason(Reason)
+    ]).
+
+reason({bad_peer, _}) ->
+    "that is not an address (expected: HOST:PORT, an IPv6 address in brackets).";
+reason(no_peer) ->
+    "nothing answers there. Start the port forwarding, for example with ssh -L.";
+reason(plain_epmd) ->
+    "the port is forwarded, but no peer is at its other end. Forward it to a peer's EPMD port.";
+reason({unknown_type, _}) ->
+    "that peer is too old to connect clients to nodes. Upgrade it, or use another host.";
+reason(timeout) ->
+    "no answer came in time. Check the port forwarding, and look for a cut with 'epmesh cables'.";
+reason(closed) ->
+    "the connection was closed. Check the forwarding, and look for a cut with 'epmesh cables'.";
+reason({listen, Reason}) ->
+    io_lib:format("no port could be opened on this machine's loopback (~0p).", [Reason]);
+reason({_Code, Text}) ->
+    Text.

@@ -1,0 +1,75 @@
+%% Tests EPMESH_VIA against a scripted peer. RemoteAccessTest of chaos-tests has real ones.
+-module(epmesh_via_tests).
+
+-include_lib("eunit/include/eunit.hrl").
+
+-define(NODE, <<"b@h2">>).
+-define(WAIT_MS, 4000).
+
+connect_olderPeer_saysSo_test() ->
+    Text = <<"request type: 53">>,
+    Refuse = fun(Socket) ->
+        await_connect(Socket),
+        ok = gen_tcp:send(Socket, frame(255, 1, <<2:16, 1, (byte_size(Text)):16, Text/binary>>))
+    end,
+    ?assertMatch("that peer is too old" ++ _, with_peer(Refuse, fun reason/0)).
+
+connect_forwardThatLeadsNowhere_saysSo_test() ->
+    ?assertMatch("the port is forwarded, but no" ++ _, with_peer(fun read_hello/1, fun reason/0)).
+
+connect_badAddress_saysSo_test() ->
+    ?assertMatch("that is not an address" ++ _, with_via("a:b", fun reason/0)).
+
+listen_bytesThatCameWithTheAnswer_areNotLost_test() ->
+    Echo = fun(Socket) ->
+        await_connect(Socket),
+        ok = gen_tcp:send(Socket, [frame(181, 1, <<>>), "early"]),
+        {ok, Data} = gen_tcp:recv(Socket, 4, ?WAIT_MS),
+        ok = gen_tcp:send(Socket, Data)
+    end,
+    with_peer(Echo, fun() ->
+        {ok, Address, Port} = epmesh_via:listen(?NODE, inet),
+        {ok, Socket} = gen_tcp:connect(Address, Port, [binary, {active, false}]),
+        ?assertEqual({ok, <<"early">>}, gen_tcp:recv(Socket, 5, ?WAIT_MS)),
+        ?assertEqual({error, econnrefused}, gen_tcp:connect(Address, Port, [])),
+        ok = gen_tcp:send(Socket, "late"),
+        ?assertEqual({ok, <<"late">>}, gen_tcp:recv(Socket, 4, ?WAIT_MS)),
+        ?assertEqual({error, closed}, gen_tcp:recv(Socket, 0, ?WAIT_MS))
+    end).
+
+%% The sentence after the node and the address.
+reason() ->
+    {error, Reason} = epmesh_exchange:connect(?NODE, ?WAIT_MS),
+    Start = "epmesh: cannot reach b@h2 through EPMESH_VIA=" ++ os:getenv("EPMESH_VIA") ++ ": ",
+    string:prefix(unicode:characters_to_list(epmesh_via:explain(?NODE, Reason)), Start).
+
+with_peer(Script, Test) ->
+    {ok, Listener} = gen_tcp:listen(0, [binary, {ip, {127, 0, 0, 1}}, {active, false}]),
+    {ok, Port} = inet:port(Listener),
+    _ = spawn_link(fun() ->
+        {ok, Socket} = gen_tcp:accept(Listener, ?WAIT_MS),
+        Script(Socket),
+        gen_tcp:close(Socket)
+    end),
+    with_via("127.0.0.1:" ++ integer_to_list(Port), Test).
+
+with_via(Via, Test) ->
+    true = os:putenv("EPMESH_VIA", Via),
+    try
+        Test()
+    after
+        os:unsetenv("EPMESH_VIA")
+    end.
+
+read_hello(Socket) ->
+    {ok, <<Length:16>>} = gen_tcp:recv(Socket, 2, ?WAIT_MS),
+    {ok, _} = gen_tcp:recv(Socket, Length, ?WAIT_MS).
+
+await_connect(Socket) ->
+    read_hello(Socket),
+    ok = gen_tcp:send(Socket, frame(128, 0, <<1:16, 0:16, 0:16, 0:16, 0:32>>)),
+    Request = epmesh_codec:request(1, {connect, ?NODE}),
+    {ok, Request} = gen_tcp:recv(Socket, byte_size(Request), ?WAIT_MS).
+
+frame(Type, Number, Body) ->
+    <<(byte_size(Body) + 5):32, Type, Number:32, Body/binary>>.
