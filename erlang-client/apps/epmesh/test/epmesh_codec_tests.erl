@@ -37,6 +37,7 @@ requests() ->
         {"fix", {fix, ?SIDES}},
         {"fix-all", {fix, undefined}},
         {"cables", cables},
+        {"connect", {connect, <<"b@h2">>}},
         {"way", {way, <<"b@h2">>, inet6}},
         {"register", {register, Registration}}
     ].
@@ -90,6 +91,9 @@ welcome_ofAPeerThatLeads_saysSo_test() ->
     ?assertMatch(
         {welcome, #{ask_the_way := true}}, epmesh_codec:decode(<<Start/binary, 1:32>>)
     ).
+
+connect_isAnsweredWithoutABody_test() ->
+    ?assertEqual({answer, ?ANSWERED, ok}, decoded("answer-connect")).
 
 way_isRead_test() ->
     ?assertEqual(

@@ -31,6 +31,7 @@ import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.ReplicatedMesh;
 import io.epmesh.node.mesh.Replication;
 import io.epmesh.node.session.MeshSessions;
+import io.epmesh.node.session.SessionAccess;
 import io.epmesh.node.session.Welcome;
 import io.epmesh.node.tasks.TaskThread;
 import io.epmesh.node.tls.CertificateKeeper;
@@ -167,9 +168,7 @@ public final class Daemon {
 
         // Lookups.
         PeerAddresses peers = new PeerAddresses(replication::table);
-        AccessRules access =
-                new AccessRules(
-                        epmd.lookups(), epmd.registrations(), peers::contains, System::nanoTime);
+        AccessRules access = new AccessRules(epmd, peers::contains, System::nanoTime);
         HostAliases aliases = new HostAliases();
         Resolver resolver =
                 new Resolver(
@@ -179,7 +178,9 @@ public final class Daemon {
                         ThisHost.of(
                                 nodes,
                                 aliases,
-                                it -> peers.contains(it) || access.mayRegister(it)));
+                                it ->
+                                        (peers.contains(it) || access.mayRegister(it))
+                                                && access.mayReadMesh(it)));
 
         // Cables and cuts.
         sources =
@@ -212,17 +213,19 @@ public final class Daemon {
                 new MeshSessions(
                         mesh,
                         cuts,
-                        Optional.of(relay).filter(PeerRelay::isOn),
+                        Optional.of(relay),
                         () ->
                                 Welcome.of(
                                         replication.identity().peer().toString(),
                                         meshName,
                                         SoftwareVersion.text()),
                         () -> dns.withBoundAddress(network.settings()),
-                        channel ->
-                                channel.remoteAddress() instanceof InetSocketAddress remote
-                                        && OwnAddresses.contains(remote.getAddress()),
-                        operator);
+                        new SessionAccess(
+                                channel ->
+                                        channel.remoteAddress() instanceof InetSocketAddress remote
+                                                && OwnAddresses.contains(remote.getAddress()),
+                                access::admitsMeshReader,
+                                operator));
         EpmdDirectory directory =
                 new EpmdDirectory(
                         resolver,

@@ -10,6 +10,7 @@ import io.epmesh.node.naming.NameTable;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.relay.CableListing;
 import io.epmesh.relay.CableView;
+import io.epmesh.relay.Handover;
 import io.epmesh.relay.Onlooker;
 import io.epmesh.relay.OpenResult;
 import io.epmesh.relay.Policy;
@@ -20,6 +21,7 @@ import io.epmesh.relay.Route;
 import io.epmesh.relay.SourceFinder;
 import io.epmesh.relay.Treatment;
 import io.epmesh.relay.TunnelSettings;
+import io.netty.channel.Channel;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -30,12 +32,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The relay of a peer. Thread-safe.
 ///
-/// Nodes on hosts without an epmd need cables even if the relay is configured off. In that case a
-/// relay without a tunnel port starts when the first of them is looked up.
+/// Nodes on hosts without an epmd, and clients of a forwarded port, need cables even if the relay
+/// is configured off. In that case a relay without a tunnel port starts for the first of them.
 public final class PeerRelay implements AutoCloseable {
     private static final Logger LOG = System.getLogger(PeerRelay.class.getName());
     private static final long LOG_INTERVAL_NANOS = 1_000_000_000;
@@ -146,7 +149,7 @@ public final class PeerRelay implements AutoCloseable {
             Resolution.ViaRelay target, InetAddress listenOn, Optional<String> source) {
         PortRange ports =
                 listenOn.isLoopbackAddress() ? PortRange.ANY : configuration.relay().cablePorts();
-        String unknown = "unknown@" + configuration.host().names().getFirst();
+        String unknown = unknownSource();
         Route route =
                 new Route(
                         listenOn, target.node().toString(), target.place(), source, unknown, ports);
@@ -161,20 +164,85 @@ public final class PeerRelay implements AutoCloseable {
                         });
     }
 
-    private synchronized CompletionStage<OpenResult> open(Route route) {
-        if (isClosed) {
+    private CompletionStage<OpenResult> open(Route route) {
+        try {
+            return running().open(route);
+        } catch (IOException e) {
             return CompletableFuture.completedFuture(
-                    new OpenResult.Refused("the peer is stopping"));
+                    new OpenResult.Refused(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /// {@return whether clients of a forwarded port may have this peer connect them to nodes}
+    public boolean allowsRemoteAccess() {
+        return configuration.epmd().remoteAccess();
+    }
+
+    /// What [#forward] did with a connection.
+    public enum Forwarding {
+        /// The relay has it. If the peer is stopping, it is closed.
+        TAKEN,
+        NO_SUCH_NODE,
+        /// The node takes no connections, or its entry has no address.
+        NO_ADDRESS
+    }
+
+    /// Makes a cable of a client's connection, as [Relay#adopt], if the mesh has the node.
+    ///
+    /// @param source full name of the client's node, if it has one
+    /// @param detach run before the relay takes the connection
+    /// @throws IllegalArgumentException if `node` is not a valid name
+    public Forwarding forward(
+            Channel channel,
+            Optional<String> source,
+            String node,
+            Runnable detach,
+            Function<Handover.Outcome, byte[]> reply) {
+        return switch (resolver.resolve(new Question.Forward(node), table.get())) {
+            case Resolution.ViaRelay target -> {
+                detach.run();
+                adopt(channel, source, target, reply);
+                yield Forwarding.TAKEN;
+            }
+            case Resolution.Direct _, Resolution.SameHost _ -> Forwarding.NO_ADDRESS;
+            case Resolution.Unknown _ -> Forwarding.NO_SUCH_NODE;
+        };
+    }
+
+    private void adopt(
+            Channel channel,
+            Optional<String> source,
+            Resolution.ViaRelay target,
+            Function<Handover.Outcome, byte[]> reply) {
+        String from = source.orElseGet(this::unknownSource);
+        try {
+            running()
+                    .adopt(
+                            new Handover(
+                                    channel,
+                                    from,
+                                    target.node().toString(),
+                                    target.place(),
+                                    reply));
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "relay: no cable to {0}: {1}", target.node(), e.getMessage());
+            var _ = channel.close();
+        }
+    }
+
+    private String unknownSource() {
+        return "unknown@" + configuration.host().names().getFirst();
+    }
+
+    private synchronized Relay running() throws IOException {
+        if (isClosed) {
+            throw new IOException("the peer is stopping");
         }
         if (started.isEmpty()) {
-            try {
-                started = Optional.of(Relay.start(Optional.empty(), RelayLimits.DEFAULTS, sources));
-            } catch (IOException e) {
-                return CompletableFuture.completedFuture(new OpenResult.Refused(e.toString()));
-            }
+            started = Optional.of(Relay.startWithoutTunnel(key, RelayLimits.DEFAULTS, sources));
             var _ = govern(policy);
         }
-        return started.orElseThrow().open(route);
+        return started.orElseThrow();
     }
 
     private void logRefusal(FullName target, InetAddress listenOn, String reason) {

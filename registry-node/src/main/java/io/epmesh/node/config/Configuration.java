@@ -68,7 +68,9 @@ public record Configuration(
     /// @param port 1..65535, or 0 for any free one
     /// @param addresses where to listen besides loopback; empty: on all addresses
     /// @param lookups which other hosts may look up names
+    /// @param meshReaders which of them may read the whole mesh
     /// @param registrations which other hosts may register nodes
+    /// @param remoteAccess whether clients on loopback may have the peer connect them to nodes
     /// @param packetTimeout how long an unfinished request may take
     /// @param replyDelay how long each connection waits before it is read
     /// @param relaxedCommandCheck whether to obey STOP, and KILL while nodes are registered
@@ -76,7 +78,9 @@ public record Configuration(
             int port,
             List<InetAddress> addresses,
             Allowed lookups,
+            Allowed meshReaders,
             Allowed registrations,
+            boolean remoteAccess,
             Duration packetTimeout,
             Duration replyDelay,
             boolean relaxedCommandCheck) {}

@@ -13,7 +13,10 @@ public enum ConfigurationKey {
             "LIST",
             null,
             "hosts that may look up names: any, or local, peers, addresses, networks"),
+    MESH_READ_ALLOW(
+            "LIST", null, "hosts that may also read the whole mesh; values as for epmd-allow"),
     REGISTER_ALLOW("LIST", null, "hosts that may register nodes: local, addresses, networks"),
+    REMOTE_ACCESS("BOOLEAN", null, "connect clients of a forwarded port (EPMESH_VIA) to nodes"),
     PACKET_TIMEOUT("TIME", null, "how long an unfinished EPMD request may take, such as 60s"),
     REPLY_DELAY("TIME", null, "delay of each EPMD connection, to simulate a busy server, or none"),
     RELAXED_COMMAND_CHECK(
@@ -61,6 +64,7 @@ public enum ConfigurationKey {
         MESH("Joining a mesh"),
         ADDRESSES("Names and addresses of this host"),
         EPMD("The EPMD port"),
+        ACCESS("Who may use the EPMD port"),
         RELAY("The relay"),
         MONITORING("Dashboard, metrics and log"),
         PEER("This peer");
@@ -120,14 +124,13 @@ public enum ConfigurationKey {
                     Group.ADDRESSES;
             case EPMD_PORT,
                     EPMD_ADDRESS,
-                    EPMD_ALLOW,
-                    REGISTER_ALLOW,
                     PACKET_TIMEOUT,
                     REPLY_DELAY,
                     RELAXED_COMMAND_CHECK,
                     TAKEOVER,
                     STATIC_PORT ->
                     Group.EPMD;
+            case EPMD_ALLOW, MESH_READ_ALLOW, REGISTER_ALLOW, REMOTE_ACCESS -> Group.ACCESS;
             case RELAY, MESH_HOST, RELAY_PORT, CABLE_PORTS -> Group.RELAY;
             case HTTP, METRICS, LOG_LEVEL, LOG_FILE, LOG_FORMAT -> Group.MONITORING;
             case OPERATOR_FILE, DATA_DIR -> Group.PEER;

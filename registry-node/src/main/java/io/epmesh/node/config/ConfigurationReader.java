@@ -41,10 +41,12 @@ final class ConfigurationReader {
                                 Syntax.LISTEN_PORT),
                         value(ConfigurationKey.EPMD_ADDRESS, Syntax.ALL, Syntax.ADDRESSES),
                         value(ConfigurationKey.EPMD_ALLOW, Syntax.ANY, Syntax.LOOKUPS_ALLOWED),
+                        value(ConfigurationKey.MESH_READ_ALLOW, Syntax.ANY, Syntax.LOOKUPS_ALLOWED),
                         value(
                                 ConfigurationKey.REGISTER_ALLOW,
                                 "local",
                                 Syntax.REGISTRATIONS_ALLOWED),
+                        value(ConfigurationKey.REMOTE_ACCESS, "true", Syntax.BOOLEAN),
                         value(ConfigurationKey.PACKET_TIMEOUT, "60s", Syntax.TIME),
                         value(ConfigurationKey.REPLY_DELAY, Syntax.NONE, Syntax.DELAY),
                         value(ConfigurationKey.RELAXED_COMMAND_CHECK, "false", Syntax.BOOLEAN));

@@ -1,6 +1,7 @@
 package io.epmesh.node.config;
 
 import io.epmesh.gossip.text.TextFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -19,7 +20,11 @@ import java.util.regex.Pattern;
 /// overrides the file.
 public final class Sources {
     /// Variables that have our prefix but configure clients, not peers.
-    private static final Set<String> CLIENT_VARIABLES = Set.of("EPMESH_PEER");
+    private static final Set<String> CLIENT_VARIABLES = Set.of("EPMESH_PEER", "EPMESH_VIA");
+
+    /// Of a file next to the configuration file, with values that the latter overrides. A package
+    /// writes there what only new installations get.
+    private static final String DEFAULTS_SUFFIX = ".defaults";
 
     private static final String PREFIX = "EPMESH_";
 
@@ -54,6 +59,10 @@ public final class Sources {
             throws ConfigurationException {
         Sources sources = new Sources();
         if (file.isPresent()) {
+            Path defaults = Path.of(file.get() + DEFAULTS_SUFFIX);
+            if (Files.exists(defaults)) {
+                sources.given.putAll(ConfigurationFile.read(defaults));
+            }
             sources.given.putAll(ConfigurationFile.read(file.get()));
         }
         Map<String, String> variables = new HashMap<>(environment);

@@ -4,6 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.epmd.Access;
 import io.epmesh.node.config.Allowed;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.Inet6Address;
@@ -11,8 +13,8 @@ import java.net.InetAddress;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/// Applies `epmd-allow` and `register-allow`, and logs the sources that they refuse. Confined to
-/// the EPMD event loop.
+/// Applies `epmd-allow`, `mesh-read-allow` and `register-allow`, and logs the sources that they
+/// refuse. Confined to the EPMD event loop.
 ///
 /// Each refused source is logged once for each setting, with at most one line a second. A source
 /// that comes too soon after another is logged when it tries again.
@@ -22,6 +24,7 @@ public final class AccessRules implements Access {
     private static final int MAX_LOGGED_SOURCES = 1_024;
 
     private final Allowed lookups;
+    private final Allowed meshReaders;
     private final Allowed registrations;
     private final Predicate<InetAddress> isPeer;
     private final LongSupplier nanoTime;
@@ -29,15 +32,13 @@ public final class AccessRules implements Access {
             Caffeine.newBuilder().maximumSize(MAX_LOGGED_SOURCES).executor(Runnable::run).build();
     private long lastLoggedAt;
 
-    private record Refusal(Wish wish, InetAddress source) {}
+    private record Refusal(String what, ConfigurationKey key, InetAddress source) {}
 
     public AccessRules(
-            Allowed lookups,
-            Allowed registrations,
-            Predicate<InetAddress> isPeer,
-            LongSupplier nanoTime) {
-        this.lookups = lookups;
-        this.registrations = registrations;
+            Configuration.Epmd epmd, Predicate<InetAddress> isPeer, LongSupplier nanoTime) {
+        this.lookups = epmd.lookups();
+        this.meshReaders = epmd.meshReaders();
+        this.registrations = epmd.registrations();
         this.isPeer = isPeer;
         this.nanoTime = nanoTime;
         this.lastLoggedAt = nanoTime.getAsLong() - LOG_INTERVAL_NANOS;
@@ -46,10 +47,7 @@ public final class AccessRules implements Access {
     @Override
     public boolean allows(Wish wish, InetAddress remote) {
         return switch (wish) {
-            case ASK ->
-                    lookups.contains(remote)
-                            || (lookups.peers() && isPeer.test(remote))
-                            || mayRegister(remote);
+            case ASK -> isListed(lookups, remote);
             case REGISTER -> mayRegister(remote);
         };
     }
@@ -61,28 +59,49 @@ public final class AccessRules implements Access {
                 && !(remote instanceof Inet6Address && remote.isLinkLocalAddress());
     }
 
+    /// Whether another host may learn more than this host's nodes. Hosts that may register also
+    /// may, because their nodes find all others that way.
+    public boolean mayReadMesh(InetAddress remote) {
+        return isListed(meshReaders, remote);
+    }
+
+    /// Like [#mayReadMesh], and logs a refusal.
+    public boolean admitsMeshReader(InetAddress remote) {
+        boolean allowed = mayReadMesh(remote);
+        if (!allowed) {
+            log(new Refusal("a mesh session", ConfigurationKey.MESH_READ_ALLOW, remote));
+        }
+        return allowed;
+    }
+
+    private boolean isListed(Allowed list, InetAddress remote) {
+        return list.contains(remote)
+                || (list.peers() && isPeer.test(remote))
+                || mayRegister(remote);
+    }
+
     @Override
     public void refused(Wish wish, InetAddress remote) {
+        log(
+                switch (wish) {
+                    case ASK -> new Refusal("a lookup", ConfigurationKey.EPMD_ALLOW, remote);
+                    case REGISTER ->
+                            new Refusal("a registration", ConfigurationKey.REGISTER_ALLOW, remote);
+                });
+    }
+
+    private void log(Refusal refusal) {
         long now = nanoTime.getAsLong();
-        Refusal refusal = new Refusal(wish, remote);
         if (now - lastLoggedAt < LOG_INTERVAL_NANOS || logged.getIfPresent(refusal) != null) {
             return;
         }
         lastLoggedAt = now;
         logged.put(refusal, true);
-        switch (wish) {
-            case ASK ->
-                    LOG.log(
-                            Level.WARNING,
-                            "refused a lookup from {0} (to allow it, add its address or network to"
-                                    + " epmd-allow)",
-                            remote.getHostAddress());
-            case REGISTER ->
-                    LOG.log(
-                            Level.WARNING,
-                            "refused a registration from {0} (to allow it, add its address or"
-                                    + " network to register-allow)",
-                            remote.getHostAddress());
-        }
+        LOG.log(
+                Level.WARNING,
+                "refused {0} from {1} (to allow it, add its address or network to {2})",
+                refusal.what(),
+                refusal.source().getHostAddress(),
+                refusal.key().key());
     }
 }

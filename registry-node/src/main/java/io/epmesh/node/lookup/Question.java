@@ -24,4 +24,10 @@ public sealed interface Question {
     ///
     /// @param node a full name, or a short name of this host
     record Connect(String node) implements Question {}
+
+    /// The client of a forwarded port wants this peer to connect for it, also with the relay off.
+    /// The result is direct if the node is known, but the relay cannot reach it.
+    ///
+    /// @param node a full name, or a short name of this host
+    record Forward(String node) implements Question {}
 }

@@ -69,6 +69,7 @@ public final class Resolver {
             case Question.Epmd epmd -> shortName(epmd, table);
             case Question.Entry entry -> direct(entry(entry.node(), table));
             case Question.Connect connect -> connect(connect.node(), table);
+            case Question.Forward forward -> forward(forward.node(), table);
         };
     }
 
@@ -186,14 +187,31 @@ public final class Resolver {
 
     private Resolution connect(String node, NameTable table) {
         Optional<NodeEntry> entry = entry(node, table);
+        return target(node, entry, table)
+                .filter(it -> relayMode != RelayMode.OFF || meshHosts.contains(it.node().host()))
+                .flatMap(it -> viaRelay(it, portInfo(it.entry()), table))
+                .orElseGet(() -> direct(entry));
+    }
+
+    /// A `static-port` rule may match any host part, and that would be the address to dial. So it
+    /// counts only for hosts with a peer: the client must not choose the address.
+    private Resolution forward(String node, NameTable table) {
+        Optional<NodeEntry> entry =
+                entry(node, table)
+                        .filter(it ->
+                                it.source() != NodeEntry.Source.STATIC
+                                        || table.peerOfHost(it.node().host()).isPresent());
+        return target(node, entry, table)
+                .flatMap(it -> viaRelay(it, portInfo(it.entry()), table))
+                .orElseGet(() -> direct(entry));
+    }
+
+    private Optional<Target> target(String node, Optional<NodeEntry> entry, NameTable table) {
         return entry.map(it -> new Target(it.node(), it))
                 .or(() ->
                         FullName.read(node)
                                 .filter(it -> meshHosts.contains(it.host()))
-                                .flatMap(it -> onMeshHost(it.name(), List.of(it.host()), table)))
-                .filter(it -> relayMode != RelayMode.OFF || meshHosts.contains(it.node().host()))
-                .flatMap(it -> viaRelay(it, portInfo(it.entry()), table))
-                .orElseGet(() -> direct(entry));
+                                .flatMap(it -> onMeshHost(it.name(), List.of(it.host()), table)));
     }
 
     private Optional<NodeEntry> entry(String node, NameTable table) {

@@ -108,6 +108,7 @@ final class MeshCodec {
                     body.optional(since, EntryCodec::eventId).bool(follow);
             case Request.Unwatch(long watch) -> body.u32(watch);
             case Request.Way(String node, var family) -> body.string(node).choice(family, FAMILIES);
+            case Request.Connect(String node) -> body.string(node);
             case Request.Register register ->
                     body.string(register.node())
                             .u16(register.port())
@@ -174,6 +175,7 @@ final class MeshCodec {
                     case MessageType.WAY ->
                             new Request.Way(
                                     fields.string("node"), fields.choice("family", FAMILIES));
+                    case MessageType.CONNECT -> new Request.Connect(fields.string("node"));
                     case MessageType.REGISTER ->
                             new Request.Register(
                                     fields.string("node"),
@@ -281,6 +283,7 @@ final class MeshCodec {
             case MessageType.ANSWER + MessageType.ADD_MAPPING,
                     MessageType.ANSWER + MessageType.OVERRIDE_MAPPING,
                     MessageType.ANSWER + MessageType.REMOVE_MAPPING,
+                    MessageType.ANSWER + MessageType.CONNECT,
                     MessageType.ANSWER + MessageType.FORGET,
                     MessageType.ANSWER + MessageType.LEAVE,
                     MessageType.ANSWER + MessageType.PING,
@@ -319,6 +322,7 @@ final class MeshCodec {
             case Request.Slow _ -> MessageType.SLOW;
             case Request.Cables _ -> MessageType.CABLES;
             case Request.Way _ -> MessageType.WAY;
+            case Request.Connect _ -> MessageType.CONNECT;
         };
     }
 

@@ -57,7 +57,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     private final Cuts cuts;
     private final List<Setting> settings;
     private final Rights rights;
-    private final EndpointFinder endpoints;
+    private final NodeAccess nodes;
     private final Registrar registrar;
     private final SessionOutput output;
     private final Watches watches;
@@ -68,6 +68,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     /// Requests without a complete answer.
     private int inFlight;
 
+    private boolean hasHadRequests;
     private boolean ended;
 
     /// Number of the request being decoded, for its error.
@@ -78,7 +79,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             Cuts cuts,
             List<Setting> settings,
             Rights rights,
-            EndpointFinder endpoints,
+            NodeAccess nodes,
             ChangeNotifier notifier,
             Registrar registrar,
             SessionOutput output) {
@@ -86,7 +87,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         this.cuts = cuts;
         this.settings = settings;
         this.rights = rights;
-        this.endpoints = endpoints;
+        this.nodes = nodes;
         this.registrar = registrar;
         this.output = output;
         this.watches = new Watches(notifier, output);
@@ -127,7 +128,10 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                                             frame, Answer.Failure.of(ErrorCode.NOT_ALLOWED, text)),
                             () -> start(ctx, frame, request.get()));
         }
-        ctx.channel().config().setAutoRead(!isFull(ctx));
+        hasHadRequests = true;
+        if (!ended) {
+            ctx.channel().config().setAutoRead(!isFull(ctx));
+        }
     }
 
     private void start(ChannelHandlerContext ctx, Frame frame, Request request) {
@@ -241,8 +245,27 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             }
             case Request.Register register -> register(frame, register, ctx);
             case Request.Way(String node, var family) ->
-                    await(ctx, frame, endpoints.to(node, family), Answer.WayIs::new);
+                    await(ctx, frame, nodes.endpoint(node, family), Answer.WayIs::new);
+            case Request.Connect(String node) -> connect(ctx, frame, node);
         }
+    }
+
+    /// Whatever else the session has under way would write into the node's stream.
+    private void connect(ChannelHandlerContext ctx, Frame frame, String node) {
+        if (hasHadRequests || internalBuffer().isReadable()) {
+            throw new IllegalArgumentException(
+                    "connect: with other requests (expected: as the only one of its session)");
+        }
+        nodes.connect(ctx.channel(), frame, node, () -> leave(ctx))
+                .ifPresent(refusal -> output.write(frame, refusal));
+    }
+
+    /// Ends the session, but leaves its connection open, unread and without handlers.
+    private void leave(ChannelHandlerContext ctx) {
+        end();
+        ctx.channel().config().setAutoRead(false);
+        ctx.pipeline().remove(WriteStallTimeout.class);
+        ctx.pipeline().remove(this);
     }
 
     private static Supplier<Optional<Answer>> names(NameWatch watch) {

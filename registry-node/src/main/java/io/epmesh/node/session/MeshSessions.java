@@ -2,13 +2,10 @@ package io.epmesh.node.session;
 
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.SourceShares;
-import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.cables.PeerRelay;
-import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.mesh.Mesh;
-import io.epmesh.node.naming.FullName;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -19,9 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Serves the mesh protocol on connections to the EPMD port that start with a hello. Owned by the
@@ -63,8 +58,7 @@ public final class MeshSessions {
     private final Cuts cuts;
     private final Supplier<Welcome> welcome;
     private final Supplier<List<Setting>> settings;
-    private final Predicate<Channel> local;
-    private final Operator operator;
+    private final SessionAccess access;
     private final Optional<PeerRelay> relay;
     private final ChangeNotifier notifier;
     private final LongAdder open = new LongAdder();
@@ -75,25 +69,24 @@ public final class MeshSessions {
     private final SendScheduler remoteScheduler = new SendScheduler(MAX_UNREAD_REMOTE);
     private int localSessions;
 
-    /// @param relay empty if it is configured off
+    /// @param relay empty if this peer never makes cables
     /// @param welcome supplies the welcome with this peer's current id
     /// @param settings what `config show` prints now
-    /// @param local whether a connection comes from this host; called on its event loop
-    /// @param operator decides who may write
     public MeshSessions(
             Mesh mesh,
             Cuts cuts,
             Optional<PeerRelay> relay,
             Supplier<Welcome> welcome,
             Supplier<List<Setting>> settings,
-            Predicate<Channel> local,
-            Operator operator) {
+            SessionAccess access) {
         this.mesh = mesh;
         this.cuts = cuts;
-        this.welcome = relay.isPresent() ? () -> welcome.get().with(Welcome.ASK_THE_WAY) : welcome;
+        this.welcome =
+                relay.filter(PeerRelay::isOn).isPresent()
+                        ? () -> welcome.get().with(Welcome.ASK_THE_WAY)
+                        : welcome;
         this.settings = settings;
-        this.local = local;
-        this.operator = operator;
+        this.access = access;
         this.relay = relay;
         this.notifier = new ChangeNotifier(mesh, ChangeNotifier.PAUSE_NANOS);
     }
@@ -129,17 +122,25 @@ public final class MeshSessions {
                             .formatted(hello.minVersion(), hello.maxVersion(), MeshCodec.VERSION));
             return;
         }
-        boolean isLocal = local.test(channel);
-        Optional<String> refusal =
-                isLocal
-                        ? countLocal(channel)
-                        : countRemote(channel, registrar.mayRegister() ? registrants : readers);
+        boolean isLocal = access.local().test(channel);
+        InetAddress source = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        if (!isLocal && !access.reader().test(source)) {
+            refuse(
+                    channel,
+                    ErrorCode.NOT_ALLOWED,
+                    "%s may not read the mesh. Ask on the peer's host, or add this address to the"
+                                    .formatted(source.getHostAddress())
+                            + " peer's mesh-read-allow.");
+            return;
+        }
+        SourceShares shares = registrar.mayRegister() ? registrants : readers;
+        Optional<String> refusal = isLocal ? countLocal() : countRemote(source, shares);
         if (refusal.isPresent()) {
             refuse(channel, ErrorCode.BUSY, refusal.get());
             return;
         }
-        open.increment();
-        channel.closeFuture().addListener(_ -> open.decrement());
+        Runnable release =
+                countOpen(channel, isLocal ? () -> localSessions-- : () -> shares.giveBack(source));
         channel.pipeline()
                 .addLast(
                         new WriteStallTimeout(),
@@ -148,7 +149,8 @@ public final class MeshSessions {
                                 cuts,
                                 settings.get(),
                                 rights(isLocal, hello.token()),
-                                endpoints(isLocal, hello.node()),
+                                new NodeAccess(
+                                        mesh, relay.filter(_ -> isLocal), hello.node(), release),
                                 notifier,
                                 registrar,
                                 new SessionOutput(
@@ -163,18 +165,36 @@ public final class MeshSessions {
         return open.sum();
     }
 
+    /// Counts a session until its connection closes.
+    ///
+    /// @param giveBack frees its place within the limits
+    /// @return ends the count earlier. A connection that becomes a cable closes on the relay's
+    ///   thread, which must not touch the limits
+    private Runnable countOpen(Channel channel, Runnable giveBack) {
+        open.increment();
+        Runnable ended =
+                () -> {
+                    open.decrement();
+                    giveBack.run();
+                };
+        ChannelFutureListener onClose = _ -> ended.run();
+        channel.closeFuture().addListener(onClose);
+        return () -> {
+            var _ = channel.closeFuture().removeListener(onClose);
+            ended.run();
+        };
+    }
+
     /// Admits a local session, or returns the reason for refusing it.
-    private Optional<String> countLocal(Channel channel) {
+    private Optional<String> countLocal() {
         if (localSessions >= MAX_LOCAL) {
             return Optional.of("too many sessions from this host (limit: %d)".formatted(MAX_LOCAL));
         }
         localSessions++;
-        channel.closeFuture().addListener(_ -> localSessions--);
         return Optional.empty();
     }
 
-    private static Optional<String> countRemote(Channel channel, SourceShares shares) {
-        InetAddress source = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    private static Optional<String> countRemote(InetAddress source, SourceShares shares) {
         if (!shares.hasRoom(source)) {
             return Optional.of(
                     "too many sessions from %s, or from all other hosts together. Close some, or"
@@ -182,7 +202,6 @@ public final class MeshSessions {
                             + " try again later.");
         }
         shares.take(source);
-        channel.closeFuture().addListener(_ -> shares.giveBack(source));
         return Optional.empty();
     }
 
@@ -191,25 +210,7 @@ public final class MeshSessions {
         if (!isLocal) {
             return Rights.READER;
         }
-        return operator.admits(token) ? Rights.OPERATOR : Rights.LOCAL;
-    }
-
-    /// The relay listens on loopback, so clients on other hosts get a node's own address.
-    private EndpointFinder endpoints(boolean isLocal, String client) {
-        if (relay.isEmpty() || !isLocal) {
-            return (node, _) ->
-                    CompletableFuture.completedFuture(mesh.lookup(node).flatMap(Endpoint::of));
-        }
-        // Without a valid name in the hello, the relay learns it from the distribution handshake.
-        Optional<String> source = FullName.read(client).map(FullName::toString);
-        return (node, family) -> relay.get().endpoint(node, source, loopback(family));
-    }
-
-    private static InetAddress loopback(Request.Family family) {
-        return switch (family) {
-            case IPV4 -> InetAddress.ofLiteral("127.0.0.1");
-            case IPV6 -> InetAddress.ofLiteral("::1");
-        };
+        return access.operator().admits(token) ? Rights.OPERATOR : Rights.LOCAL;
     }
 
     private static void refuse(Channel channel, ErrorCode code, String text) {

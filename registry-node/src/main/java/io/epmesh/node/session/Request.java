@@ -124,6 +124,11 @@ sealed interface Request {
     /// @param family of the addresses that the client can use
     record Way(String node, Family family) implements Request {}
 
+    /// Turns the session's connection into a cable to a node.
+    ///
+    /// @param node a full name, or a short name of this host
+    record Connect(String node) implements Request {}
+
     enum Family {
         IPV4,
         IPV6
@@ -153,6 +158,7 @@ sealed interface Request {
                     Unwatch _,
                     Cables _,
                     Way _,
+                    Connect _,
                     Register _ ->
                     false;
         };
@@ -175,7 +181,8 @@ sealed interface Request {
                     Unwatch _,
                     Register _,
                     Cables _,
-                    Way _ ->
+                    Way _,
+                    Connect _ ->
                     false;
         };
     }

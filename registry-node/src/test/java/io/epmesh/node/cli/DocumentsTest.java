@@ -93,7 +93,8 @@ class DocumentsTest {
     @Test
     void pages_nameNoKeyOrVariableThatIsNot() throws IOException {
         // Kubernetes sets the latter itself, and a recipe warns of it.
-        Set<String> variables = new TreeSet<>(Set.of("EPMESH_PEER", "EPMESH_SERVICE_HOST"));
+        Set<String> variables =
+                new TreeSet<>(Set.of("EPMESH_PEER", "EPMESH_VIA", "EPMESH_SERVICE_HOST"));
         variables.add("EPMESH_JAVA_OPTIONS"); // read by the launcher
         for (ConfigurationKey key : ConfigurationKey.values()) {
             variables.add(key.variable());

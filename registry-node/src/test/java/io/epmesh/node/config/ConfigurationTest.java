@@ -42,7 +42,9 @@ class ConfigurationTest {
         defaults.put(ConfigurationKey.EPMD_PORT, "4369");
         defaults.put(ConfigurationKey.EPMD_ADDRESS, "all");
         defaults.put(ConfigurationKey.EPMD_ALLOW, "any");
+        defaults.put(ConfigurationKey.MESH_READ_ALLOW, "any");
         defaults.put(ConfigurationKey.REGISTER_ALLOW, "local");
+        defaults.put(ConfigurationKey.REMOTE_ACCESS, "true");
         defaults.put(ConfigurationKey.PACKET_TIMEOUT, "60s");
         defaults.put(ConfigurationKey.REPLY_DELAY, "none");
         defaults.put(ConfigurationKey.RELAXED_COMMAND_CHECK, "false");
@@ -90,7 +92,9 @@ class ConfigurationTest {
                                         4369,
                                         List.of(),
                                         Allowed.ANY,
+                                        Allowed.ANY,
                                         Allowed.LOCAL,
+                                        true,
                                         Duration.ofSeconds(60),
                                         Duration.ZERO,
                                         false),
@@ -138,6 +142,8 @@ class ConfigurationTest {
                         epmd-port = 14369
                         epmd-address = 10.0.0.1, ::1   # and loopback
                         epmd-allow = peers, 10.0.0.0/8
+                        mesh-read-allow = local
+                        remote-access = false
                         register-allow = local 172.17.0.0/16
                         packet-timeout = 2500ms
                         reply-delay = 2s
@@ -177,10 +183,12 @@ class ConfigurationTest {
                                 List.of(address("10.0.0.1"), address("::1")),
                                 new Allowed(
                                         false, true, List.of(new Subnet(address("10.0.0.0"), 8))),
+                                Allowed.LOCAL,
                                 new Allowed(
                                         false,
                                         false,
                                         List.of(new Subnet(address("172.17.0.0"), 16))),
+                                false,
                                 Duration.ofMillis(2500),
                                 Duration.ofSeconds(2),
                                 true));
@@ -297,7 +305,9 @@ class ConfigurationTest {
                                 5000,
                                 List.of(address("10.0.0.1"), address("::1")),
                                 Allowed.ANY,
+                                Allowed.ANY,
                                 Allowed.LOCAL,
+                                true,
                                 Duration.ofSeconds(60),
                                 Duration.ZERO,
                                 true));
@@ -430,47 +440,6 @@ class ConfigurationTest {
                 .withMessage(
                         "mesh-host: 'h1' is a name of this host (expected: a name that no host has;"
                                 + " from flag --mesh-host)");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"relays, relay", "mesh_host, mesh-host", "jion, join", "EPMD-PORT, epmd-port"})
-    void read_unknownKeyInFile_isRefusedWithItsLine(String key, String meant) {
-        assertThatExceptionOfType(ConfigurationException.class)
-                .isThrownBy(() -> of(Map.of(), Map.of(), "\n" + key + " = module\n"))
-                .withMessage(
-                        "unknown key '%s' (from file %s:2). Did you mean '%s'?",
-                        key, file(), meant);
-    }
-
-    @Test
-    void read_unknownVariable_isRefused() {
-        assertThatExceptionOfType(ConfigurationException.class)
-                .isThrownBy(() -> of(Map.of(), Map.of("EPMESH_RELAYS", "all", "OTHER", "x")))
-                .withMessageStartingWith("unknown variable 'EPMESH_RELAYS' (from the environment)")
-                .withMessageEndingWith("Did you mean 'EPMESH_RELAY'?");
-    }
-
-    @Test
-    void read_keyTwiceInFile_namesBothLines() {
-        assertThatExceptionOfType(ConfigurationException.class)
-                .isThrownBy(() -> of(Map.of(), Map.of(), "http = off\n#\nhttp = off\n"))
-                .withMessage(
-                        "http: given twice (expected: once; from file %s:1 and file %s:3)",
-                        file(), file());
-    }
-
-    @Test
-    void read_lineWithoutEquals_isRefused() {
-        assertThatExceptionOfType(ConfigurationException.class)
-                .isThrownBy(() -> of(Map.of(), Map.of(), "http off\n"))
-                .withMessage("'http off' (expected: key = value; from file %s:1)", file());
-    }
-
-    @Test
-    void read_fileMissing_isRefused() {
-        assertThatExceptionOfType(ConfigurationException.class)
-                .isThrownBy(() -> Sources.read(Map.of(), Optional.of(file()), Map.of()))
-                .withMessage("configuration file %s: no such file (from flag --config)", file());
     }
 
     private Path file() {

@@ -64,8 +64,14 @@ class AccessRulesTest {
     }
 
     private AccessRules rules(String lookups, String registrations) throws Exception {
+        return rules(lookups, "any", registrations);
+    }
+
+    private AccessRules rules(String lookups, String readers, String registrations)
+            throws Exception {
         Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
         flags.put(ConfigurationKey.EPMD_ALLOW, lookups);
+        flags.put(ConfigurationKey.MESH_READ_ALLOW, readers);
         flags.put(ConfigurationKey.REGISTER_ALLOW, registrations);
         Configuration.Epmd epmd =
                 Configuration.of(
@@ -73,7 +79,7 @@ class AccessRulesTest {
                                 new HostFacts(
                                         List.of("h1"), List.of(), Map.of(), Path.of("/state")))
                         .epmd();
-        return new AccessRules(epmd.lookups(), epmd.registrations(), peers::contains, () -> now);
+        return new AccessRules(epmd, peers::contains, () -> now);
     }
 
     @ParameterizedTest
@@ -159,6 +165,35 @@ class AccessRulesTest {
         now += 1_000_000_000;
         rules.refused(Wish.ASK, InetAddress.ofLiteral("10.0.1.7"));
         assertThat(lines).hasSize(2).last().asString().contains(" 10.0.1.7 ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "any,         local,       10.0.0.66, true",
+        "peers,       local,       10.0.0.66, false",
+        "peers,       local,       10.0.0.22, true",
+        "local,       local,       10.0.0.22, false",
+        "10.0.0.0/24, local,       10.0.0.66, true",
+        "local,       10.0.0.0/24, 10.0.0.66, true"
+    })
+    void mayReadMesh_followsItsOwnKey_andLeavesLookupsAlone(
+            String readers, String registrations, String source, boolean expected)
+            throws Exception {
+        AccessRules rules = rules("any", readers, registrations);
+        InetAddress remote = InetAddress.ofLiteral(source);
+
+        assertThat(rules.mayReadMesh(remote)).isEqualTo(expected);
+        assertThat(rules.allows(Wish.ASK, remote)).isTrue();
+    }
+
+    @Test
+    void admitsMeshReader_aStranger_isLoggedWithTheKey() throws Exception {
+        assertThat(rules("any", "peers", "local").admitsMeshReader(STRANGER)).isFalse();
+
+        assertThat(lines)
+                .containsExactly(
+                        "refused a mesh session from 10.0.0.66 (to allow it, add its address or"
+                                + " network to mesh-read-allow)");
     }
 
     private final class Lines extends Handler {

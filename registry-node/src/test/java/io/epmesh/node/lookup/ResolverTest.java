@@ -173,6 +173,30 @@ class ResolverTest {
             delimiter = '|',
             textBlock =
                     """
+                    # name         | a forwarded port leads to
+                    a              | relay a@h1 to 127.0.0.1:9001
+                    b@h2           | relay b@h2 by 10.0.0.2:4371
+                    c@h3           | relay c@h3 to 10.0.0.3:9003
+                    m@mesh         | relay m@mesh by 10.0.0.2:4371
+                    tls@mesh       | relay tls@mesh to 10.0.0.3:9033
+                    f@far          | relay f@far to 10.0.0.9:8003
+                    db1@h2         | relay db1@h2 to 10.0.0.2:8100
+                    db1@192.0.2.7  | unknown
+                    any@192.0.2.7  | unknown
+                    deaf@h3        | 10.0.0.3:0
+                    """)
+    void forward_withTheRelayOff(String name, String expected) {
+        Resolution found =
+                resolver(RelayMode.OFF).resolve(new Question.Forward(name), mesh.table(1));
+
+        assertThat(text(found)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
                     # host  | leads to
                     h1      | 10.0.0.1
                     h2      | 10.0.0.2

@@ -87,6 +87,7 @@ class MeshCodecTest {
                                                     new EventId(0x8899aabb, 0x0102030405060708L)),
                                             true)),
                             Map.entry("unwatch", new Request.Unwatch(0xfffffffeL)),
+                            Map.entry("connect", new Request.Connect("b@h2")),
                             Map.entry("way", new Request.Way("b@h2", Request.Family.IPV6)),
                             Map.entry(
                                     "register",
@@ -179,6 +180,9 @@ class MeshCodecTest {
                                                     List.of(
                                                             new Setting(
                                                                     "http", "off", "default"))))),
+                            Map.entry(
+                                    "connect",
+                                    new Answered(MessageType.CONNECT, new Answer.Done())),
                             Map.entry(
                                     "way",
                                     new Answered(

@@ -267,7 +267,7 @@ class MeshSessionHandlerTest extends SessionFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 14, 35, 41, 53, 128, 255})
+    @ValueSource(ints = {0, 14, 35, 41, 54, 128, 255})
     void unknownType_isAnsweredAndTheSessionGoesOn(int type) {
         welcome();
         in(new Frame(type, 5, new FieldWriter().u32(1).toBuffer()));

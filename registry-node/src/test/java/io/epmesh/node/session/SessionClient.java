@@ -27,8 +27,7 @@ final class SessionClient {
                         Optional.empty(),
                         () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                         List::of,
-                        _ -> true,
-                        Operator.ANY_USER),
+                        new SessionAccess(_ -> true, _ -> true, Operator.ANY_USER)),
                 new FakeRegistrar());
     }
 

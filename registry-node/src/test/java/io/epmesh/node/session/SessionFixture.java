@@ -53,8 +53,7 @@ abstract class SessionFixture {
                         Optional.empty(),
                         () -> Welcome.of(peer, "epmesh", "0.1.0"),
                         () -> many,
-                        _ -> true,
-                        operator),
+                        new SessionAccess(_ -> true, _ -> true, operator)),
                 channel,
                 SessionHello.of(""));
     }
@@ -66,8 +65,7 @@ abstract class SessionFixture {
                 Optional.empty(),
                 () -> Welcome.of(peer, "epmesh", "0.1.0"),
                 () -> List.of(SETTING),
-                _ -> local,
-                operator);
+                new SessionAccess(_ -> local, _ -> true, operator));
     }
 
     void open(SessionHello hello) {

@@ -22,8 +22,7 @@ class SessionRegistrationTest {
                     Optional.empty(),
                     () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                     List::of,
-                    _ -> local(),
-                    Operator.ANY_USER);
+                    new SessionAccess(_ -> local(), _ -> true, Operator.ANY_USER));
     private boolean local = true;
     private final SessionClient client = new SessionClient(sessions, registrar);
 

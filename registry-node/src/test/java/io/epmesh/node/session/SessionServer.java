@@ -50,8 +50,7 @@ public final class SessionServer implements AutoCloseable {
                         Optional.empty(),
                         () -> Welcome.of(Samples.ID_1, "epmesh", "0.1.0"),
                         () -> settings,
-                        _ -> true,
-                        operator);
+                        new SessionAccess(_ -> true, _ -> true, operator));
         listener =
                 new ServerBootstrap()
                         .group(group)

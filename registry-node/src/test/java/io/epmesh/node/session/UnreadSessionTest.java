@@ -170,8 +170,8 @@ class UnreadSessionTest {
                         Optional.empty(),
                         () -> Welcome.of("1", "epmesh", "0.1.0"),
                         List::of,
-                        _ -> false,
-                        io.epmesh.node.config.Operator.ANY_USER),
+                        new SessionAccess(
+                                _ -> false, _ -> true, io.epmesh.node.config.Operator.ANY_USER)),
                 channel,
                 SessionHello.of(""));
     }
