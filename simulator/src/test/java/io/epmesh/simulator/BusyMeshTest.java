@@ -47,7 +47,7 @@ class BusyMeshTest {
         for (int i = 0; i < heldUp.size(); i++) {
             SimulatedPeer peer = heldUp.get(i);
             for (int round = 0; round < 8; round++) {
-                long at = round * 15 * SECOND + i * 900 * MILLI;
+                long at = 15 * SECOND * round + 900 * MILLI * i;
                 mesh.time.after(at, peer::freeze);
                 mesh.time.after(at + 12 * SECOND, () -> peer.thaw().forEach(Runnable::run));
             }

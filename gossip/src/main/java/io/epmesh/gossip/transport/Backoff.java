@@ -19,6 +19,8 @@ public final class Backoff {
         return pause == 0 || now - failedAt > pause;
     }
 
+    /// Starts the next pause.
+    ///
     /// @param random shortens the pause by up to half. Peers behind one NAT may have displaced each
     ///   other's handshakes, and would do so again if they retried in step
     public void failed(RandomGenerator random, long now) {

@@ -21,6 +21,8 @@ public final class DialBudget {
     /// When the bucket will be full again.
     private long fullAt;
 
+    /// Starts with a full bucket.
+    ///
     /// @param random varies the costs, so that peers that started together do not dial in step
     public DialBudget(RandomGenerator random, long now) {
         this.random = random;

@@ -39,6 +39,8 @@ public final class MeshAtRest {
     private final long sum;
     private final long now;
 
+    /// Lets all peers meet.
+    ///
     /// @param peers all that are in the mesh, with their runs
     /// @param now by the clock that all of them have
     public MeshAtRest(Collection<Identity> peers, long now) {

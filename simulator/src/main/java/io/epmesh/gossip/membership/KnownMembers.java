@@ -10,7 +10,7 @@ public final class KnownMembers {
     private final PMap<PeerId, Member> table;
     private final Rings rings;
 
-    /// @param outside the table of a peer that knows all, but is not in the mesh
+    /// Takes the table of a peer that knows all, but is not in the mesh.
     public KnownMembers(Members outside) {
         this.table = outside.table();
         this.rings = outside.rings().minus(Set.of(outside.self()));
