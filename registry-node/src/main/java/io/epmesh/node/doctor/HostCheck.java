@@ -37,6 +37,7 @@ final class HostCheck {
         gossipPort();
         if (occupant instanceof PortOccupant.Peer peer) {
             exposure(peer);
+            new TlsCheck(configuration, inspector, findings).run();
             new CablePorts(configuration, inspector, findings).run();
             relay();
             peerCheck.run(peer);

@@ -5,6 +5,7 @@ import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.node.naming.Scope;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -52,6 +53,15 @@ interface Inspector {
     /// Attempts a TLS handshake with a peer's gossip port, with the mesh key if one is given.
     KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile);
 
+    /// Asks the peer at a port of this host for its names.
+    List<NodeEntry> nodes(int port, Scope scope);
+
+    /// Finds out what a node speaks, without a certificate and without a line in its log.
+    Transport transport(InetSocketAddress node);
+
+    /// Whether the node at a port of this host is known to run a release without `ssl`.
+    boolean lacksSsl(int port);
+
     /// Why this host has no native TLS; empty if it has.
     Optional<String> withoutNativeTls();
 
@@ -70,6 +80,13 @@ interface Inspector {
     /// Whether the peer at a port of this host knows a node by that name, full or short, on any
     /// host.
     boolean isKnown(int port, String name);
+
+    /// The outcome of [#transport].
+    enum Transport {
+        TLS,
+        CLEAR_TEXT,
+        UNKNOWN
+    }
 
     /// The outcome of [#checkKey].
     enum KeyResult {

@@ -15,6 +15,7 @@ import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
+import io.epmesh.node.tls.NodeClient;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -182,6 +183,30 @@ final class SystemInspector implements Inspector, AutoCloseable {
         } catch (IOException e) {
             return KeyResult.UNREACHABLE;
         }
+    }
+
+    @Override
+    public List<NodeEntry> nodes(int port, Scope scope) {
+        return query(
+                port,
+                MeshClient.TIMEOUT,
+                client -> client.names(scope, Optional.empty()),
+                List.of());
+    }
+
+    @Override
+    public Transport transport(InetSocketAddress node) {
+        try {
+            return NodeClient.speaksTls(node, TIMEOUT) ? Transport.TLS : Transport.CLEAR_TEXT;
+        } catch (IOException unreachableOrSilent) {
+            return Transport.UNKNOWN;
+        }
+    }
+
+    @Override
+    public boolean lacksSsl(int port) {
+        return SocketHolders.listeningAt(port).stream()
+                .anyMatch(it -> new Release(Path.of("/proc/" + it.pid())).lacksSsl());
     }
 
     @Override

@@ -7,7 +7,13 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBeh
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import javax.net.ssl.SSLEngine;
@@ -23,6 +29,10 @@ import javax.net.ssl.SSLException;
 public final class NodeClient {
     private static final int PADDING_NAMES = 23;
     private static final int PADDING_NAME_BYTES = 250;
+
+    // Types of TLS records (RFC 8446, section 5.1).
+    private static final int ALERT = 21;
+    private static final int HANDSHAKE = 22;
 
     private NodeClient() {}
 
@@ -40,8 +50,30 @@ public final class NodeClient {
                                         PADDING_NAMES, "-".repeat(PADDING_NAME_BYTES))));
     }
 
-    /// {@return a padded ClientHello, to learn from the answer whether a node speaks TLS}
-    public static byte[] hello() throws SSLException {
+    /// Sends a ClientHello and reads one byte, which needs no certificate. Blocks.
+    ///
+    /// @param timeout for the connection, and again for the answer
+    /// @return false if the node disconnects instead of answering
+    /// @throws IOException if it cannot be reached, stays silent, or is another kind of program
+    public static boolean speaksTls(InetSocketAddress node, Duration timeout) throws IOException {
+        byte[] hello = hello();
+        try (Socket socket = new Socket()) {
+            socket.connect(node, Math.toIntExact(timeout.toMillis()));
+            socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+            try {
+                socket.getOutputStream().write(hello);
+                return switch (socket.getInputStream().read()) {
+                    case -1 -> false;
+                    case ALERT, HANDSHAKE -> true;
+                    default -> throw new ProtocolException(node + " is not an Erlang node");
+                };
+            } catch (SocketException resetForTheUnreadRest) {
+                return false;
+            }
+        }
+    }
+
+    private static byte[] hello() throws SSLException {
         SSLEngine engine =
                 builder().sslProvider(SslProvider.JDK).build().newEngine(ByteBufAllocator.DEFAULT);
         ByteBuffer out = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());

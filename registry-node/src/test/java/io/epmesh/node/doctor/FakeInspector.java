@@ -6,10 +6,12 @@ import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.node.naming.Scope;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +35,10 @@ final class FakeInspector implements Inspector {
     final Map<InetSocketAddress, List<NamedPort>> names = new HashMap<>();
     final List<Namespaces.Node> elsewhere = new ArrayList<>();
     final Map<InetSocketAddress, HandshakeResult> handshakes = new HashMap<>();
+    final Map<Scope, List<NodeEntry>> listed = new EnumMap<>(Scope.class);
+    final Map<InetSocketAddress, Transport> transports = new HashMap<>();
+    final Map<Integer, List<InetAddress>> bound = new HashMap<>();
+    final Set<Integer> withoutSsl = new HashSet<>();
     Optional<String> withoutNativeTls = Optional.empty();
     Optional<Readiness> readiness = Optional.empty();
 
@@ -103,6 +109,21 @@ final class FakeInspector implements Inspector {
     }
 
     @Override
+    public List<NodeEntry> nodes(int port, Scope scope) {
+        return listed.getOrDefault(scope, List.of());
+    }
+
+    @Override
+    public Transport transport(InetSocketAddress node) {
+        return transports.getOrDefault(node, Transport.UNKNOWN);
+    }
+
+    @Override
+    public boolean lacksSsl(int port) {
+        return withoutSsl.contains(port);
+    }
+
+    @Override
     public Optional<String> withoutNativeTls() {
         return withoutNativeTls;
     }
@@ -126,7 +147,7 @@ final class FakeInspector implements Inspector {
 
     @Override
     public List<InetAddress> bound(int port) {
-        return List.of();
+        return bound.getOrDefault(port, List.of());
     }
 
     @Override
