@@ -2,6 +2,7 @@ package io.epmesh.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.node.tls.MeshKeys;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -10,10 +11,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EnvCommandTest {
     private final ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -53,6 +57,75 @@ class EnvCommandTest {
     void env_dnsIsOff_saysWhatToSet(@TempDir Path home) {
         assertThat(env(home, Map.of("EPMESH_DNS", "off"))).isEqualTo(1);
         assertThat(text()).contains("Set dns to a free").doesNotContain("export");
+    }
+
+    @Test
+    void tls_userHasFlags_keepsThem_andASecondCallChangesNothing(@TempDir Path parent)
+            throws Exception {
+        Path home = Files.createDirectory(parent.resolve("my data"));
+        MeshKeys.certify(home, "h1");
+        Map<String, String> own =
+                Map.of(
+                        "ERL_AFLAGS", "-kernel shell_history enabled",
+                        "ERL_FLAGS", "+S 2 -proto_dist inet6_tcp -hidden");
+        assertThat(env(home, own, "--tls")).isZero();
+        Map<String, String> once = exported();
+        assertThat(once.get("ERL_AFLAGS"))
+                .endsWith(
+                        " -proto_dist inet6_tls -ssl_dist_optfile %s/my\\ data/tls/ssl_dist.conf"
+                                        .formatted(parent)
+                                + " -kernel shell_history enabled");
+        assertThat(once).containsEntry("ERL_FLAGS", "+S 2 -hidden").containsKey("ERL_INETRC");
+
+        assertThat(env(home, once, "--tls")).isZero();
+        assertThat(exported().get("ERL_AFLAGS")).isEqualTo(once.get("ERL_AFLAGS"));
+    }
+
+    @Test
+    void tls_noCertificate_stopsTheNextNode_untilACallSucceeds(@TempDir Path home)
+            throws Exception {
+        assertThat(env(home, Map.of(), "--tls")).isEqualTo(ExitCode.NO);
+        assertThat(text()).contains("no certificate for nodes in " + home).endsWith("\nfalse\n");
+        Map<String, String> refusing = exported();
+        assertThat(refusing.get("ERL_AFLAGS")).contains("inet_tls -ssl_dist_optfile /dev/null/");
+
+        MeshKeys.certify(home, "h1");
+        assertThat(env(home, refusing, "--tls")).isZero();
+        assertThat(exported().get("ERL_AFLAGS"))
+                .containsOnlyOnce("-ssl_dist_optfile")
+                .doesNotContain("/dev/null");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "EPMESH_NODE_TLS, false, Set node-tls = true",
+        "EPMESH_NODE_TLS, true, expected: a key-file",
+        "ERL_ZFLAGS, -ssl_dist_optfile /etc/own.conf, ERL_ZFLAGS has another -ssl_dist_optfile",
+        "ERL_AFLAGS, -proto_dist local, ERL_AFLAGS has -proto_dist local"
+    })
+    void tls_contradictingSetting_failsAndSaysWhy(
+            String variable, String value, String reason, @TempDir Path home) throws Exception {
+        MeshKeys.certify(home, "h1");
+        assertThat(env(home, Map.of(variable, value), "--tls")).isNotZero();
+        assertThat(text()).contains(reason, "/dev/null/").endsWith("\nfalse\n");
+    }
+
+    @Test
+    void tls_dnsIsOff_stillGivesTheFlags(@TempDir Path home) throws Exception {
+        MeshKeys.certify(home, "h1");
+        assertThat(env(home, Map.of("EPMESH_DNS", "off"), "--tls")).isZero();
+        assertThat(exported()).containsKey("ERL_AFLAGS").doesNotContainKey("ERL_INETRC");
+    }
+
+    /// The variables printed since the last call.
+    private Map<String, String> exported() {
+        Map<String, String> variables = new HashMap<>();
+        Pattern.compile("(?m)^export (\\w+)='(.*)'$")
+                .matcher(text())
+                .results()
+                .forEach(it -> variables.put(it.group(1), it.group(2).replace("'\\''", "'")));
+        said.reset();
+        return variables;
     }
 
     private String text() {
