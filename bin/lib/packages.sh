@@ -30,6 +30,7 @@ packages_tests() {
     packages_try deb "${debs[0]}" onCleanDebian
     packages_try units "${debs[0]}" underSystemd
     packages_try cluster "${debs[0]}" beneathRabbitmqCluster
+    packages_try tls "${debs[0]}" withTls
     packages_try docker "$kept" asImage
     packages_try contents "${debs[0]}" fitToHandOut
     packages_try kubernetes "$kept" inKubernetes
