@@ -11,6 +11,7 @@
     | unresolved_host
     | address_family
     | no_route
+    | via
     | no_epmd
     | unknown_name
     | cut
@@ -64,6 +65,8 @@ text(address_family, Node, #{own := Own}) ->
     };
 text(no_route, Node, _) ->
     {"The peer's relay has no route to ~ts. Run 'epmesh doctor ~ts'.", [Node, Node]};
+text(via, Node, #{reason := Reason}) ->
+    {"~ts", [epmesh_via:explain(Node, Reason)]};
 text(no_epmd, Node, #{reason := Reason} = Facts) ->
     {
         "The epmd of ~ts cannot be reached at ~s (~s). Start a peer there, or open the port.~s",
@@ -120,10 +123,8 @@ text(other_node, Node, #{found := Found} = Facts) ->
         " address.",
         [at(Facts), Found, Node]
     };
-text(not_allowed, Node, #{by := this_node}) ->
+text(not_allowed, Node, _) ->
     {"~ts is not on this node's allow list. Add it with net_kernel:allow/1.", [Node]};
-text(not_allowed, Node, #{by := other_node}) ->
-    {"This node is not on the allow list of ~ts. Add it there with net_kernel:allow/1.", [Node]};
 text(cookie, Node, _) ->
     {
         "~ts has another cookie. Give both nodes the same one, or set it for that node with"
@@ -132,8 +133,8 @@ text(cookie, Node, _) ->
     };
 text(allow_list, Node, _) ->
     {
-        "~ts allows this node, but its allow list prevents a check of the cookie. Compare"
-        " erlang:get_cookie() on both.",
+        "~ts has an allow list, which rejects this check. See whether net_kernel:allowed() there"
+        " has this node, and compare erlang:get_cookie() on both.",
         [Node]
     };
 text(old_release, Node, _) ->

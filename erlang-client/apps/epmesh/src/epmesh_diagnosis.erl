@@ -8,6 +8,8 @@
 
 -define(ASK_MS, 5000).
 -define(CONNECT_MS, 3000).
+%% More than the 5 s in which a peer tries to reach a node.
+-define(VIA_MS, 6500).
 
 %% unknown: no cause was found, but not everything could be checked.
 -type result() :: ok | {pang | unknown, epmesh_causes:finding()}.
@@ -57,6 +59,7 @@ check_connecting(Node) ->
     {Family, Transport} = protocol(Host),
     {_, Port} = Endpoint = find(Node, Name, Host, Family),
     check_cuts(Node, Port),
+    check_via(Node),
     case epmesh_handshake:check(Node, Endpoint, Transport) of
         accepted -> ok;
         Failure -> explain(Failure, Node, Endpoint, Transport)
@@ -66,7 +69,7 @@ check_own_allow_list(Node) ->
     {ok, Allowed} = net_kernel:allowed(),
     case Allowed =:= [] orelse is_in(Node, [Atom || Atom <- Allowed, is_atom(Atom)]) of
         true -> ok;
-        false -> pang(not_allowed, #{by => this_node})
+        false -> pang(not_allowed, #{})
     end.
 
 check_name_kind(Host) ->
@@ -167,6 +170,14 @@ connect({Address, Port}) ->
         {error, _} = Error -> Error
     end.
 
+%% With EPMESH_VIA only the peer knows why it cannot reach a node.
+check_via(Node) ->
+    case epmesh_via:is_set() andalso epmesh_exchange:connect(Node, ?VIA_MS) of
+        false -> ok;
+        {ok, Socket, _Early} -> ok = gen_tcp:close(Socket);
+        {error, Reason} -> pang(via, #{reason => Reason})
+    end.
+
 -spec explain(
     epmesh_handshake:result(), binary(), epmesh_handshake:endpoint(), epmesh_handshake:transport()
 ) -> no_return().
@@ -182,10 +193,7 @@ explain(Failure, Node, {Address, Port} = Endpoint, Transport) ->
         {tls_failed, Reason} ->
             pang(tls_failed, At#{reason => Reason});
         not_allowed ->
-            case epmesh_handshake:is_allowed(Endpoint, Transport) of
-                false -> pang(not_allowed, #{by => other_node});
-                _ -> unknown(allow_list, At)
-            end;
+            unknown(allow_list, At);
         no_answer when Transport =:= tcp ->
             pang(no_answer, At);
         no_answer ->

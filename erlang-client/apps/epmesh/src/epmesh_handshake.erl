@@ -2,11 +2,12 @@
 %% node's own distribution takes no part in it.
 %%
 %% A node proves its cookie only in the last message, and then counts the other side as connected.
-%% So the handshake runs as a hidden node under a name of its own, and disconnects at once: it never
-%% replaces a connection of this node, and only monitors of hidden nodes see it.
+%% So the handshake runs as a hidden node under a name of its own, and disconnects at once: only
+%% monitors of hidden nodes see it. Under this node's name, even half a handshake would make a
+%% simultaneous attempt of distribution fail, and a whole one would replace a connection.
 -module(epmesh_handshake).
 
--export([check/3, is_allowed/2]).
+-export([check/3]).
 
 -export_type([endpoint/0, transport/0, result/0]).
 
@@ -40,21 +41,11 @@
 -spec check(Node :: binary(), endpoint(), transport()) -> result().
 check(Node, Endpoint, Transport) ->
     with_link(Endpoint, Transport, fun(Link) ->
-        case send_name(Link, probe_name()) of
+        Name = probe_name(),
+        case exchange(Link, <<$N, ?FLAGS:64, 0:32, (byte_size(Name)):16, Name/binary>>) of
             {ok, <<"sok">>} -> answer_challenge(Link, Node, recv(Link));
             {ok, <<"snot_allowed">>} -> not_allowed;
             {ok, _} -> no_answer;
-            {error, Result} -> Result
-        end
-    end).
-
-%% Whether a node with an allow list accepts this node's own name. It stops before the cookie, since
-%% a complete handshake would replace any connection of that name.
--spec is_allowed(endpoint(), transport()) -> boolean() | result().
-is_allowed(Endpoint, Transport) ->
-    with_link(Endpoint, Transport, fun(Link) ->
-        case send_name(Link, atom_to_binary(node(), utf8)) of
-            {ok, Status} -> Status =/= <<"snot_allowed">>;
             {error, Result} -> Result
         end
     end).
@@ -66,9 +57,6 @@ probe_name() ->
     iolist_to_binary(
         io_lib:format("epmesh-diagnose-~b-~b@~s", [erlang:phash2(node()), Number, Host])
     ).
-
-send_name(Link, Name) ->
-    exchange(Link, <<$N, ?FLAGS:64, 0:32, (byte_size(Name)):16, Name/binary>>).
 
 answer_challenge(Link, Node, {ok, <<$N, _:64, Theirs:32, _:32, Size:16, Rest/bits>>}) ->
     case Rest of

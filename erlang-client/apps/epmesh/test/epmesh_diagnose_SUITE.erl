@@ -24,6 +24,7 @@ all() ->
         tlsAgainstClearText,
         cookie,
         allowList,
+        via,
         cut
     ].
 
@@ -169,13 +170,20 @@ cookie(Config) ->
     ?assertEqual(ok, diagnose(A, "locked@localhost")).
 
 allowList(Config) ->
-    [Client, Plain] = both(Config),
+    Client = ?config(client, Config),
     B = start(Config, picky, #{}),
     ok = call(B, {net_kernel, allow, [[client@localhost]]}),
-    pang(Plain, picky@localhost, not_allowed, "This node is not on the allow list"),
     pang(B, plain@localhost, not_allowed, "is not on this node's allow list"),
     ?assertMatch({unknown, #{cause := allow_list}}, diagnose(Client, picky@localhost)),
     ?assertEqual(pong, call(Client, {net_adm, ping, [picky@localhost]})).
+
+via(Config) ->
+    Via = "127.0.0.1:" ++ integer_to_list(?config(port, Config)),
+    Laptop = start(Config, laptop, #{env => [{"EPMESH_VIA", Via}]}),
+    ?assertEqual(ok, diagnose(Laptop, plain@localhost)),
+    pang(Laptop, nobody@localhost, via, "cannot reach nobody@localhost through EPMESH_VIA"),
+    true = call(Laptop, {erlang, set_cookie, [plain@localhost, another]}),
+    pang(Laptop, plain@localhost, cookie, "another cookie").
 
 cut(Shared) ->
     Port = epmesh_world:free_port(),
