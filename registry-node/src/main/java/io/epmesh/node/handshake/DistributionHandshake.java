@@ -154,6 +154,29 @@ public final class DistributionHandshake implements AutoCloseable {
                 .thenApply(outcome -> answer.isTls() ? new Encrypted() : outcome);
     }
 
+    /// Checks whether a node has a cookie. Threads and exceptions are as for [#ask].
+    ///
+    /// A node proves its cookie only in the last message of the handshake, and then counts the
+    /// other side as connected. So a hidden node is connected for a moment, which only monitors of
+    /// hidden nodes see. A node logs a wrong cookie as "Invalid challenge reply".
+    ///
+    /// @param node what [#ask] has found at the address
+    public CompletionStage<CookieResult> checkCookie(
+            InetSocketAddress address, HandshakeResult.Identified node, Cookie cookie) {
+        long end = begin(address);
+        CompletableFuture<HandshakeResult> done = new CompletableFuture<>();
+        CookieHandler handler = new CookieHandler(nextName(), node, cookie, done);
+        ChannelHandler[] handlers =
+                node.usesTls()
+                        ? new ChannelHandler[] {
+                            tls.get().orElseThrow().newHandler(ByteBufAllocator.DEFAULT),
+                            frames(HandshakeCodec.TLS_LENGTH_BYTES),
+                            handler
+                        }
+                        : new ChannelHandler[] {frames(HandshakeCodec.LENGTH_BYTES), handler};
+        return connect(address, end, done, handlers).thenApply(_ -> handler.result());
+    }
+
     private static ChannelHandler frames(int lengthBytes) {
         return new LengthFieldBasedFrameDecoder(
                 HandshakeCodec.MESSAGE_LIMIT, 0, lengthBytes, 0, lengthBytes);

@@ -1,15 +1,16 @@
 package io.epmesh.node.handshake;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Encodes and decodes the distribution handshake, up to the challenge ("Erlang Distribution
-/// Protocol", section "Distribution Handshake"). Integers are big-endian, a 16-bit length precedes
-/// each message, and bytes after those shown are ignored.
+/// Encodes and decodes the distribution handshake ("Erlang Distribution Protocol", section
+/// "Distribution Handshake"). Integers are big-endian, a 16-bit length precedes each message, and
+/// bytes after those shown are ignored.
 ///
 /// ```
 /// send_name, version 6   'N' flags:64 creation:32 nameLength:16 name
@@ -17,6 +18,8 @@ import java.util.OptionalLong;
 /// send_status            's' text
 /// send_challenge, 6      'N' flags:64 challenge:32 creation:32 nameLength:16 name
 /// send_challenge, 5      'n' version:16 flags:32 challenge:32 name
+/// send_challenge_reply   'r' challenge:32 digest:128
+/// send_challenge_ack     'a' digest:128
 /// ```
 ///
 /// A node of OTP 23 or 24 may answer a version 5 `send_name` with either challenge.
@@ -53,7 +56,7 @@ final class HandshakeCodec {
     /// The flags that we send. Without PUBLISHED (1) we are a hidden node.
     static final long FLAGS = MANDATORY_25 | MANDATORY_25_DIGEST | MANDATORY_26;
 
-    record Challenge(String fullName, OptionalLong creation) {}
+    record Challenge(String fullName, OptionalLong creation, int number) {}
 
     private HandshakeCodec() {}
 
@@ -70,6 +73,19 @@ final class HandshakeCodec {
             out.writeShort(OLD_VERSION).writeInt((int) FLAGS);
         }
         out.writeBytes(name);
+    }
+
+    /// Appends `send_challenge_reply` to `out`, including its length.
+    static void writeReply(ByteBuf out, int ownChallenge, byte[] digest) {
+        out.writeShort(1 + 4 + digest.length).writeByte('r');
+        out.writeInt(ownChallenge).writeBytes(digest);
+    }
+
+    /// The digest in `message`; empty if it is not a `send_challenge_ack`.
+    static byte[] readAck(ByteBuf message) {
+        return message.isReadable() && message.readByte() == 'a'
+                ? ByteBufUtil.getBytes(message)
+                : new byte[0];
     }
 
     /// The status in `message`, or an empty string. After `ok` and `ok_simultaneous` the node sends
@@ -96,23 +112,23 @@ final class HandshakeCodec {
         if (message.readableBytes() < 8 + 4 + 4 + 2) {
             return Optional.empty();
         }
-        message.skipBytes(8 + 4);
+        int number = message.skipBytes(8).readInt();
         long creation = message.readUnsignedInt();
         int nameLength = message.readUnsignedShort();
         if (nameLength > message.readableBytes()) {
             return Optional.empty();
         }
         OptionalLong known = creation == 0 ? OptionalLong.empty() : OptionalLong.of(creation);
-        return readFullName(message, nameLength).map(name -> new Challenge(name, known));
+        return readFullName(message, nameLength).map(name -> new Challenge(name, known, number));
     }
 
     private static Optional<Challenge> readOldChallenge(ByteBuf message) {
         if (message.readableBytes() < 2 + 4 + 4) {
             return Optional.empty();
         }
-        message.skipBytes(2 + 4 + 4);
+        int number = message.skipBytes(2 + 4).readInt();
         return readFullName(message, message.readableBytes())
-                .map(name -> new Challenge(name, OptionalLong.empty()));
+                .map(name -> new Challenge(name, OptionalLong.empty(), number));
     }
 
     private static Optional<String> readFullName(ByteBuf message, int length) {

@@ -46,7 +46,7 @@ final class HandshakeCodecTest {
         String golden = "4e" + "0000000d07df7fbd" + "1a2b3c4d" + "fffffffe" + "0003" + "614068";
 
         assertThat(HandshakeCodec.readChallenge(hex(golden)))
-                .contains(new Challenge("a@h", OptionalLong.of(4_294_967_294L)));
+                .contains(new Challenge("a@h", OptionalLong.of(4_294_967_294L), 0x1a2b3c4d));
     }
 
     @Test
@@ -54,7 +54,7 @@ final class HandshakeCodecTest {
         String golden = "4e" + "0000000d07df7fbd" + "1a2b3c4d" + "00000004" + "0003" + "614068ff";
 
         assertThat(HandshakeCodec.readChallenge(hex(golden)))
-                .contains(new Challenge("a@h", OptionalLong.of(4)));
+                .contains(new Challenge("a@h", OptionalLong.of(4), 0x1a2b3c4d));
     }
 
     @Test
@@ -62,7 +62,7 @@ final class HandshakeCodecTest {
         String golden = "4e" + "0000000d07df7fbd" + "1a2b3c4d" + "00000000" + "0003" + "614068";
 
         assertThat(HandshakeCodec.readChallenge(hex(golden)))
-                .contains(new Challenge("a@h", OptionalLong.empty()));
+                .contains(new Challenge("a@h", OptionalLong.empty(), 0x1a2b3c4d));
     }
 
     @Test
@@ -70,7 +70,7 @@ final class HandshakeCodecTest {
         assertThat(
                         HandshakeCodec.readChallenge(
                                 hex("6e" + "0005" + "00df7fbd" + "1a2b3c4d" + "614068")))
-                .contains(new Challenge("a@h", OptionalLong.empty()));
+                .contains(new Challenge("a@h", OptionalLong.empty(), 0x1a2b3c4d));
     }
 
     @Test

@@ -1,0 +1,63 @@
+package io.epmesh.node.handshake;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The secret that nodes share. Only its digests leave this class. Immutable.
+public final class Cookie {
+    private static final int MAX_FILE_BYTES = 4_096;
+
+    /// What Erlang accepts in `.erlang.cookie`. A cookie is an atom, which limits its length.
+    private static final Pattern FILE = Pattern.compile("([ -~]{1,255})([\r\n][\r\n ]*)?");
+
+    private final String secret;
+
+    private Cookie(String secret) {
+        this.secret = secret;
+    }
+
+    /// Reads a file in the format of `.erlang.cookie`. It may be a pipe.
+    ///
+    /// @throws IOException says what is wrong with the file, but never what it contains
+    public static Cookie read(Path file) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(MAX_FILE_BYTES);
+        } catch (NoSuchFileException e) {
+            // The name is left out: a user who has typed the cookie itself gets here.
+            throw new IOException("no such file (expected: a file that has the cookie)", e);
+        } catch (AccessDeniedException e) {
+            throw new IOException(
+                    "this user cannot read %s. Run the command as its owner".formatted(file), e);
+        } catch (IOException e) {
+            throw new IOException("cannot read %s: %s".formatted(file, e.getMessage()), e);
+        }
+        Matcher content = FILE.matcher(new String(bytes, ISO_8859_1));
+        if (!content.matches()) {
+            throw new IOException(
+                    "%s has no cookie (expected: one line of 1 to 255 printable ASCII characters)"
+                            .formatted(file));
+        }
+        return new Cookie(content.group(1));
+    }
+
+    /// The answer to a challenge, which is unsigned.
+    byte[] digest(int challenge) {
+        try {
+            return MessageDigest.getInstance("MD5")
+                    .digest((secret + Integer.toUnsignedString(challenge)).getBytes(ISO_8859_1));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("the runtime lacks MD5", e);
+        }
+    }
+}

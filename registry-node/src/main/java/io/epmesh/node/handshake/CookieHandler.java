@@ -1,0 +1,112 @@
+package io.epmesh.node.handshake;
+
+import io.epmesh.node.handshake.HandshakeCodec.Challenge;
+import io.epmesh.node.handshake.HandshakeResult.Accepts;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// The whole handshake on one connection, which it closes at once afterwards. Owned by the event
+/// loop. Receives whole messages without their length.
+final class CookieHandler extends SimpleChannelInboundHandler<ByteBuf> {
+    private enum Expecting {
+        STATUS,
+        CHALLENGE,
+        ACK
+    }
+
+    private final String ownName;
+    private final HandshakeResult.Identified node;
+    private final Cookie cookie;
+    private final CompletableFuture<HandshakeResult> end;
+    private final int ownChallenge = new SecureRandom().nextInt();
+    private Expecting expecting = Expecting.STATUS;
+    private CookieResult result = CookieResult.UNKNOWN;
+
+    /// @param node no other node gets a digest of the cookie
+    /// @param end is completed when [#result] is final; also by others, at the deadline
+    CookieHandler(
+            String ownName,
+            HandshakeResult.Identified node,
+            Cookie cookie,
+            CompletableFuture<HandshakeResult> end) {
+        this.ownName = ownName;
+        this.node = node;
+        this.cookie = cookie;
+        this.end = end;
+    }
+
+    CookieResult result() {
+        return result;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        int version = HandshakeCodec.VERSION_WITH_CREATION;
+        send(context, out -> HandshakeCodec.writeName(out, ownName, version));
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf message) {
+        switch (expecting) {
+            case STATUS -> {
+                if (HandshakeCodec.readStatus(message).equals("ok")) {
+                    expecting = Expecting.CHALLENGE;
+                } else {
+                    finish(context, CookieResult.UNKNOWN);
+                }
+            }
+            case CHALLENGE -> reply(context, HandshakeCodec.readChallenge(message));
+            case ACK -> {
+                byte[] digest = HandshakeCodec.readAck(message);
+                boolean isSame = MessageDigest.isEqual(digest, cookie.digest(ownChallenge));
+                finish(context, isSame ? CookieResult.ACCEPTED : CookieResult.REJECTED);
+            }
+        }
+    }
+
+    private void reply(ChannelHandlerContext context, Optional<Challenge> challenge) {
+        if (challenge.isEmpty() || !challenge.get().fullName().equals(node.fullName())) {
+            finish(context, CookieResult.UNKNOWN);
+            return;
+        }
+        expecting = Expecting.ACK;
+        byte[] digest = cookie.digest(challenge.get().number());
+        send(context, out -> HandshakeCodec.writeReply(out, ownChallenge, digest));
+    }
+
+    private void send(ChannelHandlerContext context, Consumer<ByteBuf> message) {
+        ByteBuf out = context.alloc().buffer();
+        if (node.usesTls()) {
+            out.writeZero(HandshakeCodec.TLS_LENGTH_BYTES - HandshakeCodec.LENGTH_BYTES);
+        }
+        message.accept(out);
+        // Failed writes are reported to exceptionCaught.
+        ChannelFuture _ = context.writeAndFlush(out, context.voidPromise());
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        finish(context, expecting == Expecting.ACK ? CookieResult.REJECTED : CookieResult.UNKNOWN);
+    }
+
+    // An oversized message, a reset or a TLS error: the other side has ended the handshake.
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        channelInactive(context);
+    }
+
+    private void finish(ChannelHandlerContext context, CookieResult outcome) {
+        if (!end.isDone()) {
+            result = outcome;
+            end.complete(new Accepts());
+        }
+        ChannelFuture _ = context.close();
+    }
+}
