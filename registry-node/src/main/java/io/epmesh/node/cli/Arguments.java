@@ -1,6 +1,8 @@
 package io.epmesh.node.cli;
 
+import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.naming.FullName;
+import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -28,6 +30,15 @@ final class Arguments {
             return Path.of(text);
         } catch (InvalidPathException e) {
             throw new UsageException("%s: %s (expected: a file)".formatted(name, e.getMessage()));
+        }
+    }
+
+    /// Reads the file of `--cookie-file`.
+    static Cookie cookie(Path file) {
+        try {
+            return Cookie.read(file);
+        } catch (IOException e) {
+            throw new UsageException("--cookie-file: " + e.getMessage());
         }
     }
 

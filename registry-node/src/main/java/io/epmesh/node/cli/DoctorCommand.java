@@ -8,10 +8,13 @@ import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.doctor.Doctor;
 import io.epmesh.node.doctor.Finding;
 import io.epmesh.node.doctor.FindingJson;
+import io.epmesh.node.handshake.Cookie;
+import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class DoctorCommand implements Command {
     private final PeerOptions peer;
     private @Nullable String node;
+    private @Nullable Path cookieFile;
 
     DoctorCommand(Terminal terminal) {
         peer = new PeerOptions(terminal);
@@ -32,8 +36,13 @@ final class DoctorCommand implements Command {
                         "NODE",
                         "full name of the node that cannot be reached, or NAME.epmesh.internal",
                         text -> node = text)
+                .option(
+                        "--cookie-file",
+                        "FILE",
+                        "also check that NODE has the cookie in this file",
+                        text -> cookieFile = Arguments.file("--cookie-file", text))
                 .example("epmesh doctor")
-                .example("epmesh doctor rabbit@h2");
+                .example("epmesh doctor rabbit@h2 --cookie-file ~/.erlang.cookie");
     }
 
     @Override
@@ -48,16 +57,24 @@ final class DoctorCommand implements Command {
 
     private List<Finding> findings() {
         try {
-            if (node == null) {
-                return host();
+            String name = node == null ? "" : node.replaceFirst("\\.$", "");
+            if (node != null && (name.contains("@") || !DnsClient.isInMeshZone(name))) {
+                return node(Arguments.node(fullName(node)));
             }
-            String name = node.replaceFirst("\\.$", "");
-            return !name.contains("@") && DnsClient.isInMeshZone(name)
-                    ? Doctor.discovery(name, peer.port())
-                    : Doctor.node(Arguments.node(fullName(node)), peer.port());
+            if (cookieFile != null) {
+                throw new UsageException("--cookie-file needs NODE, the name of one node");
+            }
+            return node == null ? host() : Doctor.discovery(name, peer.port());
         } catch (ConfigurationException e) {
             return Doctor.host(e);
         }
+    }
+
+    private List<Finding> node(FullName name) throws ConfigurationException {
+        Optional<Cookie> cookie = Optional.ofNullable(cookieFile).map(Arguments::cookie);
+        Sources sources = peer.sourcesOfPeer().orElse(peer.sources());
+        HostFacts facts = HostFacts.read(peer.terminal().environment());
+        return Doctor.node(name, peer.port(), Configuration.of(sources, facts).dataDir(), cookie);
     }
 
     private void print(Finding finding) {

@@ -3,8 +3,12 @@ package io.epmesh.node.doctor;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.Setting;
+import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.NodeEntry;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// The checks of `epmesh doctor`. Each blocks, and returns its findings in order.
 public final class Doctor {
@@ -39,9 +43,27 @@ public final class Doctor {
     /// Checks whether this host can reach a node.
     ///
     /// @param epmdPort the EPMD port of all hosts
-    public static List<Finding> node(FullName node, int epmdPort) {
-        try (SystemInspector inspector = new SystemInspector()) {
-            return new NodeCheck(node, epmdPort, inspector).run();
+    /// @param dataDir of this host's peer, which may have a certificate for nodes
+    /// @param cookie is compared with the node's
+    public static List<Finding> node(
+            FullName node, int epmdPort, Path dataDir, Optional<Cookie> cookie) {
+        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir)) {
+            return new NodeCheck(node, epmdPort, cookie, inspector).run();
+        }
+    }
+
+    /// Finds out how a new node on this host can connect to a node. The other parameters are those
+    /// of [#node].
+    ///
+    /// @param entry what the mesh knows of the node
+    public static NodeRoute route(
+            FullName node,
+            Optional<NodeEntry> entry,
+            int epmdPort,
+            Path dataDir,
+            Optional<Cookie> cookie) {
+        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir)) {
+            return new RouteFinder(node, epmdPort, cookie, inspector).find(entry);
         }
     }
 }

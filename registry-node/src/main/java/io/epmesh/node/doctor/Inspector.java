@@ -2,8 +2,11 @@ package io.epmesh.node.doctor;
 
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.node.cuts.CutEntry;
+import io.epmesh.node.handshake.Cookie;
+import io.epmesh.node.handshake.CookieResult;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
 import java.net.InetAddress;
@@ -73,6 +76,15 @@ interface Inspector {
 
     /// Starts a distribution handshake to learn a node's name.
     HandshakeResult identify(InetSocketAddress node);
+
+    /// Completes a distribution handshake with a node that [#identify] has found there.
+    CookieResult checkCookie(InetSocketAddress at, HandshakeResult.Identified node, Cookie cookie);
+
+    /// Whether [#identify] has a certificate for nodes with TLS.
+    boolean hasNodeCertificate();
+
+    /// The registered nodes of the local peer whose full names are known.
+    List<FullName> localNodes(int port);
 
     /// The Erlang nodes of this host that are in another network namespace.
     List<Namespaces.Node> nodesElsewhere();

@@ -5,7 +5,7 @@ import io.epmesh.epmd.NamedPort;
 import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.cuts.Effect;
 import io.epmesh.node.cuts.NodePair;
-import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.FullName;
@@ -27,6 +27,7 @@ final class NodeCheck {
     private final int epmdPort;
     private final Inspector inspector;
     private final Findings findings = new Findings();
+    private final PortCheck ports;
 
     private boolean isRegisteredHere;
 
@@ -43,23 +44,30 @@ final class NodeCheck {
     private Optional<InetSocketAddress> dns = Optional.empty();
 
     /// @param epmdPort of this host's peer, and of all hosts
-    NodeCheck(FullName node, int epmdPort, Inspector inspector) {
+    NodeCheck(FullName node, int epmdPort, Optional<Cookie> cookie, Inspector inspector) {
         this.node = node;
         this.epmdPort = epmdPort;
         this.inspector = inspector;
+        ports = new PortCheck(node, cookie, inspector, findings);
     }
 
     List<Finding> run() {
+        checkRoutes();
+        ports.checkRequirements(inspector.localNodes(epmdPort));
+        return findings.all();
+    }
+
+    private void checkRoutes() {
         Optional<NodeEntry> entry = mesh();
         HostLookup lookup = new HostLookup(node.host(), inspector, findings);
         Optional<InetAddress> host = usesMeshHost ? lookup.ofMeshHost() : lookup.run(entry, dns);
         Optional<InetSocketAddress> byEpmd = host.flatMap(it -> epmd(it, entry));
         Optional<InetSocketAddress> byMesh = entry.flatMap(this::distributionAddress);
         if (entry.isPresent() && byEpmd.isPresent() && isRelayed(entry.get(), byEpmd.get())) {
-            checkHandshake("relay", byEpmd.get(), relayAdvice());
-            return findings.all();
+            ports.identify("relay", byEpmd.get(), relayAdvice());
+            return;
         }
-        byMesh.ifPresent(to -> checkHandshake("distribution port", to, refusedAdvice()));
+        byMesh.ifPresent(to -> ports.identify("distribution port", to, refusedAdvice()));
         boolean answers = findings.all().getLast().isOk();
         // If a mapped node answers, another port from epmd is a relay's. If it does not, a relay on
         // this host cannot reach it either.
@@ -70,9 +78,8 @@ final class NodeCheck {
         if (byEpmd.isPresent() && !byEpmd.equals(byMesh) && !isBrokenAnyway) {
             byMesh.filter(to -> to.getPort() != byEpmd.get().getPort() && !(isMapped && answers))
                     .ifPresent(to -> reportPortMismatch(to.getPort(), byEpmd.get().getPort()));
-            checkHandshake("port by epmd", byEpmd.get(), refusedAdvice());
+            ports.identify("port by epmd", byEpmd.get(), refusedAdvice());
         }
-        return findings.all();
     }
 
     /// Detects a relay: epmd returned another port than the node registered. Other nodes then
@@ -286,58 +293,6 @@ final class NodeCheck {
                         && !names.isEmpty()
                 ? names.stream().map(each -> each.name().value()).collect(Collectors.joining(", "))
                 : "none";
-    }
-
-    /// @param refusedAdvice the advice if the port cannot be reached
-    private void checkHandshake(String step, InetSocketAddress at, String refusedAdvice) {
-        switch (inspector.identify(at)) {
-            case HandshakeResult.Identified(String full, var _, _)
-                    when full.equals(node.toString()) ->
-                    ok(
-                            step,
-                            "%s answers there; if a node still cannot connect, check its cookie"
-                                    .formatted(full));
-            case HandshakeResult.Identified(String full, var _, _) ->
-                    wrong(
-                            step,
-                            "the node on port %d is %s".formatted(at.getPort(), full),
-                            full.startsWith(node.name() + "@")
-                                    ? "use that name; nodes with -name and nodes with -sname never"
-                                            + " connect to each other"
-                                    : "the name is out of date: remove the mapping, or restart the"
-                                            + " node");
-            case HandshakeResult.Encrypted() ->
-                    ok(
-                            step,
-                            "port %d speaks TLS: only nodes with -proto_dist inet_tls can connect"
-                                    .formatted(at.getPort()));
-            case HandshakeResult.NotAllowed() ->
-                    ok(
-                            step,
-                            "a node answers on port %d, but accepts only those that it was given"
-                                            .formatted(at.getPort())
-                                    + " with net_kernel:allow/1");
-            case HandshakeResult.Accepts() ->
-                    wrong(
-                            step,
-                            "port %d accepts connections, but does not answer like a node"
-                                    .formatted(at.getPort()),
-                            "the node there is suspended or overloaded, or another program is using"
-                                    + " the port ('ss -ltnp sport = :%d' there)"
-                                            .formatted(at.getPort()));
-            case HandshakeResult.OutOfSockets(String reason) ->
-                    wrong(
-                            step,
-                            "port %d was not checked: %s".formatted(at.getPort(), reason),
-                            "raise the limit of open files, for example with ulimit -n");
-            case HandshakeResult.Refused(String reason) ->
-                    wrong(
-                            step,
-                            "port %d of %s: %s"
-                                    .formatted(
-                                            at.getPort(), at.getAddress().getHostAddress(), reason),
-                            refusedAdvice);
-        }
     }
 
     private String relayAdvice() {

@@ -5,17 +5,22 @@ import io.epmesh.epmd.EpmdResult;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.dns.DnsClient;
+import io.epmesh.node.handshake.Cookie;
+import io.epmesh.node.handshake.CookieResult;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.kernel.SocketHolders;
 import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import io.epmesh.node.tls.NodeClient;
+import io.epmesh.node.tls.TlsFiles;
+import io.netty.handler.ssl.SslContext;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,6 +43,10 @@ import javax.net.ssl.SSLSocketFactory;
 final class SystemInspector implements Inspector, AutoCloseable {
     private static final InetAddress LOOPBACK = OwnAddresses.loopback();
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /// The first handshake also loads the code of TLS, on both sides.
+    private static final Duration TLS_TIMEOUT = Duration.ofSeconds(5);
+
     private static final int TIMEOUT_MILLIS = Math.toIntExact(TIMEOUT.toMillis());
 
     /// A peer rejects a key within a round trip, so no alert within this time means it accepted the
@@ -47,7 +56,30 @@ final class SystemInspector implements Inspector, AutoCloseable {
     /// The version that nodes since OTP 23 speak.
     private static final int DISTRIBUTION_VERSION = 6;
 
-    private final DistributionHandshake handshake = new DistributionHandshake(TIMEOUT);
+    private final Optional<SslContext> nodeTls;
+    private final DistributionHandshake handshake;
+
+    /// An inspector that identifies only nodes with clear text.
+    SystemInspector() {
+        this(Optional.empty());
+    }
+
+    private SystemInspector(Optional<SslContext> nodeTls) {
+        this.nodeTls = nodeTls;
+        handshake =
+                new DistributionHandshake(
+                        nodeTls.isPresent() ? TLS_TIMEOUT : TIMEOUT, () -> nodeTls);
+    }
+
+    /// An inspector that uses the node certificate in a data directory, if this user can read one.
+    static SystemInspector withNodeCertificate(Path dataDir) {
+        try {
+            return new SystemInspector(Optional.of(new TlsFiles(dataDir).read().forClient()));
+        } catch (IOException noCertificate) {
+            // Most hosts have none. It only matters for a node with TLS, and is reported then.
+            return new SystemInspector();
+        }
+    }
 
     @Override
     public PortOccupant atPort(int port) {
@@ -259,6 +291,28 @@ final class SystemInspector implements Inspector, AutoCloseable {
                     new EpmdResult.Unavailable(withoutAddress(reason));
             case EpmdResult.OfLookup answer -> answer;
         };
+    }
+
+    @Override
+    public CookieResult checkCookie(
+            InetSocketAddress at, HandshakeResult.Identified node, Cookie cookie) {
+        return handshake.checkCookie(at, node, cookie).toCompletableFuture().join();
+    }
+
+    @Override
+    public boolean hasNodeCertificate() {
+        return nodeTls.isPresent();
+    }
+
+    @Override
+    public List<FullName> localNodes(int port) {
+        List<NodeEntry> entries =
+                query(port, TIMEOUT, it -> it.names(Scope.LOCAL, Optional.empty()), List.of());
+        return entries.stream()
+                .filter(it -> it.hostIs() == NodeEntry.HostIs.VERIFIED && it.peer().isPresent())
+                .filter(it -> it.type() == NodeEntry.Type.NORMAL)
+                .map(NodeEntry::node)
+                .toList();
     }
 
     @Override

@@ -3,8 +3,11 @@ package io.epmesh.node.doctor;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.node.cuts.CutEntry;
+import io.epmesh.node.handshake.Cookie;
+import io.epmesh.node.handshake.CookieResult;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
 import java.net.InetAddress;
@@ -39,6 +42,9 @@ final class FakeInspector implements Inspector {
     final Map<InetSocketAddress, Transport> transports = new HashMap<>();
     final Map<Integer, List<InetAddress>> bound = new HashMap<>();
     final Set<Integer> withoutSsl = new HashSet<>();
+    final List<FullName> localNodes = new ArrayList<>();
+    CookieResult cookieResult = CookieResult.UNKNOWN;
+    boolean hasNodeCertificate;
     Optional<String> withoutNativeTls = Optional.empty();
     Optional<Readiness> readiness = Optional.empty();
 
@@ -143,6 +149,22 @@ final class FakeInspector implements Inspector {
     @Override
     public HandshakeResult identify(InetSocketAddress node) {
         return handshakes.getOrDefault(node, new HandshakeResult.Refused("Connection refused"));
+    }
+
+    @Override
+    public CookieResult checkCookie(
+            InetSocketAddress at, HandshakeResult.Identified node, Cookie cookie) {
+        return cookieResult;
+    }
+
+    @Override
+    public boolean hasNodeCertificate() {
+        return hasNodeCertificate;
+    }
+
+    @Override
+    public List<FullName> localNodes(int port) {
+        return localNodes;
     }
 
     @Override

@@ -79,6 +79,6 @@ class NameFindingsTest {
     }
 
     private List<Finding> node(String node) {
-        return new NodeCheck(FullName.parse(node), 4369, inspector).run();
+        return new NodeCheck(FullName.parse(node), 4369, Optional.empty(), inspector).run();
     }
 }

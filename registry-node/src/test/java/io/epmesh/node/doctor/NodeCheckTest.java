@@ -356,7 +356,7 @@ class NodeCheckTest {
     }
 
     private List<Finding> findings() {
-        return new NodeCheck(FullName.parse("b@h2"), 4369, inspector).run();
+        return new NodeCheck(FullName.parse("b@h2"), 4369, Optional.empty(), inspector).run();
     }
 
     private static EpmdResult.Found found(int port) {
