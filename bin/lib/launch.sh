@@ -5,6 +5,19 @@
 # launch JAVA LIB ARCHIVES JAR ARGUMENT...: becomes the program. LIB is the directory of this file,
 # ARCHIVES that of the class archives.
 launch() {
+    if [ "${5:-}" = shell ]; then
+        # The program prints the command of the remote shell, and asks for it with this exit code.
+        # The command replaces this process, so it gets the signals and the user's environment.
+        launch_exec=75 launch_status=0
+        launch_output=$(launch_program "$@") || launch_status=$?
+        [ "$launch_status" != "$launch_exec" ] || eval "exec $launch_output"
+        [ -z "$launch_output" ] || printf '%s\n' "$launch_output"
+        exit "$launch_status"
+    fi
+    launch_program "$@"
+}
+
+launch_program() {
     launch_java=$1 launch_lib=$2 launch_archives=$3 launch_jar=$4
     shift 4
     launch_command=${1:-}
@@ -29,6 +42,7 @@ launch() {
         launch_archive=$launch_archives/peer.jsa
         set -- "@$launch_lib/peer.options" "$@"
         ;;
+    shell) set -- "-Depmesh.exec=$launch_exec" "$@" ;;
     # It starts its peers and commands with this function.
     demo) set -- "-Depmesh.lib=$launch_lib" "-Depmesh.archives=$launch_archives" "$@" ;;
     esac

@@ -179,6 +179,7 @@ public final class Epmesh {
         commands = topic("Find nodes", "");
         commands.put("names", NamesCommand::new);
         commands.put("lookup", LookupCommand::new);
+        commands.put("shell", ShellCommand::new);
 
         commands =
                 topic(

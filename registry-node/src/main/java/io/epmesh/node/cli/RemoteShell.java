@@ -1,0 +1,142 @@
+package io.epmesh.node.cli;
+
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.doctor.NodeRoute;
+import io.epmesh.node.naming.FullName;
+import java.net.Inet6Address;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Builds the command line of `erl` or `iex` for a remote shell, in the syntax of a POSIX shell.
+/// Not thread-safe.
+///
+/// `erl` takes a cookie only from its arguments, which all users can read, or from the home
+/// directory. And `-remsh` connects before any `-eval` runs. So if there is something to set first,
+/// `-nouser` holds the terminal back, and an `-eval` starts it afterwards, as the kernel would
+/// have. That Erlang code has no spaces, because `iex` splits its `--erl` at them.
+final class RemoteShell {
+    /// Names that can be neither a flag for `erl` nor Erlang code. Any client can register a name.
+    private static final Pattern SAFE_NAME =
+            Pattern.compile("[\\p{L}\\d_][\\p{L}\\d_-]*@[\\p{L}\\d_.:-]+");
+
+    private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[\\w@.:/=-]+");
+
+    private static final Pattern PROTO_DIST =
+            Pattern.compile("(?<!\\S)-proto_dist\\s+['\"]?(\\w+)");
+
+    private static final String SET_COOKIE =
+            "{ok,C}=file:read_file(os:getenv(\"COOKIE_FILE\")),"
+                    + "[L|_]=binary:split(C,[<<10>>,<<13>>]),"
+                    + "erlang:set_cookie(node(),binary_to_atom(L))";
+    private static final String START_ERL = "user_drv:start()";
+
+    /// The module differs between the releases of Elixir.
+    private static final String START_IEX =
+            "{ok,[[U]]}=init:get_argument(user),(list_to_atom(U)):start()";
+
+    private final FullName node;
+    private final List<String> assignments = new ArrayList<>();
+    private final List<String> flags =
+            new ArrayList<>(List.of("-hidden", "-dist_listen", "false", "-start_epmd", "false"));
+    private final List<String> setUp = new ArrayList<>();
+
+    /// @param node for which [#accepts] holds
+    /// @param epmdPort the EPMD port of all hosts
+    RemoteShell(FullName node, NodeRoute.Found route, int epmdPort) {
+        this.node = node;
+        if (!route.isOrdinary()) {
+            flags.addAll(List.of("-erl_epmd_port", Integer.toString(route.address().getPort())));
+            setUp.add(
+                    "{ok,A}=inet:parse_address(\"%s\"),inet_db:add_host(A,[\"%s\"]),"
+                                    .formatted(
+                                            route.address().getAddress().getHostAddress(),
+                                            node.host())
+                            + "inet_db:set_lookup([file,native])");
+        } else if (epmdPort != Configuration.EPMD_PORT) {
+            assignments.add("ERL_EPMD_PORT=" + epmdPort);
+        }
+    }
+
+    static boolean accepts(FullName node) {
+        return SAFE_NAME.matcher(node.toString()).matches();
+    }
+
+    /// The value of `-proto_dist` for a route.
+    static String protocol(NodeRoute.Found route) {
+        return (route.address().getAddress() instanceof Inet6Address ? "inet6" : "inet")
+                + (route.encryption() == NodeRoute.Encryption.NONE ? "_tcp" : "_tls");
+    }
+
+    /// The value of `-proto_dist` that `erl` takes from the environment.
+    static Optional<String> givenProtocol(Map<String, String> environment) {
+        return Stream.of("ERL_AFLAGS", "ERL_FLAGS", "ERL_ZFLAGS")
+                .flatMap(name -> PROTO_DIST.matcher(environment.getOrDefault(name, "")).results())
+                .map(match -> match.group(1))
+                .findFirst();
+    }
+
+    /// Adds flags before those of the user. These are not copied, since they may have a cookie.
+    void addFlags(String text) {
+        assignments.add("ERL_AFLAGS=" + quote(text + " ") + "\"${ERL_AFLAGS-}\"");
+    }
+
+    /// Makes the shell's node read its cookie from a file. A crash dump would contain it.
+    void readCookie(Path file) {
+        assignments.add("COOKIE_FILE=" + quote(file.toAbsolutePath().toString()));
+        assignments.add("ERL_CRASH_DUMP_BYTES=0");
+        flags.add("-nocookie");
+        setUp.add(SET_COOKIE);
+    }
+
+    /// @param ownName the full name of the shell's node
+    String erl(String ownName) {
+        return line(
+                List.of("erl", nameFlag(), ownName),
+                flags(START_ERL),
+                List.of("-remsh", node.toString()));
+    }
+
+    /// @param ownName the full name of the shell's node
+    String iex(String ownName) {
+        return line(
+                List.of("iex", "-" + nameFlag(), ownName),
+                List.of("--erl", String.join(" ", flags(START_IEX))),
+                List.of("--remsh", node.toString()));
+    }
+
+    private String nameFlag() {
+        return node.host().matches(".*[.:].*") ? "-name" : "-sname";
+    }
+
+    private List<String> flags(String startTerminal) {
+        List<String> all = new ArrayList<>(flags);
+        if (!setUp.isEmpty()) {
+            all.addAll(List.of("-nouser", "-eval", String.join(",", setUp) + "," + startTerminal));
+        }
+        return all;
+    }
+
+    /// With `env` the line also works after `exec`.
+    private String line(List<String> first, List<String> middle, List<String> last) {
+        String command =
+                Stream.of(first, middle, last)
+                        .flatMap(List::stream)
+                        .map(RemoteShell::quote)
+                        .collect(Collectors.joining(" "));
+        return assignments.isEmpty()
+                ? command
+                : "env " + String.join(" ", assignments) + " " + command;
+    }
+
+    private static String quote(String word) {
+        return NEEDS_NO_QUOTES.matcher(word).matches()
+                ? word
+                : "'" + word.replace("'", "'\\''") + "'";
+    }
+}
