@@ -37,6 +37,22 @@ listen_bytesThatCameWithTheAnswer_areNotLost_test() ->
         ?assertEqual({error, closed}, gen_tcp:recv(Socket, 0, ?WAIT_MS))
     end).
 
+%% Without EPMESH_VIA this would be a C epmd, which is asked again only after 10 s.
+session_closedByTheForward_triesAgainSoon_test() ->
+    {ok, Listener} = gen_tcp:listen(0, [binary, {ip, {127, 0, 0, 1}}, {active, false}]),
+    {ok, Port} = inet:port(Listener),
+    with_via("127.0.0.1:" ++ integer_to_list(Port), fun() ->
+        {ok, _} = epmesh_epmd:start(),
+        try
+            {ok, First} = gen_tcp:accept(Listener, ?WAIT_MS),
+            read_hello(First),
+            ok = gen_tcp:close(First),
+            ?assertMatch({ok, _}, gen_tcp:accept(Listener, ?WAIT_MS))
+        after
+            epmesh_epmd:stop()
+        end
+    end).
+
 %% The sentence after the node and the address.
 reason() ->
     {error, Reason} = epmesh_exchange:connect(?NODE, ?WAIT_MS),

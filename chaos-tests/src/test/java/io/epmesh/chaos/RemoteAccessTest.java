@@ -51,7 +51,12 @@ final class RemoteAccessTest {
         List<Peer> peers =
                 List.of(
                         Peer.withKey(gateway, key, mesh),
-                        Peer.withKey(hosts.host(2), key, mesh, "remote-access = false"),
+                        Peer.withKey(
+                                hosts.host(2),
+                                key,
+                                mesh,
+                                "remote-access = false",
+                                "mesh-read-allow = local"),
                         Peer.withKey(
                                 hosts.host(3),
                                 key,
@@ -153,9 +158,10 @@ final class RemoteAccessTest {
         }
     }
 
-    @Test
-    void laptop_afterARedeploymentAndANewForward_connectsAgain() throws Exception {
-        try (ErlangNode me = onLaptop("system", "laptop")) {
+    @ParameterizedTest
+    @ValueSource(strings = {"system", "newest"})
+    void laptop_afterARedeploymentAndANewForward_connectsAgain(String otp) throws Exception {
+        try (ErlangNode me = onLaptop(otp, "laptop")) {
             for (int port : List.of(5010, 5011)) {
                 try (ErlangNode _ = ErlangNode.start(hosts.host(2), "app", port)) {
                     Await.within(SETTLED, () -> assertThat(me.reaches("app@h2")).isTrue());
@@ -224,12 +230,31 @@ final class RemoteAccessTest {
 
             assertThat(names.exit()).isNotZero();
             assertThat(names.err()).contains(laptop.address(), "mesh-read-allow");
+            assertThat(
+                            laptop.run(
+                                            "env",
+                                            "EPMESH_PEER=h3",
+                                            "erl",
+                                            "-noinput",
+                                            "-pa",
+                                            files + "/ebin",
+                                            "-eval",
+                                            "epmesh_epmd:start(), io:format(\"~0p\", [epmesh:names()]), halt().")
+                                    .out())
+                    .startsWith("{error,{not_allowed,");
             assertThat(laptop.epmdOf(closed.address()).lookup("a@h2")).isEmpty();
             assertThat(laptop.epmdOf(closed.address()).lookup("b")).hasValue(5002);
             assertThat(namesOfH3(gateway).orFail().out()).contains("a@h2");
         } finally {
             closed.dropFrom(laptop);
         }
+    }
+
+    @Test
+    void meshReadAllow_local_hidesFullNamesFromPeersToo() {
+        assertThat(gateway.epmdOf(hosts.host(3).address()).lookup("b@h3")).hasValue(5002);
+        assertThat(gateway.epmdOf(hosts.host(2).address()).lookup("a@h2")).isEmpty();
+        assertThat(gateway.epmdOf(hosts.host(2).address()).lookup("a")).hasValue(5001);
     }
 
     private static Finished namesOfH3(Host host) {
