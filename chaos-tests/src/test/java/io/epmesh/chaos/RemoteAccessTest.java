@@ -353,6 +353,7 @@ final class RemoteAccessTest {
         if (otp.equals("system")) {
             return "PATH=" + System.getenv("PATH");
         }
+        assumeTrue(Boolean.getBoolean("epmesh.remote.long"), "runs with bin/verify --long");
         assumeTrue(
                 Files.isExecutable(NEWEST.resolve("erl")),
                 "needs the Erlang that bin/verify fetches with micromamba");
