@@ -258,10 +258,8 @@ public final class Daemon {
 
     private int run(Consumer<Ports> up) throws InterruptedException, IOException {
         addListeners();
+        certificates.ifPresent(it -> it.start());
         try {
-            if (certificates.isPresent()) {
-                certificates.get().start();
-            }
             relay.start();
         } catch (IOException e) {
             return failed(e, List.of());

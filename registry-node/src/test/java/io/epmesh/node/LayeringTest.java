@@ -68,7 +68,16 @@ class LayeringTest {
                 "lookup",
                 "naming",
                 "tasks");
-        mayKnow("adoption", "config", "handshake", "kernel", "local", "mesh", "session", "tasks");
+        mayKnow(
+                "adoption",
+                "config",
+                "handshake",
+                "kernel",
+                "local",
+                "mesh",
+                "session",
+                "tasks",
+                "tls");
         mayKnow("session", "cables", "config", "cuts", "mesh", "naming");
         mayKnow("http", "config", "cuts", "mesh", "metrics", "naming", "session");
         mayKnow("demo", "dns", "local");

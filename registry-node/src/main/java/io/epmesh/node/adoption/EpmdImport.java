@@ -4,6 +4,8 @@ import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.mesh.DataDirectory;
+import io.epmesh.node.tls.TlsFiles;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -11,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// Saves the names of a running epmd in the data directory. At its next start the peer adopts those
 /// whose nodes are proven alive. Packages use this when the service manager holds the epmd's
@@ -30,8 +33,9 @@ public final class EpmdImport {
         if (port == 0) {
             return refuse("epmd-port: 0 (expected: the port of the other epmd)");
         }
+        Optional<SslContext> tls = tls(configuration);
         DistributionHandshake handshake =
-                new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE);
+                new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE, () -> tls);
         try {
             Takeover takeover = new Takeover(port, ListeningSockets::read, handshake);
             return switch (takeover.inspect()) {
@@ -53,6 +57,18 @@ public final class EpmdImport {
             };
         } finally {
             handshake.close();
+        }
+    }
+
+    /// The certificate that an earlier peer has left, with which nodes with TLS give their names.
+    private static Optional<SslContext> tls(Configuration configuration) {
+        if (!configuration.nodeTls()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new TlsFiles(configuration.dataDir()).read().forClient());
+        } catch (IOException noPeerHasRunYet) {
+            return Optional.empty();
         }
     }
 

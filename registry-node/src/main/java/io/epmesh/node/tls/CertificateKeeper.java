@@ -29,13 +29,12 @@ public final class CertificateKeeper implements AutoCloseable {
     private volatile MeshKey key;
     private volatile Optional<SslContext> client = Optional.empty();
 
-    /// What the files were last written for.
-    private Optional<Inputs> written = Optional.empty();
+    private Optional<Issued> issued = Optional.empty();
 
-    /// Whether the last attempt failed, which is logged only once.
+    /// Whether the last attempt failed. It is repeated, but logged only once.
     private boolean failing;
 
-    private record Inputs(MeshKey key, CertifiedHosts hosts) {}
+    private record Issued(MeshKey key, CertifiedHosts hosts, NodeCertificate certificate) {}
 
     public CertificateKeeper(Configuration configuration, MeshKey key, Consumer<Throwable> onBug) {
         this(new TlsFiles(configuration.dataDir()), key, () -> hostsNow(configuration), onBug);
@@ -63,10 +62,8 @@ public final class CertificateKeeper implements AutoCloseable {
 
     /// Writes the files, so that nodes which start after the peer find them, and follows changes
     /// from then on. The data directory must be locked.
-    ///
-    /// @throws IOException says in one sentence why there is no certificate
-    public void start() throws IOException {
-        update();
+    public void start() {
+        check();
         var _ =
                 thread.scheduleWithFixedDelay(
                         this::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
@@ -83,39 +80,46 @@ public final class CertificateKeeper implements AutoCloseable {
         return client;
     }
 
+    /// A failure does not stop the peer, since all nodes of the host need its lookups.
     void check() {
         try {
             update();
             failing = false;
-        } catch (IOException e) {
+        } catch (IOException | GeneralSecurityException e) {
             if (!failing && !thread.isShutdown()) {
-                LOG.log(Level.WARNING, "{0}. Nodes keep the last one", e.getMessage());
+                LOG.log(
+                        Level.WARNING,
+                        "node-tls: cannot write {0}, so nodes keep the last certificate, if any: {1}",
+                        files.node(),
+                        e.toString());
             }
             failing = true;
         }
     }
 
-    void update() throws IOException {
-        Inputs now = new Inputs(key, hosts.get());
-        if (written.equals(Optional.of(now)) && files.exist()) {
+    private void update() throws IOException, GeneralSecurityException {
+        MeshKey keyNow = key;
+        CertifiedHosts hostsNow = hosts.get();
+        Optional<NodeCertificate> current =
+                issued.filter(it -> it.key().equals(keyNow) && it.hosts().equals(hostsNow))
+                        .map(Issued::certificate);
+        if (current.isPresent() && !failing && files.exist()) {
             return;
         }
         Optional<NodeCertificate> old = stored();
-        try {
-            NodeCertificate wanted = Renewal.of(old, now.key(), now.hosts());
-            files.write(wanted);
+        NodeCertificate wanted =
+                current.isPresent() ? current.get() : Renewal.of(old, keyNow, hostsNow);
+        if (current.isEmpty()) {
             client = Optional.of(wanted.forClient());
-            written = Optional.of(now);
-            if (!old.equals(Optional.of(wanted))) {
-                LOG.log(
-                        Level.INFO,
-                        "node-tls: nodes have a certificate for {0}; trusted authorities: {1}",
-                        String.join(", ", now.hosts().all()),
-                        wanted.authorities().size());
-            }
-        } catch (IOException | GeneralSecurityException e) {
-            throw new IOException(
-                    "node-tls: cannot write the certificate %s: %s".formatted(files.node(), e), e);
+            issued = Optional.of(new Issued(keyNow, hostsNow, wanted));
+        }
+        files.write(wanted);
+        if (!old.equals(Optional.of(wanted))) {
+            LOG.log(
+                    Level.INFO,
+                    "node-tls: nodes have a certificate for {0}; trusted authorities: {1}",
+                    String.join(", ", hostsNow.all()),
+                    wanted.authorities().size());
         }
     }
 

@@ -95,7 +95,8 @@ class TlsCheckTest {
 
     @Test
     void lacksSsl_dependsOnBootScriptModeAndLibraries() throws Exception {
-        Path release = Files.createDirectories(directory.resolve("root/shop/lib")).getParent();
+        Path release = directory.resolve("root/shop");
+        Files.createDirectories(release.resolve("lib"));
         Files.writeString(release.resolve("bare.boot"), "kernel stdlib");
         Files.writeString(release.resolve("full.boot"), "kernel inet_tls_dist");
         assertThat(lacksSsl("-root /shop -boot /shop/bare")).isTrue();

@@ -45,7 +45,7 @@ class CertificateKeeperTest {
     }
 
     @Test
-    void update_twoHostsOfOneMesh_trustEachOtherAndNoOtherMesh() throws Exception {
+    void check_twoHostsOfOneMesh_trustEachOtherAndNoOtherMesh() throws Exception {
         NodeCertificate one = issue("h1", key(first), "h1");
         NodeCertificate two = issue("h2", key(first), "h2");
         NodeCertificate foreign = issue("h3", key(second), "h3");
@@ -140,7 +140,7 @@ class CertificateKeeperTest {
     }
 
     @Test
-    void update_otherNames_keepsTheKey_andIgnoresAnAddressThatIsDown() throws Exception {
+    void check_otherNames_keepsTheKey_andIgnoresAnAddressThatIsDown() throws Exception {
         MeshKey mesh = key(first);
         NodeCertificate before = issue("h1", mesh, "H_1", "old", "10.0.0.1", "*.x", "hä");
         assertThat(NodeCertificate.hosts(before.certificate()))
@@ -158,7 +158,7 @@ class CertificateKeeperTest {
     }
 
     @Test
-    void update_stepsOfAKeyChange_eachWorksWithTheOneBefore() throws Exception {
+    void check_stepsOfAKeyChange_eachWorksWithTheOneBefore() throws Exception {
         NodeCertificate start = issue("h1", key(first), "h1");
         NodeCertificate one = issue("h1", key(first, second), "h1");
         NodeCertificate two = issue("h1", key(second, first), "h1");
@@ -174,35 +174,51 @@ class CertificateKeeperTest {
     }
 
     @Test
-    void update_keyWhoseCertificateWasRemoved_isNoAuthority() throws Exception {
+    void check_keyWhoseCertificateWasRemoved_isNoAuthority() throws Exception {
         assertThat(issue("h1", key(first, new Pem(second.keys(), List.of())), "h1").authorities())
                 .hasSize(1);
     }
 
     @Test
-    void update_damagedOrDeletedFiles_writesThemAgain() throws Exception {
+    void check_damagedOrDeletedFiles_writesThemAgain() throws Exception {
         MeshKey mesh = key(first);
         TlsFiles files = new TlsFiles(directory.resolve("h1"));
         NodeCertificate before = issue("h1", mesh, "h1");
         Files.writeString(
                 files.node(), new Pem(second.keys(), List.of(before.certificate())).text());
         try (CertificateKeeper keeper = keeper("h1", mesh, "h1")) {
-            keeper.update();
+            keeper.check();
             assertThat(connects(files.read().forClient(), server(before))).isTrue();
             Files.delete(files.options());
             assertThatThrownBy(files::read).hasMessageContaining("no certificate for nodes in");
-            keeper.update();
+            keeper.check();
             assertThat(files.options()).exists();
         }
     }
 
     @Test
-    void start_directoryCannotBeMade_namesTheFile() throws Exception {
+    void check_filesCannotBeWritten_stillAsksNodes_andWritesThemLater() throws Exception {
         try (CertificateKeeper keeper = keeper("h1", key(first), "h1")) {
-            Files.createFile(directory.resolve("h1/tls"));
-            assertThatThrownBy(keeper::start)
-                    .isInstanceOf(IOException.class)
-                    .hasMessageStartingWith("node-tls: cannot write the certificate " + directory);
+            Path obstacle = Files.createFile(directory.resolve("h1/tls"));
+            keeper.check();
+            assertThat(keeper.client()).isPresent();
+            Files.delete(obstacle);
+            keeper.check();
+            assertThat(new TlsFiles(directory.resolve("h1")).read().authorities()).hasSize(1);
+        }
+    }
+
+    @Test
+    void use_anotherKey_replacesFilesAndClientAtTheNextCheck() throws Exception {
+        NodeCertificate other = issue("h2", key(second), "h2");
+        try (CertificateKeeper keeper = keeper("h1", key(first), "h1")) {
+            keeper.check();
+            assertThat(connects(keeper.client().orElseThrow(), server(other))).isFalse();
+            keeper.use(key(second));
+            keeper.check();
+            assertThat(connects(keeper.client().orElseThrow(), server(other))).isTrue();
+            NodeCertificate stored = new TlsFiles(directory.resolve("h1")).read();
+            assertThat(connects(stored.forClient(), server(other))).isTrue();
         }
     }
 
@@ -213,7 +229,7 @@ class CertificateKeeperTest {
     /// What the files of a host hold after a start of its peer.
     private NodeCertificate issue(String host, MeshKey key, String... names) throws IOException {
         try (CertificateKeeper keeper = keeper(host, key, names)) {
-            keeper.update();
+            keeper.check();
         }
         return new TlsFiles(directory.resolve(host)).read();
     }

@@ -1,0 +1,128 @@
+package io.epmesh.node.handshake;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.node.tls.MeshKeys;
+import io.epmesh.node.tls.NodeCertificate;
+import io.epmesh.node.tls.TlsFiles;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The handshake of a host that has a node certificate.
+final class TlsNodeTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    @TempDir private Path directory;
+
+    private NodeCertificate own;
+
+    @BeforeEach
+    void certify() throws Exception {
+        own = certificate("own");
+    }
+
+    @Test
+    void ask_nodeOfThisMesh_givesNameAndCertificate() throws Exception {
+        try (ServerSocket node = listenWithTls(own)) {
+            serve(node, true);
+            assertThat(ask(node, LONG))
+                    .isEqualTo(
+                            new HandshakeResult.Identified(
+                                    "a@h1", OptionalLong.of(7), Optional.of(own.certificate())));
+        }
+    }
+
+    @Test
+    void ask_nodeOfAnotherMesh_isEncrypted() throws Exception {
+        try (ServerSocket node = listenWithTls(certificate("other"))) {
+            serve(node, true);
+            assertThat(ask(node, LONG)).isEqualTo(new HandshakeResult.Encrypted());
+        }
+    }
+
+    /// So does a node with an allow list, and logs it each time.
+    @Test
+    void ask_nodeDisconnectsAfterTls_isEncrypted() throws Exception {
+        try (ServerSocket node = listenWithTls(own)) {
+            serve(node, false);
+            assertThat(ask(node, LONG)).isEqualTo(new HandshakeResult.Encrypted());
+        }
+    }
+
+    @Test
+    void ask_suspendedNode_onlyAccepts() throws Exception {
+        try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(ask(node, Duration.ofSeconds(1))).isEqualTo(new HandshakeResult.Accepts());
+        }
+    }
+
+    private NodeCertificate certificate(String mesh) throws Exception {
+        Path data = Files.createDirectory(directory.resolve(mesh));
+        MeshKeys.certify(data, "h1");
+        return new TlsFiles(data).read();
+    }
+
+    private HandshakeResult ask(ServerSocket node, Duration deadline) throws IOException {
+        Optional<SslContext> tls = Optional.of(own.forClient());
+        try (DistributionHandshake handshake = new DistributionHandshake(deadline, () -> tls)) {
+            return handshake
+                    .ask((InetSocketAddress) node.getLocalSocketAddress(), 6)
+                    .toCompletableFuture()
+                    .join();
+        }
+    }
+
+    private static ServerSocket listenWithTls(NodeCertificate shown) throws IOException {
+        SslContext context =
+                SslContextBuilder.forServer(shown.key(), shown.certificate())
+                        .sslProvider(SslProvider.JDK)
+                        .build();
+        return ((JdkSslContext) context)
+                .context()
+                .getServerSocketFactory()
+                .createServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    }
+
+    private static void serve(ServerSocket node, boolean answers) {
+        Thread.ofVirtual()
+                .start(() -> {
+                    try (Socket socket = node.accept()) {
+                        DataInputStream in = new DataInputStream(socket.getInputStream());
+                        in.skipNBytes(in.readInt());
+                        if (answers) {
+                            answer(new DataOutputStream(socket.getOutputStream()));
+                        }
+                    } catch (IOException refusedByTheClient) {
+                        // the test checks the client's result
+                    }
+                });
+    }
+
+    private static void answer(DataOutputStream out) throws IOException {
+        out.writeInt(3);
+        out.write("sok".getBytes(US_ASCII));
+        out.writeInt(1 + 8 + 4 + 4 + 2 + 4);
+        out.write('N');
+        out.write(new byte[8 + 4]);
+        out.writeInt(7);
+        out.writeUTF("a@h1");
+    }
+}
