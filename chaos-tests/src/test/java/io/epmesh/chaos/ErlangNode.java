@@ -119,6 +119,12 @@ final class ErlangNode implements AutoCloseable {
         return eval("net_adm:ping('" + node + "').").equals("pong");
     }
 
+    /// What it has printed so far besides its answers, such as log lines.
+    synchronized List<String> logged() throws IOException, InterruptedException {
+        eval("logger_std_h:filesync(default).");
+        return said.stream().filter(line -> !line.startsWith(ANSWER)).toList();
+    }
+
     /// The full name, as the node itself reports it.
     String fullName() {
         return fullName;
