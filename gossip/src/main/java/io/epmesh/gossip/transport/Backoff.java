@@ -15,6 +15,9 @@ public final class Backoff {
     private long limit;
     private long pause;
 
+    /// Starts without a pause.
+    public Backoff() {}
+
     public boolean isOver(long now) {
         return pause == 0 || now - failedAt > pause;
     }

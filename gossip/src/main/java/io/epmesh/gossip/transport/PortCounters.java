@@ -9,6 +9,8 @@ public final class PortCounters {
     final LongAdder deferredDials = new LongAdder();
     final LongAdder droppedFrames = new LongAdder();
 
+    public PortCounters() {}
+
     /// Connections that this peer has tried to open.
     public long dials() {
         return dials.sum();
