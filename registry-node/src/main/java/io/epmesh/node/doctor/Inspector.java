@@ -6,7 +6,6 @@ import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.handshake.CookieResult;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.mesh.Readiness;
-import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
 import java.net.InetAddress;
@@ -82,9 +81,6 @@ interface Inspector {
 
     /// Whether [#identify] has a certificate for nodes with TLS.
     boolean hasNodeCertificate();
-
-    /// The registered nodes of the local peer whose full names are known.
-    List<FullName> localNodes(int port);
 
     /// The Erlang nodes of this host that are in another network namespace.
     List<Namespaces.Node> nodesElsewhere();

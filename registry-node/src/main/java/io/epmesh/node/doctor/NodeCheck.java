@@ -11,6 +11,7 @@ import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.PeerEntry;
+import io.epmesh.node.naming.Scope;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -53,7 +54,7 @@ final class NodeCheck {
 
     List<Finding> run() {
         checkRoutes();
-        ports.checkRequirements(inspector.localNodes(epmdPort));
+        ports.checkRequirements(inspector.nodes(epmdPort, Scope.LOCAL));
         return findings.all();
     }
 

@@ -5,6 +5,7 @@ import io.epmesh.node.handshake.CookieResult;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.handshake.HandshakeResult.Identified;
 import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.tls.NodeCertificate;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -131,7 +132,7 @@ final class PortCheck {
     /// Adds what another node must have in common with this one. Call it once, after [#identify].
     ///
     /// @param localNodes the nodes of this host
-    void checkRequirements(List<FullName> localNodes) {
+    void checkRequirements(List<NodeEntry> localNodes) {
         answer.ifPresent(it -> {
             checkNameKind(localNodes);
             checkFamily();
@@ -140,9 +141,12 @@ final class PortCheck {
         cookie.ifPresent(this::checkCookie);
     }
 
-    private void checkNameKind(List<FullName> localNodes) {
+    private void checkNameKind(List<NodeEntry> localNodes) {
         List<String> others =
                 localNodes.stream()
+                        .filter(it -> it.hostIs() == NodeEntry.HostIs.VERIFIED)
+                        .filter(it -> it.peer().isPresent() && it.type() == NodeEntry.Type.NORMAL)
+                        .map(NodeEntry::node)
                         .filter(it -> isLong(it) != isLong(node))
                         // An IPv6 address is valid in both kinds of name.
                         .filter(it -> !(it.host() + node.host()).contains(":"))

@@ -13,7 +13,6 @@ import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.kernel.SocketHolders;
 import io.epmesh.node.mesh.Readiness;
-import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
 import io.epmesh.node.session.MeshClient;
@@ -302,17 +301,6 @@ final class SystemInspector implements Inspector, AutoCloseable {
     @Override
     public boolean hasNodeCertificate() {
         return nodeTls.isPresent();
-    }
-
-    @Override
-    public List<FullName> localNodes(int port) {
-        List<NodeEntry> entries =
-                query(port, TIMEOUT, it -> it.names(Scope.LOCAL, Optional.empty()), List.of());
-        return entries.stream()
-                .filter(it -> it.hostIs() == NodeEntry.HostIs.VERIFIED && it.peer().isPresent())
-                .filter(it -> it.type() == NodeEntry.Type.NORMAL)
-                .map(NodeEntry::node)
-                .toList();
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.handshake.CookieResult;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.mesh.Readiness;
-import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.Scope;
 import java.net.InetAddress;
@@ -42,7 +41,6 @@ final class FakeInspector implements Inspector {
     final Map<InetSocketAddress, Transport> transports = new HashMap<>();
     final Map<Integer, List<InetAddress>> bound = new HashMap<>();
     final Set<Integer> withoutSsl = new HashSet<>();
-    final List<FullName> localNodes = new ArrayList<>();
     CookieResult cookieResult = CookieResult.UNKNOWN;
     boolean hasNodeCertificate;
     Optional<String> withoutNativeTls = Optional.empty();
@@ -160,11 +158,6 @@ final class FakeInspector implements Inspector {
     @Override
     public boolean hasNodeCertificate() {
         return hasNodeCertificate;
-    }
-
-    @Override
-    public List<FullName> localNodes(int port) {
-        return localNodes;
     }
 
     @Override
