@@ -8,7 +8,8 @@ launch() {
     if [ "${5:-}" = shell ]; then
         # The program prints the command of the remote shell, and asks for it with this exit code.
         # The command replaces this process, so it gets the signals and the user's environment.
-        launch_exec=75 launch_status=0
+        launch_exec=75 launch_status=0 launch_terminal=false
+        if [ -t 0 ] && [ -t 1 ]; then launch_terminal=true; fi
         launch_output=$(launch_program "$@") || launch_status=$?
         [ "$launch_status" != "$launch_exec" ] || eval "exec $launch_output"
         [ -z "$launch_output" ] || printf '%s\n' "$launch_output"
@@ -42,7 +43,7 @@ launch_program() {
         launch_archive=$launch_archives/peer.jsa
         set -- "@$launch_lib/peer.options" "$@"
         ;;
-    shell) set -- "-Depmesh.exec=$launch_exec" "$@" ;;
+    shell) set -- "-Depmesh.exec=$launch_exec" "-Depmesh.terminal=$launch_terminal" "$@" ;;
     # It starts its peers and commands with this function.
     demo) set -- "-Depmesh.lib=$launch_lib" "-Depmesh.archives=$launch_archives" "$@" ;;
     esac

@@ -106,6 +106,15 @@ final class ShellTest {
         assertThat(shell.err()).startsWith("epmesh: b@h2 has another cookie.");
     }
 
+    /// At the end of its input a remote shell may stop its node.
+    @Test
+    void withoutATerminal_isRefused() throws Exception {
+        String file = hosts.cookieFile(COOKIE).toString();
+        Finished shell = hosts.here().epmesh("shell", "b@h2", "--cookie-file", file);
+        assertThat(shell.exit()).isEqualTo(1);
+        assertThat(shell.err()).contains("needs a terminal");
+    }
+
     private static void withCookie(ErlangNode node) throws Exception {
         node.eval("erlang:set_cookie(node(), '%s').".formatted(COOKIE));
     }

@@ -6,9 +6,11 @@ import io.epmesh.node.naming.FullName;
 import java.net.Inet6Address;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -94,24 +96,41 @@ final class RemoteShell {
         setUp.add(SET_COOKIE);
     }
 
-    /// @param ownName the full name of the shell's node
-    String erl(String ownName) {
+    /// @param hostNames the names and addresses of this host
+    String erl(List<String> hostNames) {
         return line(
-                List.of("erl", nameFlag(), ownName),
+                List.of("erl", nameFlag(), ownName(hostNames)),
                 flags(START_ERL),
                 List.of("-remsh", node.toString()));
     }
 
-    /// @param ownName the full name of the shell's node
-    String iex(String ownName) {
+    /// @param hostNames the names and addresses of this host
+    String iex(List<String> hostNames) {
         return line(
-                List.of("iex", "-" + nameFlag(), ownName),
+                List.of("iex", "-" + nameFlag(), ownName(hostNames)),
                 List.of("--erl", String.join(" ", flags(START_IEX))),
                 List.of("--remsh", node.toString()));
     }
 
     private String nameFlag() {
-        return node.host().matches(".*[.:].*") ? "-name" : "-sname";
+        return isLong(node.host()) ? "-name" : "-sname";
+    }
+
+    private static boolean isLong(String host) {
+        return host.contains(".") || host.contains(":");
+    }
+
+    /// It is random, because a second shell of the same name would replace the connection of the
+    /// first. The node logs an error if the host part is of the other kind.
+    private String ownName(List<String> hostNames) {
+        boolean isLong = isLong(node.host());
+        String host =
+                hostNames.stream()
+                        .filter(it -> isLong(it) == isLong)
+                        .findFirst()
+                        .orElse(isLong ? "127.0.0.1" : "localhost");
+        String number = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+        return "epmesh-shell-%s@%s".formatted(number, host);
     }
 
     private List<String> flags(String startTerminal) {

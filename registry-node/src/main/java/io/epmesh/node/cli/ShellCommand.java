@@ -17,11 +17,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class ShellCommand implements Command {
     /// Set by the launcher: the exit code that makes it run our output.
     private static final String EXEC_CODE = "epmesh.exec";
+
+    /// Set by the launcher: whether its input and output are a terminal.
+    private static final String HAS_TERMINAL = "epmesh.terminal";
 
     private static final int MAX_NAMES_SHOWN = 5;
 
@@ -145,9 +146,9 @@ final class ShellCommand implements Command {
                     "'%s' cannot be passed to erl (expected: letters, digits, _ and -, no - first)"
                             .formatted(node));
         }
-        HostFacts host = HostFacts.read(environment());
         Configuration configuration =
-                Configuration.of(peer.sourcesOfPeer().orElse(peer.sources()), host);
+                Configuration.of(
+                        peer.sourcesOfPeer().orElse(peer.sources()), HostFacts.read(environment()));
         NodeRoute.Found route =
                 switch (Doctor.route(node, entry, peer.port(), configuration.dataDir(), cookie)) {
                     case NodeRoute.Found found -> found;
@@ -164,13 +165,8 @@ final class ShellCommand implements Command {
         if (cookieFile != null) {
             shell.readCookie(cookieFile);
         }
-        // A second shell of the same name would replace the connection of the first.
-        String ownName =
-                "epmesh-shell-%s@%s"
-                        .formatted(
-                                HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()),
-                                host.names().getFirst().replaceFirst("\\..*", ""));
-        return iex ? shell.iex(ownName) : shell.erl(ownName);
+        List<String> hostNames = configuration.host().names();
+        return iex ? shell.iex(hostNames) : shell.erl(hostNames);
     }
 
     /// The user's own `-proto_dist` is never replaced: that could turn TLS into clear text.
@@ -225,6 +221,11 @@ final class ShellCommand implements Command {
                 case TABLE -> peer.terminal().out().println(command);
             }
             return ExitCode.OK;
+        }
+        if (!Boolean.getBoolean(HAS_TERMINAL)) {
+            throw new NoShellException(
+                    "a remote shell needs a terminal: without one, the end of its input can stop"
+                            + " the node. Use ssh -t or docker exec -it");
         }
         String program = iex ? "iex" : "erl";
         if (Arrays.stream(environment().getOrDefault("PATH", "").split(":", -1))

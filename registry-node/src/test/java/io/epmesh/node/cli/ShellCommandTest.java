@@ -57,6 +57,16 @@ final class ShellCommandTest {
                 .doesNotContain("s3cret", "-setcookie");
     }
 
+    /// Otherwise the node logs "Hostname ... is illegal" when the shell has ended.
+    @Test
+    void print_longName_ownNameIsLongToo() throws Exception {
+        try (ServerSocket _ = node("tls@127.0.0.1", TLS_ALERT)) {
+            environment.put("ERL_FLAGS", "-proto_dist inet_tls");
+            assertThat(run("shell", "tls@127.0.0.1", "--print")).isZero();
+        }
+        assertThat(text()).containsPattern(" -name epmesh-shell-\\w+@\\S+\\.\\S+ ");
+    }
+
     @Test
     void environmentAsksForTls_nodeHasClearText_isRefused() throws Exception {
         environment.put("ERL_FLAGS", "-proto_dist inet_tls");
