@@ -5,7 +5,7 @@ module io.epmesh.relay {
     requires io.netty.codec;
     requires io.netty.common;
     requires transitive io.netty.handler; // callers pass in the tunnel's SslContext
-    requires io.netty.transport;
+    requires transitive io.netty.transport; // a Handover has a channel
     requires io.netty.transport.classes.epoll;
 
     exports io.epmesh.relay;
