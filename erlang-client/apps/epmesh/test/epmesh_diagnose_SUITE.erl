@@ -1,4 +1,5 @@
-%% epmesh:diagnose/1 among real nodes: one test for each cause. Each also checks that ping fails.
+%% epmesh:diagnose/1 among real nodes: one test for each cause. pang/4 checks that a ping fails
+%% too; it is left out where the ping would take seven seconds.
 -module(epmesh_diagnose_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
