@@ -29,7 +29,7 @@ final class NodeTlsUsesTest {
     /// What the manual says to wait after each step of a key change.
     private static final Duration KEY_STEP = Duration.ofSeconds(150);
 
-    private static final Duration START = Duration.ofSeconds(120);
+    private static final Duration START = Duration.ofMinutes(2);
 
     @ParameterizedTest
     @CsvSource({
@@ -238,7 +238,8 @@ final class NodeTlsUsesTest {
             }
             for (int host = 1; host <= 2; host++) {
                 int number = host;
-                Await.within(START, () -> mesh.run(number, "rabbitmqctl await_startup").orFail());
+                String await = "rabbitmqctl await_startup || ! tail -n 30 rabbitmq.log";
+                Await.within(START, () -> mesh.run(number, await).orFail());
             }
             mesh.run(
                             2,
