@@ -85,7 +85,10 @@ final class EnvCommand implements Command {
             try {
                 variables.putAll(
                         ErlFlags.variables(
-                                configuration, ipv6 || hasOnlyIpv6(host), environment()));
+                                configuration,
+                                peer.dataDir(host),
+                                ipv6 || hasOnlyIpv6(host),
+                                environment()));
             } catch (IOException e) {
                 peer.terminal().error(String.valueOf(e.getMessage()));
                 return ExitCode.NO;

@@ -3,6 +3,7 @@ package io.epmesh.node.cli;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
@@ -269,6 +270,12 @@ final class PeerOptions {
             return Optional.empty();
         }
         return Optional.of(Sources.read(values, Optional.empty(), Map.of()));
+    }
+
+    /// The data directory by flags, variables and file, whatever a running peer says.
+    Path dataDir(HostFacts host) throws ConfigurationException {
+        return sources()
+                .value(ConfigurationKey.DATA_DIR, host.stateDir().toString(), Syntax.DIRECTORY);
     }
 
     private static String token(Sources sources) throws ConfigurationException {

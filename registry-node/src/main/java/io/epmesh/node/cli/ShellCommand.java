@@ -197,12 +197,16 @@ final class ShellCommand implements Command {
         };
     }
 
-    private static String tlsFlags(FullName node, String protocol, Configuration configuration)
+    private String tlsFlags(FullName node, String protocol, Configuration configuration)
             throws NoShellException {
         try {
-            return ErlFlags.variables(configuration, protocol.startsWith("inet6"), Map.of())
+            return ErlFlags.variables(
+                            configuration,
+                            peer.dataDir(HostFacts.read(environment())),
+                            protocol.startsWith("inet6"),
+                            Map.of())
                     .getOrDefault("ERL_AFLAGS", "");
-        } catch (IOException e) {
+        } catch (IOException | ConfigurationException e) {
             throw noCertificate(node, protocol, String.valueOf(e.getMessage()));
         }
     }

@@ -86,7 +86,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                     "none, or " + TIME.expected(),
                     text -> text.equals(NONE) ? Optional.of(Duration.ZERO) : time(text));
 
-    static final Syntax<Path> DIRECTORY =
+    public static final Syntax<Path> DIRECTORY =
             new Syntax<>(
                     "a directory",
                     text ->

@@ -42,11 +42,13 @@ public final class ErlFlags {
     /// The variables to set for a node or a tool.
     ///
     /// @param peer the configuration of this host's peer
+    /// @param ownDataDir the data directory by the user's own flags, variables and file
     /// @param ipv6 whether nodes use IPv6; they also do if the user's flags say so
     /// @param environment the variables that are set now
     /// @throws IOException says why this user's nodes cannot use TLS, and what to do
     public static Map<String, String> variables(
-            Configuration peer, boolean ipv6, Map<String, String> environment) throws IOException {
+            Configuration peer, Path ownDataDir, boolean ipv6, Map<String, String> environment)
+            throws IOException {
         // A stopped peer's configuration may be unknown. Then its files decide.
         if (!peer.nodeTls() && !peer.isDefault(ConfigurationKey.NODE_TLS)) {
             throw new IOException(
@@ -54,6 +56,9 @@ public final class ErlFlags {
         }
         TlsFiles files = new TlsFiles(peer.dataDir());
         var _ = files.read();
+        if (!peer.dataDir().equals(ownDataDir)) {
+            files = files.trustedBy(System.getProperty("user.name"));
+        }
         boolean useIpv6 = ipv6;
         for (String variable : VARIABLES) {
             String flags = environment.getOrDefault(variable, "");

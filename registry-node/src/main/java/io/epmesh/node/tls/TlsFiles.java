@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -27,6 +28,9 @@ import java.util.Set;
 /// them. Only the owner and the group can read any of the files.
 public final class TlsFiles {
     static final String OPTIONS_NAME = "ssl_dist.conf";
+
+    /// Only root can create it.
+    private static final Path SYSTEM_DATA_DIR = Path.of("/var/lib/epmesh");
 
     private static final Set<PosixFilePermission> DIRECTORY_MODE =
             PosixFilePermissions.fromString("rwxr-x---");
@@ -50,11 +54,13 @@ public final class TlsFiles {
              end)(init:get_argument(ssl_dist_optfile)).
             """;
 
+    private final Path dataDir;
     private final Path directory;
 
     /// @param dataDir the peer's data directory
     public TlsFiles(Path dataDir) {
-        directory = dataDir.toAbsolutePath().resolve("tls");
+        this.dataDir = dataDir.toAbsolutePath();
+        directory = this.dataDir.resolve("tls");
     }
 
     /// {@return the file with the private key and the certificate}
@@ -104,6 +110,29 @@ public final class TlsFiles {
         }
     }
 
+    /// Checks a directory that only the program at the EPMD port has named. While no peer runs, any
+    /// user can answer there, and Erlang runs the options file as code.
+    ///
+    /// @return the same files, by a path without links that another user could change
+    /// @throws IOException unless they are in the system's directory, or belong to `user` or root
+    TlsFiles trustedBy(String user) throws IOException {
+        if (dataDir.equals(SYSTEM_DATA_DIR)) {
+            return this;
+        }
+        Path real = dataDir.toRealPath();
+        TlsFiles files = new TlsFiles(real);
+        for (Path each : List.of(real, files.directory)) {
+            String owner = Files.getOwner(each, LinkOption.NOFOLLOW_LINKS).getName();
+            if (!owner.equals(user) && !owner.equals("root")) {
+                throw new IOException(
+                        ("%s belongs to the user %s, who could run code in your nodes. If that is"
+                                        + " the peer's user, set EPMESH_DATA_DIR=%s")
+                                .formatted(each, owner, dataDir));
+            }
+        }
+        return files;
+    }
+
     private String accessAdvice() {
         try {
             return "Add the user to the group %s, and log in again"
@@ -112,7 +141,7 @@ public final class TlsFiles {
                                     .group()
                                     .getName());
         } catch (IOException e) {
-            return "Let it enter the data directory: chmod o+x " + directory.getParent();
+            return "Let it enter the data directory: chmod o+x " + dataDir;
         }
     }
 
