@@ -96,9 +96,12 @@ final class TidyTest {
     /// Finding out whether tests catch them takes minutes, and is left to `bin/mutants`.
     @Tag("integration")
     @Test
-    void mutants_apply() throws Exception {
+    void patches_apply() throws Exception {
         List<Path> patches;
-        try (Stream<Path> files = Files.walk(ROOT.resolve("mutants"))) {
+        try (Stream<Path> files =
+                Stream.concat(
+                        Files.walk(ROOT.resolve("mutants")),
+                        Files.walk(ROOT.resolve("chaos-tests/src/test/next")))) {
             patches = files.filter(it -> it.toString().endsWith(".patch")).toList();
         }
         assertThat(patches).isNotEmpty();
