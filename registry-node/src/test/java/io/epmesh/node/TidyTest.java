@@ -98,13 +98,12 @@ final class TidyTest {
     @Test
     void patches_apply() throws Exception {
         List<Path> patches;
-        try (Stream<Path> files =
-                Stream.concat(
-                        Files.walk(ROOT.resolve("mutants")),
-                        Files.walk(ROOT.resolve("chaos-tests/src/test/next")))) {
-            patches = files.filter(it -> it.toString().endsWith(".patch")).toList();
+        try (Stream<Path> files = Files.walk(ROOT.resolve("mutants"))) {
+            patches =
+                    new ArrayList<>(files.filter(it -> it.toString().endsWith(".patch")).toList());
         }
         assertThat(patches).isNotEmpty();
+        patches.add(ROOT.resolve("chaos-tests/src/test/next/wire.patch"));
         for (Path patch : patches) {
             Process git = git("apply", "--check", patch.toString());
             String said = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
