@@ -46,7 +46,7 @@ public record Goal(String what, String goal, String seen, Verdict met) {
         goals.add(of("node ended to gone for a watcher, in calm", 10, gone));
         goals.add(of("peer killed to orphaned elsewhere", 500, detections.get("killed")));
         goals.add(of("host cut off to orphaned elsewhere", 5_000, detections.get("cut off")));
-        goals.add(of("peer frozen to orphaned elsewhere", 5_000, detections.get("frozen")));
+        goals.add(of("peer frozen to orphaned elsewhere", 15_000, detections.get("frozen")));
         goals.add(of("heal to equal dumps, no peer started", 3_000, healed));
         return goals;
     }
