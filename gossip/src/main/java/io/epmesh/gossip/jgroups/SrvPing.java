@@ -1,6 +1,5 @@
 package io.epmesh.gossip.jgroups;
 
-import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.discovery.NameServers;
 import io.epmesh.gossip.discovery.Source;
 import java.io.IOException;
