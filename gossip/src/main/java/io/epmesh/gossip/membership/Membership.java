@@ -341,13 +341,13 @@ public final class Membership {
         return Math.clamp(in, 1, broadcast.hasReports() ? BATCH_NANOS : PERIOD_NANOS);
     }
 
-    /// Repeats suspicions to the suspects, and to one neighbour, which answers if it knows a
-    /// refutation.
+    /// Repeats suspicions to the suspects, and to a few neighbours, which answer if they know a
+    /// refutation. Its broadcast may be stuck at slow peers.
     private void repeat(List<PeerId> suspects) {
         suspects.stream()
                 .filter(neighbours.all()::contains)
                 .forEach(id -> broadcast.report(id, id));
-        for (PeerId neighbour : neighbours.sample(1, neighbours.all())) {
+        for (PeerId neighbour : probes.helpers()) {
             suspects.forEach(id -> broadcast.report(id, neighbour));
         }
     }

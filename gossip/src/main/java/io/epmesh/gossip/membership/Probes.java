@@ -29,7 +29,7 @@ final class Probes {
     static final long REFUSED_NANOS = 300_000_000L;
     static final int UNREACHABLE_TIMEOUTS = 3;
     private static final int SLOW_TIMEOUTS = 20;
-    private static final int INDIRECT_PROBES = 3;
+    private static final int HELPERS = 3;
 
     private final Members members;
     private final Neighbours neighbours;
@@ -194,8 +194,13 @@ final class Probes {
     }
 
     private void probeIndirectly(PeerId target) {
+        helpers().forEach(helper -> ping(target, helper));
+    }
+
+    /// A few random neighbours that are not known to be late.
+    List<PeerId> helpers() {
         List<PeerId> prompt = neighbours.all().stream().filter(id -> !isOverdue(id)).toList();
-        neighbours.sample(INDIRECT_PROBES, prompt).forEach(helper -> ping(target, helper));
+        return neighbours.sample(HELPERS, prompt);
     }
 
     /// Asks `to` for a later beat of `target` than this peer knows.
