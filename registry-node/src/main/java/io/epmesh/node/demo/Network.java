@@ -4,6 +4,8 @@ import io.epmesh.node.dns.Inetrc;
 import io.epmesh.node.local.HostAliases;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 
 /// Makes one machine look like the hosts h1 to h4, at 127.0.0.11 to 127.0.0.14. Not thread-safe.
 ///
@@ -23,6 +26,9 @@ import java.util.Optional;
 final class Network implements Closeable {
     /// The hosts up to this number have a peer. The next one has only a node.
     static final int PEERS = 3;
+
+    private static final int FIRST_PORT = 26_000;
+    private static final int PORT_COUNT = 4_000;
 
     private final List<Host> hosts = new ArrayList<>();
     private final List<Listener> forwards = new ArrayList<>();
@@ -138,16 +144,34 @@ final class Network implements Closeable {
         return "{" + address.getHostAddress().replace('.', ',') + "}";
     }
 
-    /// Distinct ports that are free on all addresses. The sockets are only bound, and never listen.
+    /// Distinct ports that are free on all addresses. They are below the range from which the
+    /// system assigns ports, or a socket of one peer could get a port before the next peer binds
+    /// it.
     private static List<Integer> freePorts(int count) throws IOException {
-        if (count == 0) {
-            return new ArrayList<>();
+        List<Integer> ports = new ArrayList<>();
+        int first = ThreadLocalRandom.current().nextInt(PORT_COUNT);
+        for (int i = 0; i < PORT_COUNT && ports.size() < count; i++) {
+            int port = FIRST_PORT + (first + i) % PORT_COUNT;
+            if (isFree(port)) {
+                ports.add(port);
+            }
         }
-        try (Socket socket = new Socket()) {
-            socket.bind(new InetSocketAddress(0));
-            List<Integer> ports = freePorts(count - 1);
-            ports.add(socket.getLocalPort());
-            return ports;
+        if (ports.size() < count) {
+            throw new IOException(
+                    "fewer than %d ports are free from %d to %d"
+                            .formatted(count, FIRST_PORT, FIRST_PORT + PORT_COUNT - 1));
+        }
+        return ports;
+    }
+
+    /// The sockets are only bound, and never listen.
+    private static boolean isFree(int port) throws IOException {
+        try (Socket tcp = new Socket();
+                DatagramSocket _ = new DatagramSocket(port)) {
+            tcp.bind(new InetSocketAddress(port));
+            return true;
+        } catch (BindException taken) {
+            return false;
         }
     }
 
