@@ -2,7 +2,7 @@
 
 import {h, nodeLink, show} from '/dom.js';
 import {address, age, count, plural} from '/format.js';
-import {mesh} from '/mesh.js';
+import {get, mesh} from '/mesh.js';
 import {rows} from '/rows.js';
 import {confirmDialog, write} from '/write.js';
 
@@ -61,7 +61,7 @@ export function mappingsView(argument, {search}) {
 
   async function load() {
     try {
-      const response = await fetch('/api/v1/mappings', {signal: AbortSignal.timeout(30000)});
+      const response = await get('/api/v1/mappings', 30000);
       mappings = (await response.json()).mappings;
       filter();
     } catch {

@@ -113,8 +113,13 @@ function openStream() {
 
 // Figures.
 
-async function get(path) {
-  const response = await fetch(path, {signal: AbortSignal.timeout(5000)});
+/**
+ * The peer answers requests that wait together with one survey, at most every 2 s. Without
+ * no-store, the browser sends those for one URL one after the other, across all its pages.
+ * The timeout includes the wait for one of the browser's six connections to the peer.
+ */
+export async function get(path, timeoutMillis = 15000) {
+  const response = await fetch(path, {cache: 'no-store', signal: AbortSignal.timeout(timeoutMillis)});
   if (!response.ok) throw new Error(`${path}: ${response.status}`);
   return response;
 }

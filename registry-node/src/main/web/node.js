@@ -5,7 +5,7 @@ import {address, age, count} from '/format.js';
 import {eventList} from '/events.js';
 import {effectOf} from '/cables.js';
 import {cablesNow} from '/conditions.js';
-import {hostOf, mesh, stateOf} from '/mesh.js';
+import {get, hostOf, mesh, stateOf} from '/mesh.js';
 import {dnsName} from '/shared.js';
 
 const MAX_NAMESAKES = 20;
@@ -40,7 +40,7 @@ export function nodeView(name) {
     }
     try {
       const glob = encodeURIComponent(name.replace(/[*?]/g, '?'));
-      const answer = await (await fetch('/api/v1/names?match=' + glob)).json();
+      const answer = await (await get('/api/v1/names?match=' + glob)).json();
       const others = answer.names.filter((it) => it.node === name && !it.winner);
       show(conflicts, h('h2', {class: 'alarm'}, '◆ Conflict'),
         h('p', {class: 'empty'}, 'Other entries have the same full name. All lookups return '

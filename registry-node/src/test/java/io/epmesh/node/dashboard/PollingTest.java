@@ -84,6 +84,24 @@ class PollingTest {
         assertThat(count("/api/v1/cables")).as("this page shows no cables").isZero();
     }
 
+    /// Several windows, or a few reloads, ask for the status together. Sent one after the other,
+    /// each request would wait for a survey of its own, and the last ones would time out.
+    @Test
+    void requestsThatComeTogether_areAllAnswered() throws Exception {
+        show("/names");
+
+        Object failed =
+                browser.eval(
+                        """
+                        import('/mesh.js')
+                          .then(({get}) => Promise.allSettled(Array.from({length: 14},
+                            () => get('/api/v1/status').then((response) => response.json()))))
+                          .then((all) => all.filter((it) => it.status === 'rejected').length)
+                        """);
+
+        assertThat(failed).isEqualTo(0.0);
+    }
+
     private static void show(String hash) throws Exception {
         browser.open("about:blank");
         browser.open("http://127.0.0.1:%d/#%s".formatted(mesh.peer(0).httpPort(), hash));
