@@ -15,7 +15,6 @@ final class ConnectionSetup extends ChannelInitializer<Channel> {
 
     private final PendingConnections pending;
     private final Admission admission;
-    private final RequestCounters counters;
     private final RequestHandler requests;
     private final FaultHandler faults;
     private final Set<Integer> foreignOpcodes;
@@ -35,7 +34,6 @@ final class ConnectionSetup extends ChannelInitializer<Channel> {
         this.most = most;
         this.pending = pending;
         this.admission = admission;
-        this.counters = counters;
         this.requests = requests;
         this.faults = new FaultHandler(counters);
         this.foreignOpcodes = Set.copyOf(foreignOpcodes);
@@ -43,7 +41,6 @@ final class ConnectionSetup extends ChannelInitializer<Channel> {
 
     @Override
     protected void initChannel(Channel channel) {
-        counters.count(RequestCounters.Event.CONNECTION);
         if (channels.size() >= most) {
             int _ = pending.shed(1); // closes the oldest one that has not registered
         }

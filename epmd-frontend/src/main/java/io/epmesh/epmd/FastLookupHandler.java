@@ -59,8 +59,8 @@ final class FastLookupHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
         Channel channel = (Channel) accepted;
         request.clear();
+        counters.count(RequestCounters.Event.CONNECTION);
         if (isDone(channel)) {
-            counters.count(RequestCounters.Event.CONNECTION);
             channel.unsafe().closeForcibly();
         } else {
             keepRequest(channel);

@@ -440,9 +440,7 @@ class EpmdServerTest {
     private String finishRequestWhileItCloses() throws Exception {
         try (Wire client = wire()) {
             client.send("00");
-            while (server.statistics().connections() == 0) {
-                Thread.onSpinWait();
-            }
+            Wire.awaitAccepted(server);
             Thread closing = Thread.startVirtualThread(server::close);
             while (closing.isAlive() && closing.getState() != Thread.State.TIMED_WAITING) {
                 Thread.onSpinWait();
@@ -458,9 +456,7 @@ class EpmdServerTest {
     void close_silentClient_isWaitedForAWhileOnly() throws Exception {
         try (Wire silent = wire()) {
             silent.send("00");
-            while (server.statistics().connections() == 0) {
-                Thread.onSpinWait();
-            }
+            Wire.awaitAccepted(server);
             server.close();
             assertThat(readAllOrReset(silent)).isEmpty();
         }

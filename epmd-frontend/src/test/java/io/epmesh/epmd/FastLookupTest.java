@@ -69,16 +69,6 @@ class FastLookupTest {
         }
     }
 
-    /// Waits until the server has accepted the connection.
-    private void awaitReception() throws InterruptedException {
-        while (server.statistics().connections() == 0) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException("not received in time");
-            }
-            Thread.onSpinWait();
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({
         "0002 7a78, " + FOUND_X,
@@ -89,36 +79,38 @@ class FastLookupTest {
         "0002 7aff, ''",
         "0000, ''",
     })
-    void lookup_wholeOnTheDoorstep_isAnsweredAsEver(String request, String expected)
+    void lookup_wholeBeforeAccept_isAnsweredAsEver(String request, String expected)
             throws Exception {
         assertThat(early(ALIVE_X).read(2)).isEqualTo("7600");
         assertThat(early(request).readAll()).isEqualTo(expected);
     }
 
     @Test
-    void lookup_onTheDoorstep_isCounted() throws Exception {
-        assertThat(early("0002 7a78").readAll()).isEqualTo("7701");
-        assertThat(early("0002 7a78").readAll()).isEqualTo("7701");
-        assertThat(server.statistics().connections()).isEqualTo(2);
-        assertThat(server.statistics().replies()).isEqualTo(2);
+    void lookup_beforeAccept_isCountedBeforeItsReply() throws Exception {
+        for (int count = 1; count <= 500; count++) {
+            assertThat(early("0002 7a78").readAll()).isEqualTo("7701");
+            EpmdStatistics statistics = server.statistics();
+            assertThat(statistics.connections()).isEqualTo(count);
+            assertThat(statistics.replies()).isEqualTo(count);
+        }
     }
 
     @Test
-    void lookup_partOnTheDoorstep_isAnsweredWhenWhole() throws Exception {
+    void lookup_partlyBeforeAccept_isAnsweredWhenWhole() throws Exception {
         Wire wire = early("00");
-        awaitReception();
+        Wire.awaitAccepted(server);
         assertThat(wire.send("02 7a78").readAll()).isEqualTo("7701");
     }
 
     @Test
-    void lookup_notEvenBegunOnTheDoorstep_isAnsweredWhenItComes() throws Exception {
+    void lookup_notBegunAtAccept_isAnsweredWhenItComes() throws Exception {
         Wire wire = early();
-        awaitReception();
+        Wire.awaitAccepted(server);
         assertThat(wire.send("0002 7a78").readAll()).isEqualTo("7701");
     }
 
     @Test
-    void registration_onTheDoorstep_lastsUntilItsConnectionEnds() throws Exception {
+    void registration_beforeAccept_lastsUntilItsConnectionEnds() throws Exception {
         Wire node = early(ALIVE_X);
         assertThat(node.read(2)).isEqualTo("7600");
         assertThat(directory.next()).isEqualTo("registered x /127.0.0.1");
@@ -127,17 +119,17 @@ class FastLookupTest {
     }
 
     @Test
-    void names_onTheDoorstep_areListed() throws Exception {
+    void names_beforeAccept_areListed() throws Exception {
         assertThat(early("0001 6e").readAll()).isEqualTo("%08x".formatted(server.port()));
     }
 
     @Test
-    void extension_onTheDoorstep_getsTheConnection() throws Exception {
+    void extension_beforeAccept_getsTheConnection() throws Exception {
         assertThat(early("0002 e055").read(2)).isEqualTo("e055");
     }
 
     @Test
-    void clientThatResets_onTheDoorstep_harmsNobody() throws Exception {
+    void clientThatResets_beforeAccept_harmsNobody() throws Exception {
         early("0002 7a78").reset();
         assertThat(early("0002 7a78").readAll()).isEqualTo("7701");
     }

@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// A raw connection to a server, with a deadline of a minute on each read.
@@ -33,6 +34,17 @@ final class Wire implements AutoCloseable {
 
     static Wire to(EpmdServer server) throws IOException {
         return new Wire(InetAddress.getLoopbackAddress(), server.port());
+    }
+
+    /// Waits until the server has accepted its first connection, and has set it up.
+    static void awaitAccepted(EpmdServer server) throws InterruptedException {
+        while (server.statistics().connections() == 0) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException("not accepted in time");
+            }
+            Thread.onSpinWait();
+        }
+        CompletableFuture.runAsync(() -> {}, server.executor()).join();
     }
 
     Wire send(String hex) throws IOException {
