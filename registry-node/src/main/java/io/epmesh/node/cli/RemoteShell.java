@@ -8,8 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -28,9 +26,6 @@ final class RemoteShell {
             Pattern.compile("[\\p{L}\\d_][\\p{L}\\d_-]*@[\\p{L}\\d_.:-]+");
 
     private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[\\w@.:/=-]+");
-
-    private static final Pattern PROTO_DIST =
-            Pattern.compile("(?<!\\S)-proto_dist\\s+['\"]?(\\w+)");
 
     private static final String SET_COOKIE =
             "{ok,C}=file:read_file(os:getenv(\"COOKIE_FILE\")),"
@@ -73,14 +68,6 @@ final class RemoteShell {
     static String protocol(NodeRoute.Found route) {
         return (route.address().getAddress() instanceof Inet6Address ? "inet6" : "inet")
                 + (route.encryption() == NodeRoute.Encryption.NONE ? "_tcp" : "_tls");
-    }
-
-    /// The value of `-proto_dist` that `erl` takes from the environment.
-    static Optional<String> givenProtocol(Map<String, String> environment) {
-        return Stream.of("ERL_AFLAGS", "ERL_FLAGS", "ERL_ZFLAGS")
-                .flatMap(name -> PROTO_DIST.matcher(environment.getOrDefault(name, "")).results())
-                .map(match -> match.group(1))
-                .findFirst();
     }
 
     /// Adds flags before those of the user. These are not copied, since they may have a cookie.

@@ -174,7 +174,7 @@ final class ShellCommand implements Command {
             FullName node, NodeRoute.Found route, Configuration configuration)
             throws NoShellException {
         String needed = RemoteShell.protocol(route);
-        Optional<String> given = RemoteShell.givenProtocol(environment());
+        Optional<String> given = ErlFlags.protocols(environment()).stream().findFirst();
         if (given.isPresent()) {
             // The address family is the user's choice, since a node may listen in both.
             if (given.get().endsWith("_tls") != needed.endsWith("_tls")) {

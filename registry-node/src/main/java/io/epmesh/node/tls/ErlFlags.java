@@ -85,11 +85,16 @@ public final class ErlFlags {
     /// {@return variables with which no distributed node starts} A shell that evaluates the output
     /// of a failed command goes on, and its node would use clear text.
     public static Map<String, String> refusing(Map<String, String> environment) {
-        boolean ipv6 =
-                VARIABLES.stream()
-                        .flatMap(it -> CARRIER.matcher(environment.getOrDefault(it, "")).results())
-                        .anyMatch(carrier -> carrier.group(1).startsWith("inet6"));
+        boolean ipv6 = protocols(environment).stream().anyMatch(it -> it.startsWith("inet6"));
         return with(NO_OPTIONS, ipv6, environment);
+    }
+
+    /// {@return the values of `-proto_dist` that `erl` takes from the environment}
+    public static List<String> protocols(Map<String, String> environment) {
+        return VARIABLES.stream()
+                .flatMap(it -> CARRIER.matcher(environment.getOrDefault(it, "")).results())
+                .map(carrier -> carrier.group(1))
+                .toList();
     }
 
     private static Map<String, String> with(
