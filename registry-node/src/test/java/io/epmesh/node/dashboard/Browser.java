@@ -1,6 +1,9 @@
 package io.epmesh.node.dashboard;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.epmesh.node.Await;
+import io.epmesh.node.RunningPeer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -42,6 +45,13 @@ final class Browser implements AutoCloseable {
                 .flatMap(directory -> PROGRAMS.stream().map(name -> Path.of(directory, name)))
                 .filter(Files::isExecutable)
                 .findFirst();
+    }
+
+    /// Starts a browser with its profile below `directory`. Skips the test if none is installed.
+    static Browser startOrSkip(Path directory) throws Exception {
+        Optional<Path> program = find();
+        assumeTrue(program.isPresent(), "chromium is not installed");
+        return new Browser(program.get(), Files.createDirectory(directory.resolve("chromium")));
     }
 
     /// @param profile a directory for this browser alone
@@ -108,6 +118,12 @@ final class Browser implements AutoCloseable {
 
     void open(String url) throws Exception {
         ask("Page.navigate", "\"url\":" + Json.quote(url));
+    }
+
+    /// Loads a view of a peer's dashboard afresh, even if only the fragment of the URL differs.
+    void load(RunningPeer peer, String view) throws Exception {
+        open("about:blank");
+        open("http://127.0.0.1:%d/#%s".formatted(peer.httpPort(), view));
     }
 
     /// Hides the page behind a new tab, until the result is closed.

@@ -1,7 +1,6 @@
 package io.epmesh.node.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.epmd.AliveConnection;
 import io.epmesh.epmd.EpmdResult;
@@ -47,13 +46,11 @@ class DashboardTest {
 
     @BeforeAll
     static void start() throws Exception {
-        Optional<Path> program = Browser.find();
-        assumeTrue(program.isPresent(), "chromium is not installed");
+        browser = Browser.startOrSkip(temp);
         mesh = new MeshOfThree(temp);
         for (String node : List.of("a@h1", "b@h2", "c@h3", "d@h1", "e@h2", "f@h3")) {
             mesh.register(node);
         }
-        browser = new Browser(program.get(), Files.createDirectory(temp.resolve("chromium")));
     }
 
     @AfterAll
@@ -79,8 +76,7 @@ class DashboardTest {
     }
 
     private static void show(String hash) throws Exception {
-        browser.open("about:blank");
-        browser.open("http://127.0.0.1:%d/#%s".formatted(mesh.peer(0).httpPort(), hash));
+        browser.load(mesh.peer(0), hash);
         browser.until("document.querySelector('#strip dl')");
     }
 

@@ -1,7 +1,6 @@
 package io.epmesh.node.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
@@ -25,16 +24,12 @@ class MappingsPageTest {
 
     @Test
     void mapping_isAddedReplacedAndRemoved() throws Exception {
-        Optional<Path> program = Browser.find();
-        assumeTrue(program.isPresent(), "chromium is not installed");
         Path token = Files.writeString(Files.createTempFile(temp, "operator", ""), TOKEN);
         try (RunningPeer peer =
                         RunningPeer.start(
                                 temp.resolve("data"),
                                 Map.of(ConfigurationKey.OPERATOR_FILE, token.toString()));
-                Browser browser =
-                        new Browser(
-                                program.get(), Files.createDirectory(temp.resolve("chromium")))) {
+                Browser browser = Browser.startOrSkip(temp)) {
             browser.open("http://127.0.0.1:%d/#/mappings".formatted(peer.httpPort()));
             awaitText(browser, "0 mappings");
             add(browser, "70000");

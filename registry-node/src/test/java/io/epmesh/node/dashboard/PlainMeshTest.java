@@ -1,7 +1,6 @@
 package io.epmesh.node.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
@@ -9,7 +8,6 @@ import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.session.MeshClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,8 +36,7 @@ class PlainMeshTest {
 
     @BeforeAll
     static void start() throws Exception {
-        Optional<Path> program = Browser.find();
-        assumeTrue(program.isPresent(), "chromium is not installed");
+        browser = Browser.startOrSkip(temp);
         mesh = MeshOfThree.plain(temp);
         for (String node : List.of("rabbit@h1", "rabbit@h2", "rabbit@h3", "web@h2")) {
             mesh.register(node);
@@ -48,7 +45,6 @@ class PlainMeshTest {
             session.addMapping("db@h3", Optional.of("127.0.0.1"), mesh.closedPort());
             session.addMapping(LONG, Optional.of("127.0.0.1"), mesh.closedPort());
         }
-        browser = new Browser(program.get(), Files.createDirectory(temp.resolve("chromium")));
     }
 
     @AfterAll
@@ -71,8 +67,7 @@ class PlainMeshTest {
     }
 
     private static void show(RunningPeer peer, String hash) throws Exception {
-        browser.open("about:blank");
-        browser.open("http://127.0.0.1:%d/#%s".formatted(peer.httpPort(), hash));
+        browser.load(peer, hash);
         browser.until("/Converged[^–]/.test(document.querySelector('#strip')?.textContent)");
     }
 

@@ -1,11 +1,8 @@
 package io.epmesh.node.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -39,10 +36,8 @@ class PollingTest {
 
     @BeforeAll
     static void start() throws Exception {
-        Optional<Path> program = Browser.find();
-        assumeTrue(program.isPresent(), "chromium is not installed");
+        browser = Browser.startOrSkip(temp);
         mesh = new MeshOfThree(temp);
-        browser = new Browser(program.get(), Files.createDirectory(temp.resolve("chromium")));
     }
 
     @AfterAll
@@ -103,8 +98,7 @@ class PollingTest {
     }
 
     private static void show(String hash) throws Exception {
-        browser.open("about:blank");
-        browser.open("http://127.0.0.1:%d/#%s".formatted(mesh.peer(0).httpPort(), hash));
+        browser.load(mesh.peer(0), hash);
         browser.until("/Converged[^–]/.test(document.querySelector('#strip')?.textContent)");
         browser.eval(RECORD_ON_A_SICK_MESH);
         browser.awaitText("#strip", "◐ no");
