@@ -258,7 +258,8 @@ public final class Daemon {
 
     private int run(Consumer<Ports> up) throws InterruptedException, IOException {
         addListeners();
-        certificates.ifPresent(it -> it.start());
+        certificates.ifPresentOrElse(
+                it -> it.start(), () -> CertificateKeeper.withdraw(configuration.dataDir()));
         try {
             relay.start();
         } catch (IOException e) {

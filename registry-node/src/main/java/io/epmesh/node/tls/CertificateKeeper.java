@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +70,19 @@ public final class CertificateKeeper implements AutoCloseable {
                         this::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
     }
 
+    /// Takes the place of [#start] in a peer that keeps no certificate. The files of an earlier run
+    /// would go on trusting a key that the mesh has retired.
+    public static void withdraw(Path dataDir) {
+        try {
+            new TlsFiles(dataDir).removeArguments();
+        } catch (IOException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "node-tls is off, but nodes still start with the last certificate: {0}",
+                    e.toString());
+        }
+    }
+
     /// Issues with another key from the next check on. Any thread.
     public void use(MeshKey fresh) {
         key = fresh;
@@ -103,7 +117,8 @@ public final class CertificateKeeper implements AutoCloseable {
         Optional<NodeCertificate> current =
                 issued.filter(it -> it.key().equals(keyNow) && it.hosts().equals(hostsNow))
                         .map(Issued::certificate);
-        if (current.isPresent() && !failing && files.exist()) {
+        if (current.isPresent() && !failing) {
+            files.write(current.get()); // mends a file that is gone, changed or open to others
             return;
         }
         Optional<NodeCertificate> old = stored();

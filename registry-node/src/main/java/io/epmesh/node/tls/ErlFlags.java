@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/// The environment variables with which `erl` uses this host's certificate. They keep the flags
-/// that the user has set, and replace those of an earlier call.
+/// The flags with which `erl` uses this host's certificate, as an arguments file or as environment
+/// variables. The variables keep the flags that the user has set, and replace our own.
 public final class ErlFlags {
     private static final String AFLAGS = "ERL_AFLAGS";
 
@@ -19,11 +19,13 @@ public final class ErlFlags {
     private static final List<String> VARIABLES = List.of(AFLAGS, "ERL_FLAGS", "ERL_ZFLAGS");
 
     /// Given `-proto_dist` twice, as by a `vm.args`, OTP 25 ignores both and uses clear text
-    /// without a warning. This ends such a node.
+    /// without a warning. This ends such a node, and `%s` says who has set the first one.
     private static final String GUARD =
             "-eval 'case init:get_argument(proto_dist) of {ok,[_,_|_]} -> io:put_chars("
-                    + "standard_error, \"epmesh env --tls sets -proto_dist: remove the other one\""
+                    + "standard_error, \"%s sets -proto_dist: remove the other one\""
                     + " ++ [10]), halt(1); _ -> ok end'";
+
+    private static final String ENV_GUARD = GUARD.formatted("epmesh env --tls");
 
     /// No node can read this, so none starts.
     private static final Path NO_OPTIONS =
@@ -31,13 +33,37 @@ public final class ErlFlags {
 
     private static final Pattern CARRIER =
             Pattern.compile("(?<!\\S)-proto_dist\\s+['\"]?(\\w+)['\"]?\\s*");
-    private static final Pattern OWN_OPTIONS =
-            Pattern.compile(
-                    "(?<!\\S)-ssl_dist_optfile (\\\\.|[^\\s\\\\])*/tls/"
-                            + Pattern.quote(TlsFiles.OPTIONS_NAME)
-                            + "(\\s+|$)");
+    private static final Pattern OWN_OPTIONS = own("-ssl_dist_optfile", TlsFiles.OPTIONS_NAME);
+    private static final Pattern OWN_ARGUMENTS = own("-args_file", TlsFiles.ARGUMENTS_NAME);
+    private static final Pattern OWN_IPV6_ARGUMENTS =
+            own("-args_file", TlsFiles.IPV6_ARGUMENTS_NAME);
 
     private ErlFlags() {}
+
+    /// Matches a flag that names one of the [TlsFiles], by a path in quotes or with escapes.
+    private static Pattern own(String flag, String fileName) {
+        return Pattern.compile(
+                "(?<!\\S)%1$s\\s+('[^']*%2$s'|\"[^\"]*%2$s\"|(\\\\.|[^\\s\\\\])*%2$s)(\\s+|$)"
+                        .formatted(flag, Pattern.quote("/tls/" + fileName)));
+    }
+
+    /// {@return the text of a file for `-args_file`}
+    ///
+    /// @param protocol the value of `-proto_dist`
+    static String argumentsFile(String protocol, Path options, Path inetrc) {
+        return """
+        # Written by epmesh, for -args_file. Do not edit it.
+        %s
+        -proto_dist %s
+        -ssl_dist_optfile %s
+        -env ERL_INETRC %s
+        """
+                .formatted(
+                        GUARD.formatted("the -args_file of epmesh"),
+                        protocol,
+                        escaped(options),
+                        escaped(inetrc));
+    }
 
     /// The variables to set for a node or a tool.
     ///
@@ -61,7 +87,7 @@ public final class ErlFlags {
         }
         boolean useIpv6 = ipv6;
         for (String variable : VARIABLES) {
-            String flags = environment.getOrDefault(variable, "");
+            String flags = flags(environment, variable);
             for (MatchResult carrier : CARRIER.matcher(flags).results().toList()) {
                 if (!carrier.group(1).matches("inet6?_(tcp|tls)")) {
                     throw new IOException(
@@ -92,7 +118,7 @@ public final class ErlFlags {
     /// {@return the values of `-proto_dist` that `erl` takes from the environment}
     public static List<String> protocols(Map<String, String> environment) {
         return VARIABLES.stream()
-                .flatMap(it -> CARRIER.matcher(environment.getOrDefault(it, "")).results())
+                .flatMap(it -> CARRIER.matcher(flags(environment, it)).results())
                 .map(carrier -> carrier.group(1))
                 .toList();
     }
@@ -101,16 +127,16 @@ public final class ErlFlags {
             Path options, boolean ipv6, Map<String, String> environment) {
         Map<String, String> variables = new LinkedHashMap<>();
         for (String variable : VARIABLES) {
-            String flags = environment.getOrDefault(variable, "");
+            String flags = flags(environment, variable);
             if (variable.equals(AFLAGS)) {
                 // Ours come first, because the user's may end with -extra.
                 variables.put(
                         variable,
                         "%s -proto_dist %s -ssl_dist_optfile %s %s"
                                 .formatted(
-                                        GUARD,
+                                        ENV_GUARD,
                                         ipv6 ? "inet6_tls" : "inet_tls",
-                                        options.toString().replaceAll("[\\s'\"\\\\#]", "\\\\$0"),
+                                        escaped(options),
                                         usersPart(flags))
                                 .strip());
             } else if (!usersPart(flags).equals(flags)) {
@@ -120,8 +146,20 @@ public final class ErlFlags {
         return variables;
     }
 
+    /// A variable's flags. Each of our arguments files is replaced by the protocol that it sets.
+    private static String flags(Map<String, String> environment, String variable) {
+        String flags = environment.getOrDefault(variable, "");
+        flags = OWN_ARGUMENTS.matcher(flags).replaceAll("-proto_dist inet_tls ");
+        return OWN_IPV6_ARGUMENTS.matcher(flags).replaceAll("-proto_dist inet6_tls ");
+    }
+
+    /// `erl` splits its variables and its arguments files by the same rules.
+    private static String escaped(Path path) {
+        return path.toString().replaceAll("[\\s'\"\\\\#]", "\\\\$0");
+    }
+
     private static String usersPart(String flags) {
-        String rest = flags.replace(GUARD + " ", "");
+        String rest = flags.replace(ENV_GUARD + " ", "");
         return OWN_OPTIONS.matcher(CARRIER.matcher(rest).replaceAll("")).replaceAll("");
     }
 }

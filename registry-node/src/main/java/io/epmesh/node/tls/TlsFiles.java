@@ -1,6 +1,6 @@
 package io.epmesh.node.tls;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.gossip.transport.Pem;
 import java.io.IOException;
@@ -18,6 +18,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
@@ -28,6 +29,8 @@ import java.util.Set;
 /// them. Only the owner and the group can read any of the files.
 public final class TlsFiles {
     static final String OPTIONS_NAME = "ssl_dist.conf";
+    static final String ARGUMENTS_NAME = "vm.args";
+    static final String IPV6_ARGUMENTS_NAME = "vm-ipv6.args";
 
     /// Only root can create it.
     private static final Path SYSTEM_DATA_DIR = Path.of("/var/lib/epmesh");
@@ -37,12 +40,25 @@ public final class TlsFiles {
     private static final Set<PosixFilePermission> FILE_MODE =
             PosixFilePermissions.fromString("rw-r-----");
 
-    /// Erlang evaluates this once, when the distribution starts.
+    /// Erlang evaluates this once, when the distribution starts. Every way to use the certificate
+    /// leads here, so it also prepares the programs that would otherwise break TLS.
     private static final String OPTIONS =
             """
             % Written by epmesh, for -ssl_dist_optfile. It finds the other files next to itself,
             % so the directory can be mounted or copied anywhere.
             (fun({ok, [[File]]}) ->
+                 % Mix removes ssl from the code path unless the project lists it.
+                 [code:ensure_modules_loaded(
+                      [list_to_atom(filename:rootname(Beam))
+                       || App <- [asn1, crypto, public_key, ssl],
+                          {ok, Files} <- [erl_prim_loader:list_dir(
+                                              filename:join(code:lib_dir(App), "ebin"))],
+                          Beam <- Files, filename:extension(Beam) =:= ".beam"])
+                  || lists:member("mix", [filename:basename(Argument)
+                                          || Argument <- init:get_plain_arguments()])],
+                 % RabbitMQ passes these flags to its helper for peer discovery, which does not
+                 % start if it inherits them too.
+                 [os:unsetenv("ERL_AFLAGS") || code:is_loaded(rabbit_prelaunch) =/= false],
                  Directory = filename:dirname(File),
                  Both = [{certfile, filename:join(Directory, "node.pem")},
                          {keyfile, filename:join(Directory, "node.pem")},
@@ -74,10 +90,6 @@ public final class TlsFiles {
 
     Path options() {
         return directory.resolve(OPTIONS_NAME);
-    }
-
-    boolean exist() {
-        return Files.exists(node()) && Files.exists(authorities()) && Files.exists(options());
     }
 
     /// Reads what a node of this user would read.
@@ -146,7 +158,8 @@ public final class TlsFiles {
     }
 
     /// Replaces the files that differ. The authorities come first, so a node never has a
-    /// certificate that its own host does not trust yet.
+    /// certificate that its own host does not trust yet. The arguments files come last, so no node
+    /// starts before the rest is there.
     ///
     /// An existing directory keeps its group and mode. With the set-group-ID bit, it decides which
     /// group can read the key.
@@ -158,13 +171,28 @@ public final class TlsFiles {
         replace(authorities(), new Pem(List.of(), wanted.authorities()).text());
         replace(node(), new Pem(List.of(wanted.key()), List.of(wanted.certificate())).text());
         replace(options(), OPTIONS);
+        replace(directory.resolve(ARGUMENTS_NAME), arguments("inet_tls"));
+        replace(directory.resolve(IPV6_ARGUMENTS_NAME), arguments("inet6_tls"));
+    }
+
+    private String arguments(String protocol) {
+        return ErlFlags.argumentsFile(protocol, options(), dataDir.resolve("inetrc"));
+    }
+
+    /// Removes the arguments files, so that no node starts with a certificate that nobody renews.
+    void removeArguments() throws IOException {
+        if (Files.isDirectory(directory)) {
+            Files.deleteIfExists(directory.resolve(ARGUMENTS_NAME));
+            Files.deleteIfExists(directory.resolve(IPV6_ARGUMENTS_NAME));
+        }
     }
 
     private static void replace(Path file, String text) throws IOException {
+        byte[] wanted = text.getBytes(UTF_8);
         if (Files.isReadable(file)
                 && Files.getPosixFilePermissions(file).equals(FILE_MODE)
-                && Files.size(file) == text.length()
-                && Files.readString(file, ISO_8859_1).equals(text)) {
+                && Files.size(file) == wanted.length
+                && Arrays.equals(Files.readAllBytes(file), wanted)) {
             return;
         }
         Path draft = file.resolveSibling(file.getFileName() + ".new");
@@ -175,7 +203,7 @@ public final class TlsFiles {
                             draft,
                             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                             PosixFilePermissions.asFileAttribute(FILE_MODE))) {
-                ByteBuffer bytes = ISO_8859_1.encode(text);
+                ByteBuffer bytes = ByteBuffer.wrap(wanted);
                 while (bytes.hasRemaining()) {
                     out.write(bytes);
                 }

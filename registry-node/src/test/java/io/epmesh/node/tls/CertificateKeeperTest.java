@@ -115,7 +115,7 @@ class CertificateKeeperTest {
         assertThat(mode(tls)).isEqualTo("rwxr-x---");
         try (Stream<Path> files = Files.list(tls)) {
             assertThat(files.toList())
-                    .hasSize(3)
+                    .hasSize(5)
                     .allSatisfy(it -> assertThat(mode(it)).isEqualTo("rw-r-----"));
         }
         assertThat(Pem.read(tls.resolve("authorities.pem")).keys()).isEmpty();
