@@ -17,6 +17,22 @@ start_link() ->
     end.
 
 init([]) ->
+    ok = load_before_mix(),
     ok = epmesh_names:create(),
     Children = [epmesh_restarter:child_spec(M) || M <- [epmesh_session, epmesh_registration]],
     {ok, {#{strategy => one_for_one, intensity => 1000000, period => 1}, Children}}.
+
+%% Mix removes all that its project does not list from the code path, also the client in ERL_LIBS.
+%% Other nodes start faster if they load only the modules that they use.
+load_before_mix() ->
+    case lists:member("mix", [filename:basename(A) || A <- init:get_plain_arguments()]) of
+        true ->
+            code:ensure_modules_loaded([
+                list_to_atom(Name)
+             || {Name, _File, false} <- code:all_available(),
+                Prefix <- ["epmesh", "epmdless", "epmdpxy"],
+                lists:prefix(Prefix, Name)
+            ]);
+        false ->
+            ok
+    end.

@@ -25,6 +25,7 @@ all() ->
         server_talksGarbage_nodeStarts,
         server_closesAtOnce_nodeStarts,
         peerVariable_isMalformed_nodeStarts,
+        mix_prunesTheCodePath_nodeStillConnects,
         boot_isSilent,
         stop_ofDistribution_isCleanAndMayStartAgain
     ].
@@ -219,6 +220,19 @@ peerVariable_isMalformed_nodeStarts(Config) ->
         {error, {bad_peer, "host:port"}},
         epmesh_world:call(Node, {epmesh, add_node, ['b@localhost', 8002]})
     ).
+
+mix_prunesTheCodePath_nodeStillConnects(Config) ->
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    #{node := B} = epmesh_world:node(?config(dir, Config), b, #{port => Port}),
+    Env = [
+        {"ERL_ZFLAGS", "-extra /usr/bin/mix run"},
+        {"EPMESH_VIA", "127.0.0.1:" ++ integer_to_list(Port)}
+    ],
+    A = epmesh_world:node(?config(dir, Config), a, #{port => Port, env => Env}),
+    Kept = [filename:join(code:lib_dir(App), "ebin") || App <- [kernel, stdlib]],
+    true = epmesh_world:call(A, {code, set_path, [Kept]}),
+    ?assertEqual(pong, epmesh_world:call(A, {net_adm, ping, [B]})).
 
 boot_isSilent(_Config) ->
     Hangs = epmesh_world:listener(fun(Socket) -> gen_tcp:recv(Socket, 1000000) end),
