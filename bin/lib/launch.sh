@@ -15,6 +15,17 @@ launch() {
         [ -z "$launch_output" ] || printf '%s\n' "$launch_output"
         exit "$launch_status"
     fi
+    if [ "${5:-}" = env ]; then
+        # The caller evaluates the output, so it must be complete: variables, or the program's own
+        # refusal, which ends in "false". Anything else leaves the last word to the launcher's trap.
+        launch_status=0
+        launch_output=$(launch_program "$@") || launch_status=$?
+        case $launch_status:$launch_output in
+        0:* | *:export*false) trap - EXIT && printf '%s\n' "$launch_output" ;;
+        *:?*) printf '%s\n' "$launch_output" >&2 ;;
+        esac
+        exit "$launch_status"
+    fi
     launch_program "$@"
 }
 
@@ -22,6 +33,9 @@ launch_program() {
     launch_java=$1 launch_lib=$2 launch_archives=$3 launch_jar=$4
     shift 4
     launch_command=${1:-}
+
+    # Erlang runs a file in the data directory as code, so no file may ever be open to other writers.
+    umask go-w
 
     # The usual variables are meant for other programs, and may contradict java.options.
     set -f

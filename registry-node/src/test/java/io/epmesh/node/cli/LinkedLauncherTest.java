@@ -10,13 +10,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The launchers find their files through any kind of link. A script stands in for the virtual
-/// machine, and prints its arguments.
+/// The launchers find their files through any kind of link, and fail closed. A script stands in for
+/// the virtual machine.
 @Timeout(60)
 @Tag("integration")
 class LinkedLauncherTest {
@@ -55,6 +57,45 @@ class LinkedLauncherTest {
                         .start();
         assertThat(new String(shell.getInputStream().readAllBytes(), UTF_8)).contains(" -jar ");
         assertThat(shell.waitFor()).isZero();
+    }
+
+    /// The stand-in fails as a virtual machine does: with a text on the standard output.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "bin/epmesh env --tls",
+                "bin/epmesh env --epmd-port 1 --tls=yes",
+                "rm package/lib/runtime/bin/java; bin/epmesh env --tls",
+                "rm package/lib/launch.sh; bin/epmesh env --tls",
+                "JAVA_HOME=$PWD/package/lib/runtime EPMESH_APP=. source/epmesh env --tls"
+            })
+    void envTls_anyFailure_setsAFlagThatStopsErlang(String command) throws Exception {
+        script("package/lib/runtime/bin/java", "#!/bin/sh\necho 'Error (VM'; exit 1\n");
+        assertThat(evaluate(command))
+                .isEqualTo("1 -args_file /dev/null/epmesh-env-failed/tls/vm.args -hidden\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void envTls_programAnswers_addsNothing(String last, int exit) throws Exception {
+        script(
+                "package/lib/runtime/bin/java",
+                "#!/bin/sh\necho export ERL_AFLAGS=own; echo %1$s; %1$s\n".formatted(last));
+        assertThat(evaluate("bin/epmesh env --tls")).isEqualTo(exit + " own\n");
+    }
+
+    @Test
+    void launcher_underAnOpenUmask_letsNobodyElseWrite() throws Exception {
+        script("package/lib/runtime/bin/java", "#!/bin/sh\necho ERL_AFLAGS=$(umask)\n");
+        assertThat(evaluate("umask 004; bin/epmesh start")).isEqualTo("0 0026\n");
+    }
+
+    /// The exit code of `eval`, and the flags after it.
+    private String evaluate(String command) throws IOException {
+        String script = "ERL_AFLAGS=-hidden; eval \"$(" + command + ")\"; echo $? $ERL_AFLAGS";
+        Process shell =
+                new ProcessBuilder("sh", "-c", script).directory(directory.toFile()).start();
+        return new String(shell.getInputStream().readAllBytes(), UTF_8);
     }
 
     private void script(String name, String text) throws IOException {
