@@ -2,6 +2,7 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.DirectoryTrust;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.dns.Inetrc;
@@ -97,9 +98,12 @@ final class EnvCommand implements Command {
         Optional<InetSocketAddress> dns = configuration.dns().filter(it -> it.getPort() != 0);
         if (dns.isPresent()) {
             Inetrc inetrc = new Inetrc(dns.get(), configuration.dataDir());
-            variables.put(
-                    INETRC, file(inetrc.after(applicationSettings()), configuration).toString());
+            file(inetrc.after(applicationSettings()), configuration)
+                    .ifPresent(it -> variables.put(INETRC, it.toString()));
             checkAccess(configuration.dataDir());
+            if (!configuration.dataDir().equals(peer.dataDir(host))) {
+                checkOwner(configuration.dataDir());
+            }
         } else if (!tls || extended != null) {
             peer.terminal()
                     .error(
@@ -132,6 +136,18 @@ final class EnvCommand implements Command {
                             ("this user cannot read %s, so its nodes get no host names from the"
                                             + " mesh. Open the way there: chmod o+x %s")
                                     .formatted(hosts, dataDir));
+        }
+    }
+
+    /// Only a warning, because a peer under its own user is ordinary.
+    private void checkOwner(Path dataDir) throws IOException {
+        Optional<String> doubt = DirectoryTrust.doubt(dataDir);
+        if (doubt.isPresent()) {
+            peer.terminal()
+                    .error(
+                            ("%s, so another user decides where your nodes' host names lead. If"
+                                            + " that is the peer's user, set EPMESH_DATA_DIR=%s")
+                                    .formatted(doubt.get(), dataDir));
         }
     }
 
@@ -173,13 +189,15 @@ final class EnvCommand implements Command {
 
     /// Uses the peer's inetrc if it has this text and this user can read it. Otherwise writes a
     /// copy to the user's cache.
-    private Path file(String text, Configuration configuration) throws ConfigurationException {
-        Path path = configuration.dataDir().resolve(Inetrc.FILE_NAME);
+    private Optional<Path> file(String text, Configuration configuration)
+            throws ConfigurationException {
+        Path ofPeer = configuration.dataDir().resolve(Inetrc.FILE_NAME);
+        Path path = ofPeer;
         try {
             if (extended != null) {
                 path = extended;
             } else if (isWrittenByOlderPeer(path, text)) {
-                return path;
+                return Optional.of(path);
             } else if (!new ResolverFile(path).has(text)) {
                 path =
                         cache().resolve(
@@ -189,11 +207,25 @@ final class EnvCommand implements Command {
                 Files.createDirectories(cache());
             }
             new ResolverFile(path).write(text);
-            return path.toAbsolutePath();
+            return Optional.of(path.toAbsolutePath());
         } catch (IOException e) {
-            throw new ConfigurationException(
-                    "cannot write %s: %s (expected: write access to its directory)"
-                            .formatted(path, e));
+            String problem = "cannot write %s: %s".formatted(path, e);
+            boolean fits = Inetrc.ownPart(text).isEmpty() && Files.isReadable(ofPeer);
+            if (extended != null || !(fits || tls)) {
+                throw new ConfigurationException(
+                        problem + " (expected: write access to its directory)");
+            }
+            // A service user may have no home, and its node must still start.
+            peer.terminal()
+                    .error(
+                            "%s. Nodes get %s. Set XDG_CACHE_HOME to a directory of this user"
+                                    .formatted(
+                                            problem,
+                                            fits
+                                                    ? "the peer's inetrc, whose name servers may"
+                                                            + " be out of date"
+                                                    : "no host names from the mesh"));
+            return fits ? Optional.of(ofPeer) : Optional.empty();
         }
     }
 

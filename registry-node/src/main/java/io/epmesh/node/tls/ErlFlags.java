@@ -83,7 +83,7 @@ public final class ErlFlags {
         TlsFiles files = new TlsFiles(peer.dataDir());
         var _ = files.read();
         if (!peer.dataDir().equals(ownDataDir)) {
-            files = files.trustedBy(System.getProperty("user.name"));
+            files = files.trusted();
         }
         boolean useIpv6 = ipv6;
         for (String variable : VARIABLES) {

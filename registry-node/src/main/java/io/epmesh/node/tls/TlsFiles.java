@@ -3,12 +3,12 @@ package io.epmesh.node.tls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.gossip.transport.Pem;
+import io.epmesh.node.config.DirectoryTrust;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -20,6 +20,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// The directory `tls` in a peer's data directory, which the nodes of the host read.
@@ -31,9 +32,6 @@ public final class TlsFiles {
     static final String OPTIONS_NAME = "ssl_dist.conf";
     static final String ARGUMENTS_NAME = "vm.args";
     static final String IPV6_ARGUMENTS_NAME = "vm-ipv6.args";
-
-    /// Only root can create it.
-    private static final Path SYSTEM_DATA_DIR = Path.of("/var/lib/epmesh");
 
     private static final Set<PosixFilePermission> DIRECTORY_MODE =
             PosixFilePermissions.fromString("rwxr-x---");
@@ -122,27 +120,20 @@ public final class TlsFiles {
         }
     }
 
-    /// Checks a directory that only the program at the EPMD port has named. While no peer runs, any
-    /// user can answer there, and Erlang runs the options file as code.
+    /// Checks a directory that only the program at the EPMD port has named, since Erlang runs the
+    /// options file as code.
     ///
     /// @return the same files, by a path without links that another user could change
-    /// @throws IOException unless they are in the system's directory, or belong to `user` or root
-    TlsFiles trustedBy(String user) throws IOException {
-        if (dataDir.equals(SYSTEM_DATA_DIR)) {
-            return this;
+    /// @throws IOException if [DirectoryTrust] has a doubt
+    TlsFiles trusted() throws IOException {
+        Optional<String> doubt = DirectoryTrust.doubt(directory);
+        if (doubt.isPresent()) {
+            throw new IOException(
+                    ("%s, so another user could run code in your nodes. If that is the peer's"
+                                    + " user, set EPMESH_DATA_DIR=%s")
+                            .formatted(doubt.get(), dataDir));
         }
-        Path real = dataDir.toRealPath();
-        TlsFiles files = new TlsFiles(real);
-        for (Path each : List.of(real, files.directory)) {
-            String owner = Files.getOwner(each, LinkOption.NOFOLLOW_LINKS).getName();
-            if (!owner.equals(user) && !owner.equals("root")) {
-                throw new IOException(
-                        ("%s belongs to the user %s, who could run code in your nodes. If that is"
-                                        + " the peer's user, set EPMESH_DATA_DIR=%s")
-                                .formatted(each, owner, dataDir));
-            }
-        }
-        return files;
+        return new TlsFiles(dataDir.toRealPath());
     }
 
     private String accessAdvice() {

@@ -1,7 +1,11 @@
 package io.epmesh.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.node.config.Setting;
+import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.session.SessionServer;
 import io.epmesh.node.tls.MeshKeys;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -10,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,6 +40,45 @@ class EnvCommandTest {
                 .asString(StandardCharsets.UTF_8)
                 .contains("{127,0,0,1}, 5353")
                 .endsWith("\n1\n");
+    }
+
+    @Tag("integration")
+    @Test
+    void env_peerNamesADirectoryOfOthers_warnsUnlessTheUserNamesItToo(@TempDir Path home)
+            throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "chown needs root");
+        Path data = Files.createDirectories(home.resolve("parent/data"));
+        assertThat(askPeer(home, data, "")).doesNotContain("another user");
+
+        Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxrwxrwx"));
+        assertThat(askPeer(home, data.resolve("later"), "")).contains("every user can write");
+
+        Files.setAttribute(data.getParent(), "unix:uid", 54_321);
+        assertThat(askPeer(home, data, ""))
+                .contains("parent belongs to the user 54321", "EPMESH_DATA_DIR=" + data);
+        assertThat(askPeer(home, data, data.toString())).doesNotContain("another user");
+    }
+
+    /// What a successful `env` prints next to a peer with this data directory.
+    ///
+    /// @param named the value of `EPMESH_DATA_DIR`; empty for none
+    private String askPeer(Path home, Path data, String named) {
+        List<Setting> settings =
+                List.of(
+                        new Setting("data-dir", data.toString(), "flag"),
+                        new Setting("dns", "127.0.0.1:5353", "flag"));
+        try (SessionServer peer = new SessionServer(new FakeMesh(), settings)) {
+            Map<String, String> variables =
+                    new HashMap<>(Map.of("HOME", "" + home, "EPMESH_EPMD_PORT", "" + peer.port()));
+            if (!named.isEmpty()) {
+                variables.put("EPMESH_DATA_DIR", named);
+            }
+            said.reset();
+            PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
+            assertThat(Epmesh.run(new Terminal(out, out, variables), _ -> 1, "env")).isZero();
+            assertThat(text()).contains("export ERL_INETRC=");
+            return text();
+        }
     }
 
     @Test
@@ -115,6 +159,37 @@ class EnvCommandTest {
         MeshKeys.certify(home, "h1");
         assertThat(env(home, Map.of("EPMESH_DNS", "off"), "--tls")).isZero();
         assertThat(exported()).containsKey("ERL_AFLAGS").doesNotContainKey("ERL_INETRC");
+    }
+
+    @Test
+    void tls_cacheCannotBeWritten_warns_andUsesThePeersInetrcIfThereIsOne(@TempDir Path home)
+            throws Exception {
+        MeshKeys.certify(home, "h1");
+        Map<String, String> noCache = Map.of("XDG_CACHE_HOME", "/dev/null");
+        assertThat(env(home, noCache, "--tls")).isZero();
+        assertThat(text()).contains("no host names from the mesh");
+        assertThat(exported()).containsKey("ERL_AFLAGS").doesNotContainKey("ERL_INETRC");
+
+        Files.writeString(home.resolve("hosts"), "");
+        Path stale = Files.writeString(home.resolve("inetrc"), "{search, [\"old.test\"]}.\n");
+        assertThat(env(home, noCache, "--tls")).isZero();
+        assertThat(text()).contains("may be out of date");
+        assertThat(exported()).containsEntry("ERL_INETRC", stale.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-args_file /my\\ data/tls/vm.args, inet_tls",
+        "-args_file \"/my data/tls/vm-ipv6.args\", inet6_tls",
+        "-args_file /no/tls/vm.args, inet_tls"
+    })
+    void tls_afterOurArgumentsFile_replacesIt(String flags, String protocol, @TempDir Path home)
+            throws Exception {
+        MeshKeys.certify(home, "h1");
+        assertThat(env(home, Map.of("ERL_AFLAGS", flags + " -hidden"), "--tls")).isZero();
+        assertThat(exported().get("ERL_AFLAGS"))
+                .contains("-proto_dist " + protocol)
+                .endsWith("ssl_dist.conf -hidden");
     }
 
     /// The variables printed since the last call.

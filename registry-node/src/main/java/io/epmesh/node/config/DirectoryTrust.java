@@ -1,0 +1,48 @@
+package io.epmesh.node.config;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Judges a directory that only the program at the EPMD port has named. While no peer runs, any
+/// user can answer there.
+public final class DirectoryTrust {
+    /// Only root can create it.
+    private static final Path SYSTEM_DATA_DIR = Path.of("/var/lib/epmesh");
+
+    private DirectoryTrust() {}
+
+    /// {@return why others than root and this user can choose the files in a directory; empty if
+    /// they cannot} The owner of any link or directory on the way can replace what follows it.
+    ///
+    /// @param directory absolute; it need not exist
+    public static Optional<String> doubt(Path directory) throws IOException {
+        if (directory.startsWith(SYSTEM_DATA_DIR) && directory.equals(directory.normalize())) {
+            return Optional.empty();
+        }
+        Path nearest = way(directory).filter(Files::exists).findFirst().orElseThrow();
+        List<String> trusted = List.of("root", System.getProperty("user.name"));
+        for (Path each : Stream.concat(way(directory), way(nearest.toRealPath())).toList()) {
+            String owner = Files.getOwner(each, NOFOLLOW_LINKS).getName();
+            if (!trusted.contains(owner)) {
+                return Optional.of("%s belongs to the user %s".formatted(each, owner));
+            }
+        }
+        return Files.getPosixFilePermissions(nearest).contains(PosixFilePermission.OTHERS_WRITE)
+                ? Optional.of("every user can write " + nearest)
+                : Optional.empty();
+    }
+
+    /// A path and its parents, as far as they exist.
+    private static Stream<Path> way(Path path) {
+        return Stream.iterate(path, Objects::nonNull, Path::getParent)
+                .filter(it -> Files.exists(it, NOFOLLOW_LINKS));
+    }
+}
