@@ -64,10 +64,7 @@ spec:
             periodSeconds: 1
             failureThreshold: 120
             timeoutSeconds: 2
-          readinessProbe:
-            httpGet: {port: metrics, path: /readyz}
-            periodSeconds: 5
-            timeoutSeconds: 2
+          # No readiness probe: a slow peer would take the application out of its services.
           livenessProbe:
             httpGet: {port: metrics, path: /livez}
             periodSeconds: 10

@@ -160,6 +160,13 @@ final class KubernetesManifestsTest {
         assertThat(environment(peer)).containsEntry("EPMESH_LEAVE_ON_STOP", "true");
     }
 
+    /// A sidecar that is not ready takes the application out of its services.
+    @Test
+    void sidecar_hasNoReadinessProbe() throws Exception {
+        JsonObject peer = peer(DIRECTORY.resolve("sidecar.yaml"));
+        assertThat(Manifests.at(peer, "readinessProbe")).isEmpty();
+    }
+
     private static JsonObject named(Path file, String kind) throws IOException {
         return Manifests.parse(Files.readString(file)).stream()
                 .filter(it -> kind.equals(text(it, "kind")))
