@@ -232,6 +232,8 @@ mix_prunesTheCodePath_nodeStillConnects(Config) ->
     A = epmesh_world:node(?config(dir, Config), a, #{port => Port, env => Env}),
     Kept = [filename:join(code:lib_dir(App), "ebin") || App <- [kernel, stdlib]],
     true = epmesh_world:call(A, {code, set_path, [Kept]}),
+    %% The loader remembers -pa, which a client in ERL_LIBS does not have.
+    ok = epmesh_world:call(A, {erl_prim_loader, set_path, [Kept]}),
     ?assertEqual(pong, epmesh_world:call(A, {net_adm, ping, [B]})).
 
 boot_isSilent(_Config) ->
