@@ -34,8 +34,8 @@ launch_program() {
     shift 4
     launch_command=${1:-}
 
-    # Erlang runs a file in the data directory as code, so no file may ever be open to other writers.
-    umask go-w
+    # New files get 0640 and directories 0751, so other users reach only what the peer opens to them.
+    umask 026
 
     # The usual variables are meant for other programs, and may contradict java.options.
     set -f

@@ -4,6 +4,7 @@ import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
+import io.epmesh.node.mesh.DataModes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ final class HostFiles {
 
     void run() {
         running.ifPresentOrElse(this::dataDirectoryOf, this::dataDirectory);
+        modes();
         operatorFile();
         configuration.gossip().keyFile().ifPresent(this::key);
     }
@@ -75,6 +77,25 @@ final class HostFiles {
             } else {
                 wrong("data-dir", String.valueOf(unreadable.getMessage()), advice);
             }
+        }
+    }
+
+    /// Without `node-tls` the directory holds no code and no secret, and a container's volume is
+    /// often open to all.
+    private void modes() {
+        try {
+            for (DataModes.Excess excess : DataModes.excesses(configuration.dataDir())) {
+                String advice =
+                        "other users must not change the peer's files or read the nodes' key: chmod"
+                                + " %04o %s".formatted(excess.wanted(), excess.file());
+                if (configuration.nodeTls()) {
+                    wrong("data-dir", excess.toString(), advice);
+                } else {
+                    findings.note("data-dir", excess.toString(), advice);
+                }
+            }
+        } catch (IOException e) {
+            wrong("data-dir", "cannot check the modes of its files: " + e, "check the disk");
         }
     }
 

@@ -69,6 +69,7 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
     private final List<BiConsumer<Snapshot, Changes>> snapshotListeners =
             new CopyOnWriteArrayList<>();
     private final MembersFile membersFile;
+    private final DataModes modes;
     private volatile NameHistory history;
     private volatile RememberedMembers members = RememberedMembers.NONE;
 
@@ -116,6 +117,7 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
         this.data = opener.open(directory);
         this.history = begin(data.identity(), random);
         this.membersFile = new MembersFile(directory, () -> members.all(), onBug);
+        this.modes = new DataModes(directory, onBug);
         if (data.identity().persistent()) {
             members = RememberedMembers.of(membersFile.read(), Instant.now());
         }
@@ -141,6 +143,7 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
             publish();
         }
         running().start();
+        modes.start();
         retryLater();
     }
 
@@ -254,6 +257,7 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
             last.close();
         }
         membersFile.close();
+        modes.close();
         data.close();
     }
 

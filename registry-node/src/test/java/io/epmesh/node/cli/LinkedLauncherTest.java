@@ -10,7 +10,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,10 +83,11 @@ class LinkedLauncherTest {
         assertThat(evaluate("bin/epmesh env --tls")).isEqualTo(exit + " own\n");
     }
 
-    @Test
-    void launcher_underAnOpenUmask_letsNobodyElseWrite() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"000", "077"})
+    void launcher_underAnyUmask_setsItsOwn(String umask) throws Exception {
         script("package/lib/runtime/bin/java", "#!/bin/sh\necho ERL_AFLAGS=$(umask)\n");
-        assertThat(evaluate("umask 004; bin/epmesh start")).isEqualTo("0 0026\n");
+        assertThat(evaluate("umask " + umask + "; bin/epmesh start")).isEqualTo("0 0026\n");
     }
 
     /// The exit code of `eval`, and the flags after it.
