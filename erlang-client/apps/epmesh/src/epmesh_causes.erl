@@ -25,6 +25,8 @@
     | cookie
     %% These only prevent the check.
     | allow_list
+    | not_beam
+    | ask_nodes
     | old_release
     | other_protocol.
 
@@ -137,6 +139,14 @@ text(allow_list, Node, _) ->
         " has this node, and compare erlang:get_cookie() on both.",
         [Node]
     };
+text(not_beam, Node, _) ->
+    {
+        "~ts is not the BEAM and may accept only one connection, so its port and its cookie were"
+        " not checked.",
+        [Node]
+    };
+text(ask_nodes, Node, _) ->
+    {"The host of ~ts has ask-nodes = false, so its port and its cookie were not checked.", [Node]};
 text(old_release, Node, _) ->
     {
         "~ts runs OTP 22 or older, which cannot be checked. OTP 25 and newer cannot connect to it.",

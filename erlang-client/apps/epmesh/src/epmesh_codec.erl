@@ -74,7 +74,8 @@
     peer := binary() | undefined,
     creation := non_neg_integer() | undefined,
     since := integer(),
-    conflicting := boolean()
+    conflicting := boolean(),
+    may_ask := boolean()
 }.
 
 -type mapping() :: #{
@@ -341,7 +342,7 @@ node_info(Record) ->
     {Highest, R11} = u16(R10),
     {_Lowest, R12} = u16(R11),
     {_Protocol, R13} = u8(R12),
-    {Standing, _} = choice(R13, [sole, winner, loser]),
+    {Standing, R14} = choice(R13, [sole, winner, loser]),
     #{
         node => Node,
         address => address(Address),
@@ -354,8 +355,12 @@ node_info(Record) ->
         peer => Peer,
         creation => Creation,
         since => Since,
-        conflicting => Standing =/= sole
+        conflicting => Standing =/= sole,
+        may_ask => may_ask(R14, Type)
     }.
+
+may_ask(<<Flag, _/binary>>, _Type) -> Flag =/= 0;
+may_ask(<<>>, Type) -> Type =:= ?NORMAL.
 
 %% The handshake version to start with: nodes before OTP 23 only speak 5.
 version(Highest) when Highest >= 6 -> 6;

@@ -59,6 +59,7 @@ check_connecting(Node) ->
     {Family, Transport} = protocol(Host),
     {_, Port} = Endpoint = find(Node, Name, Host, Family),
     check_cuts(Node, Port),
+    check_may_ask(Node),
     check_via(Node),
     case epmesh_handshake:check(Node, Endpoint, Transport) of
         accepted -> ok;
@@ -143,6 +144,7 @@ other_address(Host, Family) ->
 ask_epmd(Epmd, Node, Name, Address) ->
     case port_please(Epmd, Name, Address) of
         {port, Port, Version} ->
+            check_type(Name, Address),
             endpoint(Address, Port, Version);
         _ ->
             Port = epmesh_connector:epmd_port(),
@@ -151,6 +153,21 @@ ask_epmd(Epmd, Node, Name, Address) ->
                 ok -> pang(unknown_name, Facts);
                 {error, Reason} -> pang(no_epmd, Facts#{reason => Reason})
             end
+    end.
+
+%% erl_epmd drops the node's type, and the mesh does not know the nodes of hosts without a peer.
+check_type(Name, Address) ->
+    Endpoint = {Address, epmesh_connector:epmd_port()},
+    case not epmesh_via:is_set() andalso epmesh_plain:node_type(Endpoint, Name) of
+        hidden -> unknown(not_beam, #{});
+        _ -> ok
+    end.
+
+check_may_ask(Node) ->
+    case entry(Node) of
+        #{type := hidden} -> unknown(not_beam, #{});
+        #{may_ask := false} -> unknown(ask_nodes, #{});
+        _ -> ok
     end.
 
 %% It may wait forever, and its time limit only covers connecting.

@@ -1,8 +1,8 @@
-%% Finds out whether a peer has taken the place of the C epmd. It looks up names like a node, since
-%% the C epmd logs requests that it does not know, such as a session's first.
+%% Plain lookups, which the C epmd answers too. It logs requests that it does not know, such as a
+%% session's first.
 -module(epmesh_plain).
 
--export([start/1]).
+-export([start/1, node_type/2]).
 
 -export_type([result/0]).
 
@@ -12,7 +12,8 @@
 %% says nothing.
 -type result() :: peer | epmd | unknown | gone.
 
-%% Looks up the caller's own full name, in a process whose exit reason is the result().
+%% Finds out whether a peer has taken the place of the C epmd, by the caller's own full name. The
+%% exit reason of the process is the result().
 -spec start(binary()) -> {pid(), Monitor :: reference()}.
 start(Node) ->
     spawn_monitor(fun() -> exit(ask(Node)) end).
@@ -36,11 +37,26 @@ is_known(Name) ->
     {_, Mon} = epmesh_connector:start(inet),
     receive
         {'DOWN', Mon, process, _, {connected, Socket}} ->
-            %% PORT_PLEASE2_REQ and PORT2_RESP, docs/internals/epmd-protocol.md.
-            _ = gen_tcp:send(Socket, <<(byte_size(Name) + 1):16, $z, Name/binary>>),
-            Reply = gen_tcp:recv(Socket, 2, ?ANSWER_MS),
-            ok = gen_tcp:close(Socket),
-            Reply =:= {ok, <<$w, 0>>};
+            look_up(Socket, Name) =/= unknown;
         {'DOWN', Mon, process, _, _} ->
             gone
+    end.
+
+%% The type with which a node has registered at an epmd; all but the BEAM are hidden.
+-spec node_type({inet:ip_address(), inet:port_number()}, string()) -> normal | hidden | unknown.
+node_type({Address, Port}, Name) ->
+    case gen_tcp:connect(Address, Port, [binary, {active, false}], ?ANSWER_MS) of
+        {ok, Socket} -> look_up(Socket, unicode:characters_to_binary(Name));
+        {error, _} -> unknown
+    end.
+
+%% PORT_PLEASE2_REQ and PORT2_RESP, docs/internals/epmd-protocol.md.
+look_up(Socket, Name) ->
+    _ = gen_tcp:send(Socket, <<(byte_size(Name) + 1):16, $z, Name/binary>>),
+    Reply = gen_tcp:recv(Socket, 5, ?ANSWER_MS),
+    ok = gen_tcp:close(Socket),
+    case Reply of
+        {ok, <<$w, 0, _Port:16, $M>>} -> normal;
+        {ok, <<$w, 0, _Port:16, _>>} -> hidden;
+        _ -> unknown
     end.

@@ -116,7 +116,8 @@ lookup_isRead_test() ->
             peer => ?ID_1,
             creation => 16#fedcba98,
             since => 1763637188123,
-            conflicting => false
+            conflicting => false,
+            may_ask => true
         },
         epmesh_codec:node_info(Record)
     ).

@@ -25,6 +25,8 @@ all() ->
         tlsAgainstClearText,
         cookie,
         allowList,
+        notBeam_getsNoConnection,
+        askNodesOff_getsNoConnection,
         via,
         cut
     ].
@@ -177,6 +179,29 @@ allowList(Config) ->
     pang(B, plain@localhost, not_allowed, "is not on this node's allow list"),
     ?assertMatch({unknown, #{cause := allow_list}}, diagnose(Client, picky@localhost)),
     ?assertEqual(pong, call(Client, {net_adm, ping, [picky@localhost]})).
+
+notBeam_getsNoConnection(Config) ->
+    Listener = register_listener(?config(port, Config), $h),
+    [?assertMatch({unknown, #{cause := not_beam}}, diagnose(A, c@localhost)) || A <- both(Config)],
+    ?assertEqual({error, timeout}, gen_tcp:accept(Listener, 0)).
+
+askNodesOff_getsNoConnection(Config) ->
+    Port = epmesh_world:free_port(),
+    Flags = ["--gossip-port", "0", "--ask-nodes", "false"],
+    _ = epmesh_world:peer(?config(priv_dir, Config), Port, Flags, []),
+    A = start([{port, Port} | Config], asking, #{}),
+    Listener = register_listener(Port, $M),
+    ?assertMatch({unknown, #{cause := ask_nodes}}, diagnose(A, c@localhost)),
+    ?assertEqual({error, timeout}, gen_tcp:accept(Listener, 0)).
+
+%% Registers a listening socket as the node c, until the test ends.
+register_listener(EpmdPort, Type) ->
+    {ok, Listener} = gen_tcp:listen(0, []),
+    {ok, Port} = inet:port(Listener),
+    {ok, Epmd} = gen_tcp:connect({127, 0, 0, 1}, EpmdPort, [binary, {active, false}]),
+    ok = gen_tcp:send(Epmd, <<14:16, $x, Port:16, Type, 0, 6:16, 5:16, 1:16, "c", 0:16>>),
+    {ok, <<$v, 0, _:32>>} = gen_tcp:recv(Epmd, 6),
+    Listener.
 
 via(Config) ->
     Via = "127.0.0.1:" ++ integer_to_list(?config(port, Config)),

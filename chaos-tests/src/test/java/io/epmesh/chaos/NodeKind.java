@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// A kind of node that speaks Erlang's distribution protocol, and how to start one.
 enum NodeKind {
@@ -29,34 +30,14 @@ enum NodeKind {
     C(false) {
         @Override
         Running start(Host host, String name, ErlangNode other) throws Exception {
-            Path erlang = Path.of("/usr/lib/erlang/usr");
-            assumeTrue(isInstalled("gcc"), "gcc is not installed");
-            assumeTrue(Files.exists(erlang.resolve("include/ei.h")), "erlang-dev is not installed");
-            String program = Path.of("target", "cnode").toAbsolutePath().toString();
-            Commands.run(
-                            "gcc",
-                            "-o",
-                            program,
-                            "-I" + erlang.resolve("include"),
-                            resource("cnode.c"),
-                            "-L" + erlang.resolve("lib"),
-                            "-lei",
-                            "-pthread")
-                    .orFail();
-            return running(host, program, name, other.fullName());
+            return running(host, cNode(), name, other.fullName());
         }
     },
     /// Written in Java with JInterface.
     JINTERFACE(false) {
         @Override
         Running start(Host host, String name, ErlangNode other) throws Exception {
-            String inDebian = "usr/share/java/OtpErlang.jar";
-            Path fetched = OTHERS.resolve("jinterface").resolve(inDebian);
-            Path jar = Files.exists(fetched) ? fetched : Path.of("/", inDebian);
-            assumeTrue(Files.exists(jar), "erlang-jinterface is not installed");
-            String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-            String program = resource("JNode.java");
-            return running(host, java, "-cp", jar.toString(), program, name, other.fullName());
+            return running(host, javaNode(name, other.fullName()).toArray(String[]::new));
         }
     };
 
@@ -99,6 +80,45 @@ enum NodeKind {
         assumeTrue(Files.isDirectory(root), root.getFileName() + ": fetched by bin/verify --long");
         List<String> command = List.of("sh", root.resolve("erl").toString());
         return erlang(ErlangNode.launchWith(command, host, name, PORT), other);
+    }
+
+    /// The program of `cnode.c`. Skips the calling test if it cannot be compiled here.
+    static String cNode() {
+        Path erlang = Path.of("/usr/lib/erlang/usr");
+        assumeTrue(isInstalled("gcc"), "gcc is not installed");
+        assumeTrue(Files.exists(erlang.resolve("include/ei.h")), "erlang-dev is not installed");
+        String program =
+                Path.of("target", "cnode-" + ProcessHandle.current().pid())
+                        .toAbsolutePath()
+                        .toString();
+        if (Files.notExists(Path.of(program))) {
+            Path.of(program).toFile().deleteOnExit();
+            Commands.run(
+                            "gcc",
+                            "-o",
+                            program,
+                            "-I" + erlang.resolve("include"),
+                            resource("cnode.c"),
+                            "-L" + erlang.resolve("lib"),
+                            "-lei",
+                            "-pthread")
+                    .orFail();
+        }
+        return program;
+    }
+
+    /// The command for `JNode.java`. Skips the calling test without JInterface.
+    static List<String> javaNode(String... arguments) {
+        String inDebian = "usr/share/java/OtpErlang.jar";
+        Path fetched = OTHERS.resolve("jinterface").resolve(inDebian);
+        Path jar = Files.exists(fetched) ? fetched : Path.of("/", inDebian);
+        assumeTrue(Files.exists(jar), "erlang-jinterface is not installed");
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String program = resource("JNode.java");
+        return Stream.concat(
+                        Stream.of(java, "-XX:TieredStopAtLevel=1", "-cp", jar.toString(), program),
+                        Stream.of(arguments))
+                .toList();
     }
 
     private static Running erlang(ErlangNode node, ErlangNode other) throws Exception {

@@ -29,6 +29,11 @@ public record PortInfo(
         return new PortInfo(port, NORMAL_NODE, 0, 6, 5, Extra.NONE);
     }
 
+    /// Whether the node says that it is Erlang's virtual machine, and not a C or Java node.
+    public boolean isBeam() {
+        return nodeType == NORMAL_NODE;
+    }
+
     /// The same entry with another port.
     ///
     /// @param newPort 0..65535

@@ -64,8 +64,8 @@ public final class Daemon {
 
     private final Configuration configuration;
     private final Operator operator;
-    private final Lifetime lifetime = new Lifetime();
-    private final TaskThread scheduler = new TaskThread("verify", lifetime::stopForBug);
+    private final Lifetime lifetime;
+    private final TaskThread scheduler;
     private final Optional<CertificateKeeper> certificates;
     private final DistributionHandshake handshake;
     private final LocalNodes nodes;
@@ -134,7 +134,9 @@ public final class Daemon {
             throws DataDirectory.InUseException, IOException {
         this.configuration = configuration;
         this.operator = operator;
+        lifetime = new Lifetime(configuration.epmd().stopsOnKill());
         Consumer<Throwable> onBug = lifetime::stopForBug;
+        scheduler = new TaskThread("verify", onBug);
         String meshName = configuration.gossip().meshName();
         Configuration.Epmd epmd = configuration.epmd();
 
@@ -233,7 +235,7 @@ public final class Daemon {
                         relay::open,
                         nodes,
                         adoption.recorder(),
-                        lifetime::stopRequested);
+                        lifetime::killRequested);
         epmdStarter =
                 new EpmdStarter(
                         configuration,
@@ -247,7 +249,8 @@ public final class Daemon {
 
     /// Subscribes the parts to the changes of those that were built before them.
     private void addListeners() {
-        NameLearner learner = new NameLearner(handshake, scheduler, nodes);
+        NameLearner learner =
+                new NameLearner(handshake, scheduler, nodes, configuration.epmd()::mayAsk);
         BoundAddresses bound = new BoundAddresses(scheduler, nodes, learner);
         nodes.setListener(new LocalNodesListener(replication, learner, bound, adoption));
         network.onBound(relay::moveTo);

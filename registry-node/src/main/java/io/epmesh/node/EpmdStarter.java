@@ -117,7 +117,8 @@ final class EpmdStarter {
         if (!configuration.takeover() && !keptPort.mayReclaim()) {
             return false;
         }
-        Takeover takeover = new Takeover(port, ListeningSockets::read, handshake);
+        Takeover takeover =
+                new Takeover(port, ListeningSockets::read, handshake, configuration.epmd()::mayAsk);
         return switch (takeover.inspect()) {
             case Takeover.Found.Nothing _ -> true;
             case Takeover.Found.Foreign _ -> false;

@@ -21,14 +21,24 @@ final class Lifetime {
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
 
+    private final boolean stopsOnKill;
+
+    Lifetime(boolean stopsOnKill) {
+        this.stopsOnKill = stopsOnKill;
+    }
+
     void stop() {
         exitCode.complete(0);
     }
 
-    /// Called on the EPMD event loop when an epmd client stops this peer.
-    void stopRequested() {
-        LOG.log(Level.INFO, "stopped by an epmd client");
-        stop();
+    /// Called on the EPMD event loop when a client's KILL was accepted.
+    void killRequested() {
+        if (stopsOnKill) {
+            LOG.log(Level.INFO, "stopped by an epmd client");
+            stop();
+        } else {
+            LOG.log(Level.INFO, "stop-on-kill is false: running on after epmd -kill");
+        }
     }
 
     /// Stops the peer, because a registry that gives wrong answers is worse than one that restarts.

@@ -124,11 +124,12 @@ final class PeerNetwork {
     /// This peer's description before its ports are bound.
     static PeerDescription description(Configuration configuration) {
         return new PeerDescription(
-                configuration.epmd().port(),
-                SoftwareVersion.text(),
-                gossipAddress(configuration),
-                configuration.host().names(),
-                advertised(configuration));
+                        configuration.epmd().port(),
+                        SoftwareVersion.text(),
+                        gossipAddress(configuration),
+                        configuration.host().names(),
+                        advertised(configuration))
+                .withAsksNodes(configuration.epmd().asksNodes());
     }
 
     private static List<String> advertised(Configuration configuration) {

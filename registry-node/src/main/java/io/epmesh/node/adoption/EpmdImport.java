@@ -37,7 +37,9 @@ public final class EpmdImport {
         DistributionHandshake handshake =
                 new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE, () -> tls);
         try {
-            Takeover takeover = new Takeover(port, ListeningSockets::read, handshake);
+            Takeover takeover =
+                    new Takeover(
+                            port, ListeningSockets::read, handshake, configuration.epmd()::mayAsk);
             return switch (takeover.inspect()) {
                 case Takeover.Found.Nothing() -> {
                     LOG.log(

@@ -23,9 +23,9 @@ import java.util.OptionalLong;
 ///
 /// ```
 /// boot:  | 1 8 | boot id: text |
-/// held:  | 2 8 | flags 8: 1 socket known, 2 described | port 16 | nodeType 8 | protocol 8 |
-///        | highestVersion 16 | lowestVersion 16 | creation 32 | since, ms since 1970, 64 |
-///        | socket inode 64 | reported creation 32 | name: text |
+/// held:  | 2 8 | flags 8: 1 socket known, 2 described, 4 declined | port 16 | nodeType 8 |
+///        | protocol 8 | highestVersion 16 | lowestVersion 16 | creation 32 |
+///        | since, ms since 1970, 64 | socket inode 64 | reported creation 32 | name: text |
 ///        | source: length 16, 4 or 16 bytes |
 ///        | Extra: length 16, bytes | reported name: text | reported host: text |
 /// freed: | 3 8 | name: text |
@@ -40,6 +40,7 @@ final class LogCodec {
     private static final int PORT = 5;
     private static final int SOCKET_KNOWN = 1;
     private static final int DESCRIBED = 2;
+    private static final int DECLINED = 4;
 
     private LogCodec() {}
 
@@ -80,7 +81,8 @@ final class LogCodec {
         out.writeByte(HELD);
         out.writeByte(
                 (node.socket().isPresent() ? SOCKET_KNOWN : 0)
-                        | (node.description().isPresent() ? DESCRIBED : 0));
+                        | (node.description().isPresent() ? DESCRIBED : 0)
+                        | (node.declined() ? DECLINED : 0));
         out.writeShort(info.port());
         out.writeByte(info.nodeType());
         out.writeByte(info.protocol());
@@ -150,7 +152,8 @@ final class LogCodec {
                         ? Optional.of(
                                 new SelfDescription(
                                         describedName, describedHost, describedCreation))
-                        : Optional.empty());
+                        : Optional.empty(),
+                (flags & DECLINED) != 0);
     }
 
     private static int u16(ByteBuffer in) {

@@ -36,18 +36,22 @@ public final class Prover {
     private final DistributionHandshake handshake;
     private final ListeningSockets.Source sockets;
     private final Predicate<InetAddress> isOwn;
+    private final Predicate<PortInfo> mayAsk;
 
     /// Uses what the system reports at the time of each check.
     ///
     /// @param sockets the current listening sockets; empty if the system does not list them
     /// @param isOwn whether an address is this host's
+    /// @param mayAsk whether this peer may connect to a node; only its socket proves the others
     public Prover(
             DistributionHandshake handshake,
             ListeningSockets.Source sockets,
-            Predicate<InetAddress> isOwn) {
+            Predicate<InetAddress> isOwn,
+            Predicate<PortInfo> mayAsk) {
         this.handshake = handshake;
         this.sockets = sockets;
         this.isOwn = isOwn;
+        this.mayAsk = mayAsk;
     }
 
     /// Checks all nodes, a few at a time. Blocks until all are decided, but no longer than
@@ -119,7 +123,7 @@ public final class Prover {
         if (listens) {
             return CompletableFuture.completedFuture(Proof.PROVEN);
         }
-        if (port == 0 || node.description().isEmpty()) {
+        if (!mayAsk.test(node.info()) || node.description().isEmpty()) {
             boolean socketsUnknown = now.isEmpty() && node.socket().isPresent();
             return CompletableFuture.completedFuture(socketsUnknown ? Proof.UNCHECKED : Proof.NONE);
         }

@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 /// @param socket the inode of its listening socket, which no other socket has until the next boot;
 ///   empty if it is not clear which one is the node's
 /// @param description the node's name and creation from a handshake; empty if none has succeeded
+/// @param declined whether the node has refused a handshake, and would log another one
 public record RecordedNode(
         NodeName name,
         PortInfo info,
@@ -26,7 +27,8 @@ public record RecordedNode(
         Instant since,
         InetAddress source,
         OptionalLong socket,
-        Optional<SelfDescription> description) {
+        Optional<SelfDescription> description,
+        boolean declined) {
     /// A record with neither socket nor description, which proves nothing yet.
     static RecordedNode of(Registration registration) {
         return new RecordedNode(
@@ -36,15 +38,21 @@ public record RecordedNode(
                 registration.since(),
                 registration.source(),
                 OptionalLong.empty(),
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     RecordedNode withSocket(OptionalLong inode) {
-        return new RecordedNode(name, info, creation, since, source, inode, description);
+        return new RecordedNode(name, info, creation, since, source, inode, description, declined);
     }
 
     RecordedNode withDescription(SelfDescription self) {
-        return new RecordedNode(name, info, creation, since, source, socket, Optional.of(self));
+        return new RecordedNode(
+                name, info, creation, since, source, socket, Optional.of(self), false);
+    }
+
+    RecordedNode asDeclined() {
+        return new RecordedNode(name, info, creation, since, source, socket, description, true);
     }
 
     /// {@return the registration, under a new id}

@@ -46,6 +46,7 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
     private final ListeningSockets.Source sockets;
     private final Predicate<InetAddress> isOwn;
     private final Function<Registration, Optional<SelfDescription>> description;
+    private final Predicate<Registration> hasDeclined;
     private final TaskThread thread;
     private final long removalDelayNanos;
 
@@ -73,14 +74,16 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
     /// @param sockets the current listening sockets; empty if the system does not list them
     /// @param isOwn whether an address is this host's
     /// @param description a node's name and creation, once a handshake has revealed them
+    /// @param hasDeclined whether a node has refused to give them
     /// @param onBug called if a bug stops the recorder; the peer must then stop too
     public Recorder(
             RegistrationLog log,
             ListeningSockets.Source sockets,
             Predicate<InetAddress> isOwn,
             Function<Registration, Optional<SelfDescription>> description,
+            Predicate<Registration> hasDeclined,
             Consumer<Throwable> onBug) {
-        this(log, sockets, isOwn, description, onBug, REMOVAL_DELAY);
+        this(log, sockets, isOwn, description, hasDeclined, onBug, REMOVAL_DELAY);
     }
 
     Recorder(
@@ -88,6 +91,7 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
             ListeningSockets.Source sockets,
             Predicate<InetAddress> isOwn,
             Function<Registration, Optional<SelfDescription>> description,
+            Predicate<Registration> hasDeclined,
             Consumer<Throwable> onBug,
             Duration removalDelay) {
         this.removalDelayNanos = removalDelay.toNanos();
@@ -95,6 +99,7 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
         this.sockets = sockets;
         this.isOwn = isOwn;
         this.description = description;
+        this.hasDeclined = hasDeclined;
         this.thread = new TaskThread("registrations", onBug);
     }
 
@@ -131,7 +136,7 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
         }
     }
 
-    /// Call this when a node has identified itself.
+    /// Call this when a node has identified itself, or has declined to.
     public void nodeIdentified() {
         schedule();
     }
@@ -232,8 +237,14 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
 
     private boolean recordDescription(Unnamed node) {
         Optional<SelfDescription> self = description.apply(node.registration());
-        self.ifPresent(known -> log.put(node.node().withDescription(known)));
-        return self.isPresent();
+        if (self.isPresent()) {
+            log.put(node.node().withDescription(self.get()));
+        } else if (hasDeclined.test(node.registration())) {
+            log.put(node.node().asDeclined());
+        } else {
+            return false;
+        }
+        return true;
     }
 
     /// Writes what is left, and stops the thread.

@@ -68,7 +68,12 @@ public final class RestartRecovery implements AutoCloseable {
         this.nodes = nodes;
         this.mayRegister = mayRegister;
         this.onBug = onBug;
-        this.prover = new Prover(handshake, ListeningSockets::read, OwnAddresses::contains);
+        this.prover =
+                new Prover(
+                        handshake,
+                        ListeningSockets::read,
+                        OwnAddresses::contains,
+                        configuration.epmd()::mayAsk);
         RegistrationLog log = open(configuration);
         this.remembered = log.nodes();
         this.creationFloor = log.creationFloor();
@@ -78,6 +83,7 @@ public final class RestartRecovery implements AutoCloseable {
                         ListeningSockets::read,
                         OwnAddresses::contains,
                         nodes::identityOf,
+                        nodes::hasDeclined,
                         onBug);
         this.adopted = adoptedNodes(List.of());
     }
@@ -135,7 +141,7 @@ public final class RestartRecovery implements AutoCloseable {
         Map<Registration, RecordedNode> begun = new LinkedHashMap<>();
         List<Registration> registrations = adopted.registrations();
         for (int i = 0; i < registrations.size(); i++) {
-            nodes.adopted(registrations.get(i), proven.get(i).description());
+            publish(registrations.get(i), proven.get(i));
             begun.put(registrations.get(i), proven.get(i));
         }
         recorder.begin(begun, undecided);
@@ -150,6 +156,13 @@ public final class RestartRecovery implements AutoCloseable {
                     undecided.stream().map(RecordedNode::name).toList());
         }
         return adopted;
+    }
+
+    private void publish(Registration registration, RecordedNode node) {
+        nodes.adopted(registration, node.description());
+        if (node.declined()) {
+            nodes.declined(registration);
+        }
     }
 
     /// Whether `register-allow`, which may have changed, still allows the node.
@@ -186,7 +199,7 @@ public final class RestartRecovery implements AutoCloseable {
         return recorder;
     }
 
-    /// Call this when a node has identified itself.
+    /// Call this when a node has identified itself, or has declined to.
     public void nodeIdentified() {
         recorder.nodeIdentified();
         adopted.learn(nodes::identityOf);
@@ -265,7 +278,7 @@ public final class RestartRecovery implements AutoCloseable {
     /// Called on the EPMD event loop.
     private void adoptedLate(Registration registration, RecordedNode node) {
         adopted.add(registration, node);
-        nodes.adopted(registration, node.description());
+        publish(registration, node);
         recorder.adopted(registration, node);
         LOG.log(Level.INFO, "adopted late, its node is alive: {0}", node.name());
         nodes.announce(registration);

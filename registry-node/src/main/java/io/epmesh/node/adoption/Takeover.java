@@ -51,26 +51,34 @@ public final class Takeover {
     private final EpmdClient epmd;
     private final ListeningSockets.Source sockets;
     private final DistributionHandshake handshake;
+    private final Predicate<PortInfo> mayAsk;
     private Optional<CopiedSockets> copied = Optional.empty();
 
     /// Prepares a takeover.
     ///
     /// @param port where the other epmd listens, 1..65535
     /// @param sockets the current listening sockets; empty if the system does not list them
-    public Takeover(int port, ListeningSockets.Source sockets, DistributionHandshake handshake) {
-        this(port, sockets, handshake, TIMEOUT);
+    /// @param mayAsk whether this process may connect to a node
+    public Takeover(
+            int port,
+            ListeningSockets.Source sockets,
+            DistributionHandshake handshake,
+            Predicate<PortInfo> mayAsk) {
+        this(port, sockets, handshake, mayAsk, TIMEOUT);
     }
 
     Takeover(
             int port,
             ListeningSockets.Source sockets,
             DistributionHandshake handshake,
+            Predicate<PortInfo> mayAsk,
             Duration timeout) {
         this.port = port;
         this.timeout = timeout;
         this.epmd = new EpmdClient(new InetSocketAddress(LOOPBACK, port), timeout);
         this.sockets = sockets;
         this.handshake = handshake;
+        this.mayAsk = mayAsk;
     }
 
     /// What listens on the port.
@@ -138,7 +146,8 @@ public final class Takeover {
                             LOOPBACK,
                             now.map(known -> known.soleInodeAt(info.port()))
                                     .orElse(OptionalLong.empty()),
-                            Optional.empty());
+                            Optional.empty(),
+                            false);
             nodes.add(node.socket().isPresent() ? node : withHandshakeProof(node));
         }
         return nodes;
@@ -146,14 +155,13 @@ public final class Takeover {
 
     /// If several sockets listen on the port, the node's own answer is its proof.
     private RecordedNode withHandshakeProof(RecordedNode node) {
-        int port = node.info().port();
-        if (port == 0) {
+        if (!mayAsk.test(node.info())) {
             return node;
         }
         HandshakeResult result =
                 handshake
                         .ask(
-                                new InetSocketAddress(node.source(), port),
+                                new InetSocketAddress(node.source(), node.info().port()),
                                 node.info().highestVersion())
                         .toCompletableFuture()
                         .join();

@@ -41,7 +41,11 @@ public sealed interface TakeoverCheck {
             return new Refused(obstacle.get());
         }
         Takeover takeover =
-                new Takeover(configuration.epmd().port(), ListeningSockets::read, handshake);
+                new Takeover(
+                        configuration.epmd().port(),
+                        ListeningSockets::read,
+                        handshake,
+                        configuration.epmd()::mayAsk);
         return switch (takeover.inspect()) {
             case Takeover.Found.Nothing() -> new Ready(takeover, List.of(), false);
             case Takeover.Found.Epmd(List<RecordedNode> nodes) -> new Ready(takeover, nodes, true);

@@ -1,5 +1,6 @@
 package io.epmesh.node.config;
 
+import io.epmesh.epmd.PortInfo;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.relay.PortRange;
 import java.lang.System.Logger.Level;
@@ -74,6 +75,8 @@ public record Configuration(
     /// @param packetTimeout how long an unfinished request may take
     /// @param replyDelay how long each connection waits before it is read
     /// @param relaxedCommandCheck whether to obey STOP, and KILL while nodes are registered
+    /// @param stopsOnKill whether a KILL that was accepted ends the peer
+    /// @param asksNodes whether peers may connect to this host's Erlang nodes by themselves
     public record Epmd(
             int port,
             List<InetAddress> addresses,
@@ -83,7 +86,15 @@ public record Configuration(
             boolean remoteAccess,
             Duration packetTimeout,
             Duration replyDelay,
-            boolean relaxedCommandCheck) {}
+            boolean relaxedCommandCheck,
+            boolean stopsOnKill,
+            boolean asksNodes) {
+        /// Whether this peer may connect to a node of its host, to ask who it is. Any other node
+        /// than the BEAM would take that for a caller, and many C nodes accept only one.
+        public boolean mayAsk(PortInfo node) {
+            return asksNodes && node.isBeam() && node.port() != 0;
+        }
+    }
 
     /// This host's names and addresses.
     ///

@@ -23,6 +23,8 @@ public enum ConfigurationKey {
             "BOOLEAN",
             "ERL_EPMD_RELAXED_COMMAND_CHECK",
             "allow epmd -stop, and epmd -kill while nodes are registered"),
+    STOP_ON_KILL("BOOLEAN", null, "end the peer on epmd -kill, like epmd"),
+    ASK_NODES("BOOLEAN", null, "let peers connect to this host's Erlang nodes, to ask their names"),
     TAKEOVER("BOOLEAN", null, "replace an epmd that has the port, and keep its names"),
     HOST_NAME("LIST", null, "host parts of this host's node names, the main one first"),
     ADVERTISE("LIST", null, "addresses where other hosts reach this host's nodes, one per family"),
@@ -127,6 +129,8 @@ public enum ConfigurationKey {
                     PACKET_TIMEOUT,
                     REPLY_DELAY,
                     RELAXED_COMMAND_CHECK,
+                    STOP_ON_KILL,
+                    ASK_NODES,
                     TAKEOVER,
                     STATIC_PORT ->
                     Group.EPMD;

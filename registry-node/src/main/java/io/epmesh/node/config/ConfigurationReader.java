@@ -49,7 +49,9 @@ final class ConfigurationReader {
                         value(ConfigurationKey.REMOTE_ACCESS, "true", Syntax.BOOLEAN),
                         value(ConfigurationKey.PACKET_TIMEOUT, "60s", Syntax.TIME),
                         value(ConfigurationKey.REPLY_DELAY, Syntax.NONE, Syntax.DELAY),
-                        value(ConfigurationKey.RELAXED_COMMAND_CHECK, "false", Syntax.BOOLEAN));
+                        value(ConfigurationKey.RELAXED_COMMAND_CHECK, "false", Syntax.BOOLEAN),
+                        value(ConfigurationKey.STOP_ON_KILL, "true", Syntax.BOOLEAN),
+                        value(ConfigurationKey.ASK_NODES, "true", Syntax.BOOLEAN));
         List<String> names = hostNames();
         Configuration.Gossip gossip = gossip();
         List<InetAddress> advertise =

@@ -24,6 +24,9 @@ final class NodeCheck {
     /// OTP 25 and newer require this version.
     private static final int MIN_DISTRIBUTION_VERSION = 6;
 
+    private static final String NOT_BEAM =
+            "the node is not the BEAM, and may accept only one connection";
+
     private final FullName node;
     private final int epmdPort;
     private final Inspector inspector;
@@ -60,6 +63,12 @@ final class NodeCheck {
 
     private void checkRoutes() {
         Optional<NodeEntry> entry = mesh();
+        entry.filter(it -> !it.mayAsk())
+                .ifPresent(it ->
+                        ports.leaveAlone(
+                                it.type() == NodeEntry.Type.NORMAL
+                                        ? "ask-nodes is false on its host"
+                                        : NOT_BEAM));
         HostLookup lookup = new HostLookup(node.host(), inspector, findings);
         Optional<InetAddress> host = usesMeshHost ? lookup.ofMeshHost() : lookup.run(entry, dns);
         Optional<InetSocketAddress> byEpmd = host.flatMap(it -> epmd(it, entry));
@@ -216,6 +225,9 @@ final class NodeCheck {
         return switch (inspector.port(epmd, node.name())) {
             case EpmdResult.Found(_, var info) -> {
                 ok("epmd", "its host's epmd says port %d".formatted(info.port()));
+                if (!info.isBeam()) {
+                    ports.leaveAlone(NOT_BEAM);
+                }
                 yield Optional.of(new InetSocketAddress(host, info.port()));
             }
             case EpmdResult.Unavailable _ when HostAliases.isAlias(host) -> {

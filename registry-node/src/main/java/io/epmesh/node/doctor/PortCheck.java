@@ -31,6 +31,9 @@ final class PortCheck {
     /// Why a node that answered did not give its name.
     private String obstacle = "the node did not answer";
 
+    /// Why the node must be left alone, if it must.
+    private Optional<String> leftAlone = Optional.empty();
+
     private record Answer(InetSocketAddress at, Identified identity) {}
 
     PortCheck(FullName node, Optional<Cookie> cookie, Inspector inspector, Findings findings) {
@@ -40,11 +43,26 @@ final class PortCheck {
         this.findings = findings;
     }
 
+    /// Keeps [#identify] from connecting.
+    ///
+    /// @param reason a clause
+    void leaveAlone(String reason) {
+        leftAlone = Optional.of(reason);
+        obstacle = reason;
+    }
+
     /// Adds one finding about a port.
     ///
     /// @param refusedAdvice the advice if the port cannot be reached
     void identify(String step, InetSocketAddress at, String refusedAdvice) {
         int port = at.getPort();
+        if (leftAlone.isPresent()) {
+            findings.note(
+                    step,
+                    "port %d was not checked, since %s".formatted(port, leftAlone.get()),
+                    "doctor does not connect to such a node: try it from one of your own nodes");
+            return;
+        }
         switch (inspector.identify(at)) {
             case Identified found when isNode(found) -> {
                 answer = answer.or(() -> Optional.of(new Answer(at, found)));

@@ -29,6 +29,9 @@ final class RouteFinder {
     /// The full name of another node that answered instead.
     private Optional<String> other = Optional.empty();
 
+    /// False once the mesh or an epmd says so. Such a node may accept only one connection.
+    private boolean isBeam = true;
+
     /// @param cookie is checked if the node allows that
     RouteFinder(FullName node, int epmdPort, Optional<Cookie> cookie, Inspector inspector) {
         this.node = node;
@@ -38,6 +41,7 @@ final class RouteFinder {
     }
 
     NodeRoute find(Optional<NodeEntry> entry) {
+        isBeam = entry.filter(it -> it.type() != NodeEntry.Type.NORMAL).isEmpty();
         return ordinary().or(() -> entry.flatMap(this::byEntry)).orElseGet(() -> missing(entry));
     }
 
@@ -79,14 +83,16 @@ final class RouteFinder {
     }
 
     private Optional<InetSocketAddress> byEpmd(InetAddress host) {
-        return inspector.port(new InetSocketAddress(host, epmdPort), node.name())
-                        instanceof EpmdResult.Found(_, var info)
-                ? Optional.of(new InetSocketAddress(host, info.port()))
-                : Optional.empty();
+        if (!(inspector.port(new InetSocketAddress(host, epmdPort), node.name())
+                instanceof EpmdResult.Found(_, var info))) {
+            return Optional.empty();
+        }
+        isBeam &= info.isBeam();
+        return Optional.of(new InetSocketAddress(host, info.port()));
     }
 
     private Optional<NodeRoute> attempt(InetSocketAddress at, boolean isOrdinary) {
-        if (!tried.add(at)) {
+        if (!isBeam || !tried.add(at)) {
             return Optional.empty();
         }
         return switch (inspector.identify(at)) {
@@ -119,6 +125,9 @@ final class RouteFinder {
     }
 
     private NodeRoute missing(Optional<NodeEntry> entry) {
+        if (!isBeam) {
+            return new NodeRoute.Missing("%s is not the BEAM, so it has no shell".formatted(node));
+        }
         if (other.isPresent()) {
             return new NodeRoute.Missing("%s answers instead of %s".formatted(other.get(), node));
         }

@@ -59,7 +59,15 @@ record TlsCheck(Configuration configuration, Inspector inspector, Findings findi
     }
 
     /// All at once, since each may take seconds.
-    private List<Probed> probe(List<NodeEntry> nodes, String where) {
+    private List<Probed> probe(List<NodeEntry> all, String where) {
+        List<NodeEntry> nodes = all.stream().filter(NodeEntry::mayAsk).toList();
+        if (nodes.size() < all.size()) {
+            findings.ok(
+                    "node-tls",
+                    "not checked %s, since they are not the BEAM or ask-nodes is false: %s"
+                            .formatted(
+                                    where, list(all.stream().filter(it -> !it.mayAsk()).toList())));
+        }
         if (nodes.size() > MAX_NODES) {
             findings.ok(
                     "node-tls",

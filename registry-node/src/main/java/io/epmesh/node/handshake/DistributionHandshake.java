@@ -23,6 +23,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
@@ -41,12 +42,11 @@ import java.util.function.Supplier;
 /// sends `send_name` as a hidden node, reads both values from the challenge, and disconnects. The
 /// cookie is only needed after that point, and the node logs nothing.
 ///
-/// With this host's node certificate it tries TLS first, and clear text if the node disconnects
-/// without an answer. [io.epmesh.node.tls.NodeClient] explains why neither kind logs that.
+/// A node with TLS logs clear text, so TLS is tried first: with this host's node certificate, or
+/// otherwise with a bare [ClientHello]. Clear text follows unless the node answers in TLS.
 ///
-/// Two kinds of node do log each attempt (OTP 25): those that use TLS with another authority, or
-/// are asked without a certificate ([HandshakeResult.Encrypted]), and those with an allow list
-/// ([HandshakeResult.NotAllowed]). Call [#ask] only once for them, then use [#reach].
+/// A node with an allow list logs each attempt. After a result that [HandshakeResult#isLogged], use
+/// [#reach] instead of [#ask].
 ///
 /// Each handshake uses a different node name: two at once under one name would conflict, and a node
 /// logs an error if it receives its own name. But a node keeps every name it receives as an atom
@@ -110,34 +110,38 @@ public final class DistributionHandshake implements AutoCloseable {
     /// @throws RejectedExecutionException after [#close]
     public CompletionStage<HandshakeResult> ask(InetSocketAddress address, int highestVersion) {
         long end = begin(address);
-        return tls.get()
-                .map(context -> askWithTls(address, highestVersion, end, context))
-                .orElseGet(() -> askInClearText(address, highestVersion, end));
-    }
-
-    private CompletionStage<HandshakeResult> askWithTls(
-            InetSocketAddress address, int highestVersion, long end, SslContext context) {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
         FirstByte answer = new FirstByte();
-        return connect(
-                        address,
-                        end,
-                        result,
-                        answer,
-                        context.newHandler(ByteBufAllocator.DEFAULT),
-                        frames(HandshakeCodec.TLS_LENGTH_BYTES),
-                        new HandshakeHandler(nextName(), highestVersion, result))
+        return connect(address, end, result, tlsHandlers(answer, highestVersion, result))
                 .thenCompose(outcome -> {
                     boolean disconnected =
                             outcome instanceof Accepts
                                     && System.nanoTime() - end < 0
                                     && !group.isShuttingDown();
-                    if (disconnected && answer.isMissing()) {
-                        return askInClearText(address, highestVersion, end);
+                    if (!disconnected) {
+                        return CompletableFuture.completedStage(outcome);
                     }
-                    return CompletableFuture.completedStage(
-                            disconnected && answer.isTls() ? new Encrypted() : outcome);
+                    return answer.isTls()
+                            ? CompletableFuture.completedStage(new Encrypted())
+                            : askInClearText(address, highestVersion, end);
                 });
+    }
+
+    /// With a certificate they ask for the name; without one they only provoke the first byte.
+    private ChannelHandler[] tlsHandlers(
+            FirstByte answer, int highestVersion, CompletableFuture<HandshakeResult> result) {
+        Optional<SslContext> context = tls.get();
+        if (context.isEmpty()) {
+            return new ChannelHandler[] {answer, new ClientHelloHandler(result)};
+        }
+        SslHandler encryption = context.get().newHandler(ByteBufAllocator.DEFAULT);
+        return new ChannelHandler[] {
+            answer,
+            new AlertFilter(encryption),
+            encryption,
+            frames(HandshakeCodec.TLS_LENGTH_BYTES),
+            new HandshakeHandler(nextName(), highestVersion, result)
+        };
     }
 
     private CompletionStage<HandshakeResult> askInClearText(

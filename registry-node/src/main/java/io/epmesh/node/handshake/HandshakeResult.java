@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 
 /// What a distribution port revealed about its node. Immutable.
 public sealed interface HandshakeResult {
-    /// Whether the node logs each handshake attempt. After the first, check such a node with
+    /// Whether the node may log each handshake attempt. After the first, check such a node with
     /// [DistributionHandshake#reach].
     default boolean isLogged() {
         return switch (this) {

@@ -54,7 +54,7 @@ public final class LocalNodes {
         /// A node has registered whose full name is not verified yet.
         void unidentified(Registration registration);
 
-        /// A node's full name was verified.
+        /// A node has given its full name, or has declined to.
         void identified();
     }
 
@@ -138,7 +138,7 @@ public final class LocalNodes {
     public void announce(Registration registration) {
         listener.changed();
         listener.appeared(registration);
-        if (holds(registration) && identityOf(registration).isEmpty()) {
+        if (isUnasked(registration)) {
             listener.unidentified(registration);
         }
     }
@@ -171,25 +171,18 @@ public final class LocalNodes {
     private NodeRegistration live(Node adopted, Registration successor) {
         NodeRegistration known = adopted.registration();
         // Creation 0: imported from another epmd, which reports none.
-        return known.creation() == 0 || successor.host().isPresent()
-                ? asRegistered(successor).orElse(known)
-                : known.adopted(false);
+        if (known.creation() != 0 && successor.host().isEmpty()) {
+            return known.adopted(false);
+        }
+        NodeRegistration fresh = asRegistered(successor).orElse(known);
+        return known.declined() && successor.host().isEmpty() ? fresh.asDeclined() : fresh;
     }
 
     /// A registered node's verified identity; empty unless its creation is verified too.
     public Optional<SelfDescription> identityOf(Registration registration) {
-        String name = name(registration);
-        Node node = state.get().nodes().get(NodeRegistration.key(name));
-        return node != null
-                        && node.id() == registration.id()
-                        && node.registration().hostIs() == HostIs.VERIFIED
-                        && node.registration().creationVerified()
-                ? Optional.of(
-                        new SelfDescription(
-                                node.registration().shortName(),
-                                node.registration().host(),
-                                node.registration().creation()))
-                : Optional.empty();
+        return published(registration)
+                .filter(node -> node.hostIs() == HostIs.VERIFIED && node.creationVerified())
+                .map(node -> new SelfDescription(node.shortName(), node.host(), node.creation()));
     }
 
     /// Finds a node of this host by its short name, or a namesake by its full name.
@@ -238,6 +231,37 @@ public final class LocalNodes {
         return registered;
     }
 
+    /// Records that a node has refused to give its name, so that no peer asks it again. An adopted
+    /// node may have registered again meanwhile, so its name and port identify it.
+    public void declined(Registration registration) {
+        Node node = state.get().nodes().get(NodeRegistration.key(name(registration)));
+        if (node != null
+                && node.registration().port() == registration.info().port()
+                && update(node.registration().key(), node.id(), NodeRegistration::asDeclined)) {
+            listener.changed();
+            listener.identified();
+        }
+    }
+
+    /// Whether a registered node has [#declined].
+    public boolean hasDeclined(Registration registration) {
+        return published(registration).filter(NodeRegistration::declined).isPresent();
+    }
+
+    /// Whether a node is registered, and has neither given its name nor [#declined].
+    boolean isUnasked(Registration registration) {
+        return holds(registration)
+                && identityOf(registration).isEmpty()
+                && !hasDeclined(registration);
+    }
+
+    private Optional<NodeRegistration> published(Registration registration) {
+        return Optional.ofNullable(
+                        state.get().nodes().get(NodeRegistration.key(name(registration))))
+                .filter(node -> node.id() == registration.id())
+                .map(Node::registration);
+    }
+
     /// Publishes a node at the only address where it listens. The advertised address stays if other
     /// hosts cannot use that one: it is loopback or link-local, or this host is behind NAT.
     void boundTo(Registration registration, InetAddress address) {
@@ -254,15 +278,18 @@ public final class LocalNodes {
 
     /// Returns whether the node is still registered.
     private boolean update(Registration registration, UnaryOperator<NodeRegistration> change) {
-        Key key = NodeRegistration.key(name(registration));
+        return update(NodeRegistration.key(name(registration)), registration.id(), change);
+    }
+
+    private boolean update(Key key, long id, UnaryOperator<NodeRegistration> change) {
         State after =
                 state.updateAndGet(s -> {
                     Node node = s.nodes().get(key);
-                    return node != null && node.id() == registration.id()
+                    return node != null && node.id() == id
                             ? s.plus(new Node(node.id(), change.apply(node.registration())))
                             : s;
                 });
-        return after.holds(key, registration.id());
+        return after.holds(key, id);
     }
 
     public boolean holds(Registration registration) {

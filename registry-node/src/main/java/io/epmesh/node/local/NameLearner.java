@@ -1,5 +1,6 @@
 package io.epmesh.node.local;
 
+import io.epmesh.epmd.PortInfo;
 import io.epmesh.epmd.Registration;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
@@ -14,11 +15,17 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /// Learns the full names of this host's nodes. EPMD gets only the part before the `@`, so each node
 /// is asked in a distribution handshake after it registers, a few at a time. A node that does not
 /// answer is asked again, unless it logs every handshake. Owned by the thread of `scheduler`.
 public final class NameLearner {
+    /// A node registers early in its boot. Up to OTP 25 a release has not loaded `crypto` by then,
+    /// and with TLS it logs crashes if anything connects. Tools such as RabbitMQ's launcher also
+    /// start nodes that are gone within this time.
+    private static final Duration BOOT_TIME = Duration.ofSeconds(1);
+
     private static final List<Duration> RETRIES =
             List.of(
                     Duration.ofMillis(500),
@@ -32,16 +39,22 @@ public final class NameLearner {
     private final DistributionHandshake handshake;
     private final ScheduledExecutorService scheduler;
     private final LocalNodes nodes;
+    private final Predicate<PortInfo> mayAsk;
     private final Deque<Attempt> waiting = new ArrayDeque<>();
     private int inFlight;
 
     private record Attempt(Registration registration, InetAddress address, int number) {}
 
+    /// @param mayAsk whether this peer may connect to a node; the others keep their assumed names
     public NameLearner(
-            DistributionHandshake handshake, ScheduledExecutorService scheduler, LocalNodes nodes) {
+            DistributionHandshake handshake,
+            ScheduledExecutorService scheduler,
+            LocalNodes nodes,
+            Predicate<PortInfo> mayAsk) {
         this.handshake = handshake;
         this.scheduler = scheduler;
         this.nodes = nodes;
+        this.mayAsk = mayAsk;
     }
 
     /// Asks a node for its full name. Any thread.
@@ -51,8 +64,8 @@ public final class NameLearner {
 
     /// Asks at an address to which the node may be bound. Any thread.
     void learnAt(Registration registration, InetAddress address) {
-        if (registration.info().port() > 0) {
-            execute(() -> enqueue(new Attempt(registration, address, 0)));
+        if (mayAsk.test(registration.info())) {
+            schedule(() -> enqueue(new Attempt(registration, address, 0)), BOOT_TIME.toMillis());
         }
     }
 
@@ -66,9 +79,11 @@ public final class NameLearner {
     private void next() {
         while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
             Attempt attempt = waiting.remove();
-            inFlight++;
             Registration registration = attempt.registration();
-
+            if (!nodes.holds(registration) || nodes.hasDeclined(registration)) {
+                continue; // the port of a node that has ended may belong to another one by now
+            }
+            inFlight++;
             handshake
                     .ask(
                             new InetSocketAddress(attempt.address(), registration.info().port()),
@@ -92,15 +107,21 @@ public final class NameLearner {
                 nodes.boundTo(registration, attempt.address());
             }
             var _ = nodes.verified(registration, full.substring(name.length() + 1), known);
-        } else if (result.filter(HandshakeResult::isLogged).isEmpty()
-                && attempt.number() < RETRIES.size()
-                && nodes.holds(registration)
-                && nodes.identityOf(registration).isEmpty()) {
+        } else {
+            retryOrGiveUp(attempt, result);
+        }
+        next();
+    }
+
+    private void retryOrGiveUp(Attempt attempt, Optional<HandshakeResult> result) {
+        Registration registration = attempt.registration();
+        if (result.filter(HandshakeResult::isLogged).isPresent()) {
+            nodes.declined(registration);
+        } else if (attempt.number() < RETRIES.size() && nodes.isUnasked(registration)) {
             long millis = RETRIES.get(attempt.number()).toMillis();
             Attempt again = new Attempt(registration, attempt.address(), attempt.number() + 1);
             schedule(() -> enqueue(again), millis);
         }
-        next();
     }
 
     /// Whether the mesh can carry the name. Otherwise the assumed name is better than none.

@@ -34,7 +34,9 @@ import org.pcollections.PMap;
 /// Verifies the nodes of orphaned owners, if this peer is their verifier or a witness. Each node is
 /// probed with a handshake soon after its owner is declared dead, and every few seconds from then
 /// on. A verdict withdraws nodes that are not proven to be the registered ones, by the rules of
-/// [OrphanFindings]. Owned by the thread of `scheduler`.
+/// [OrphanFindings]. Nodes that may not be asked get no finding, so they stay listed.
+///
+/// Owned by the thread of `scheduler`.
 public final class OrphanVerification {
     private static final long TICK_MILLIS = 1_000;
 
@@ -126,9 +128,9 @@ public final class OrphanVerification {
         List<NodeRegistration> nodes = registrations(owner);
         if (rank > 0) {
             nodes.removeIf(node -> !OrphanFindings.needsWitness(owner.findings(), node.key()));
-            if (nodes.isEmpty()) {
-                return;
-            }
+        }
+        if (nodes.isEmpty()) {
+            return;
         }
         probedAt.put(owner.id(), now);
         inProgress.add(owner.id());
@@ -143,11 +145,15 @@ public final class OrphanVerification {
         PMap<Key, Finding> next(PMap<Key, Finding> verdict, Map<Key, Probe> probes);
     }
 
-    private static List<NodeRegistration> registrations(OwnerView owner) {
+    /// The owner's nodes that may be asked.
+    private List<NodeRegistration> registrations(OwnerView owner) {
+        Optional<PeerDescription> description = table.get().description(owner.id());
         List<NodeRegistration> registrations = new ArrayList<>();
         owner.entries()
                 .forEach((key, value) ->
-                        NodeRegistration.decode(key, value).ifPresent(registrations::add));
+                        NodeRegistration.decode(key, value)
+                                .filter(node -> description.filter(node::mayAsk).isPresent())
+                                .ifPresent(registrations::add));
         return registrations;
     }
 
@@ -203,7 +209,7 @@ public final class OrphanVerification {
         }
         Set<Key> noisy = noisyNodes.computeIfAbsent(owner.id(), _ -> ConcurrentHashMap.newKeySet());
         CompletionStage<HandshakeResult> asked =
-                noisy.contains(node.key())
+                node.declined() || noisy.contains(node.key())
                         ? handshake.reach(target)
                         : handshake.ask(target, node.protocol().highestVersion());
         return asked.thenApply(

@@ -17,6 +17,8 @@ import java.util.OptionalLong;
 /// @param since when it appeared, by the clock of its owner or writer
 /// @param protocol what a client needs to connect
 /// @param standing its place among entries of the same full name
+/// @param mayAsk whether peers and checks may connect to the node to ask who it is: it is not known
+///   to be other than the BEAM, and `ask-nodes` is not off on its host
 public record NodeEntry(
         FullName node,
         HostIs hostIs,
@@ -29,7 +31,8 @@ public record NodeEntry(
         OptionalLong creation,
         Instant since,
         Protocol protocol,
-        Standing standing) {
+        Standing standing,
+        boolean mayAsk) {
 
     public NodeEntry {
         Ranges.check("port", port, 0, 0xffff);
@@ -39,13 +42,43 @@ public record NodeEntry(
         }
     }
 
+    /// Creates an entry that may be asked unless its type is hidden.
+    public NodeEntry(
+            FullName node,
+            HostIs hostIs,
+            String address,
+            int port,
+            Type type,
+            Source source,
+            State state,
+            Optional<String> peer,
+            OptionalLong creation,
+            Instant since,
+            Protocol protocol,
+            Standing standing) {
+        this(
+                node,
+                hostIs,
+                address,
+                port,
+                type,
+                source,
+                state,
+                peer,
+                creation,
+                since,
+                protocol,
+                standing,
+                type == Type.NORMAL);
+    }
+
     /// {@return this entry with another standing}
     public NodeEntry as(Standing other) {
         return standing == other
                 ? this
                 : new NodeEntry(
                         node, hostIs, address, port, type, source, state, peer, creation, since,
-                        protocol, other);
+                        protocol, other, mayAsk);
     }
 
     /// {@return whether another entry of the same full name exists}
@@ -68,9 +101,9 @@ public record NodeEntry(
 
     /// EPMD's node type.
     public enum Type {
-        /// An Erlang node, `M`.
+        /// The BEAM, also with `-hidden`: `M`.
         NORMAL,
-        /// A hidden or C node, `H`.
+        /// A node that is not the BEAM, such as a C node: `H`.
         HIDDEN
     }
 

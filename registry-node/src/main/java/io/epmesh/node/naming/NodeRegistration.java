@@ -14,7 +14,8 @@ import java.util.OptionalLong;
 ///
 /// ```
 /// | port 16 | nodeType 8 | protocol 8 | highestVersion 16 | lowestVersion 16 | creation 64 |
-/// | since, ms since 1970, 64 | flags 8: 1 host verified, 2 adopted, 4 creation verified |
+/// | since, ms since 1970, 64 | flags 8: 1 host verified, 2 adopted, 4 creation verified,
+///   8 declined |
 /// | host: length 16, UTF-8 | address: the same, empty for the peer's own |
 /// | Extra: length 16, bytes |
 /// ```
@@ -31,6 +32,7 @@ import java.util.OptionalLong;
 /// @param since when it registered, on the peer's clock
 /// @param extra EPMD's Extra field
 /// @param adopted whether it registered before its peer started, and holds no connection
+/// @param declined whether it has refused to give its name, and would log each further question
 public record NodeRegistration(
         String name,
         String host,
@@ -43,12 +45,14 @@ public record NodeRegistration(
         boolean creationVerified,
         Instant since,
         Bytes extra,
-        boolean adopted) {
+        boolean adopted,
+        boolean declined) {
     public static final int KIND = 1;
 
     private static final int HOST_VERIFIED = 1;
     private static final int ADOPTED = 2;
     private static final int CREATION_VERIFIED = 4;
+    private static final int DECLINED = 8;
 
     public NodeRegistration {
         Ranges.check("port", port, 0, 0xffff);
@@ -81,6 +85,7 @@ public record NodeRegistration(
                 creationVerified,
                 since,
                 extra,
+                false,
                 false);
     }
 
@@ -114,7 +119,8 @@ public record NodeRegistration(
                 verifiedCreation.isPresent(),
                 since,
                 extra,
-                adopted);
+                adopted,
+                false);
     }
 
     /// {@return a copy for a node that is reached at an address literal}
@@ -131,7 +137,8 @@ public record NodeRegistration(
                 creationVerified,
                 since,
                 extra,
-                adopted);
+                adopted,
+                declined);
     }
 
     /// {@return a copy, adopted or not}
@@ -150,7 +157,33 @@ public record NodeRegistration(
                 creationVerified,
                 since,
                 extra,
-                nowAdopted);
+                nowAdopted,
+                declined);
+    }
+
+    /// {@return a copy for a node that has refused to give its name, unless that is known}
+    public NodeRegistration asDeclined() {
+        return new NodeRegistration(
+                name,
+                host,
+                hostIs,
+                address,
+                port,
+                nodeType,
+                protocol,
+                creation,
+                creationVerified,
+                since,
+                extra,
+                adopted,
+                hostIs == HostIs.ASSUMED);
+    }
+
+    /// Whether peers may connect to the node by themselves.
+    ///
+    /// @param owner the description of its peer
+    public boolean mayAsk(PeerDescription owner) {
+        return nodeType == 'M' && owner.asksNodes();
     }
 
     /// The entry for this registration.
@@ -175,7 +208,8 @@ public record NodeRegistration(
                             OptionalLong.of(creation),
                             since,
                             protocol,
-                            NodeEntry.Standing.SOLE));
+                            NodeEntry.Standing.SOLE,
+                            mayAsk(description)));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -185,7 +219,8 @@ public record NodeRegistration(
         int flags =
                 (hostIs == HostIs.VERIFIED ? HOST_VERIFIED : 0)
                         | (adopted ? ADOPTED : 0)
-                        | (creationVerified ? CREATION_VERIFIED : 0);
+                        | (creationVerified ? CREATION_VERIFIED : 0)
+                        | (declined ? DECLINED : 0);
         return new ValueWriter()
                 .u16(port)
                 .u8(nodeType)
@@ -229,6 +264,7 @@ public record NodeRegistration(
                 (flags & CREATION_VERIFIED) != 0,
                 since,
                 Bytes.copyOf(in.bytes()),
-                (flags & ADOPTED) != 0);
+                (flags & ADOPTED) != 0,
+                (flags & DECLINED) != 0);
     }
 }

@@ -81,50 +81,58 @@ final class EntryCodec {
                 node.creation().isPresent()
                         ? Optional.of(node.creation().getAsLong())
                         : Optional.empty();
-        out.record(fields ->
-                fields.string(node.node().toString())
-                        .choice(node.hostIs(), HOST_IS)
-                        .string(node.address())
-                        .u16(node.port())
-                        .u8(
-                                switch (node.type()) {
-                                    case NORMAL -> NORMAL;
-                                    case HIDDEN -> HIDDEN;
-                                })
-                        .choice(node.source(), SOURCES)
-                        .choice(node.state(), STATES)
-                        .optional(node.peer(), FieldWriter::string)
-                        .optional(creation, FieldWriter::u32)
-                        .time(node.since())
-                        .u16(node.protocol().highestVersion())
-                        .u16(node.protocol().lowestVersion())
-                        .u8(node.protocol().protocol())
-                        .choice(node.standing(), STANDINGS));
+        out.record(fields -> {
+            fields.string(node.node().toString())
+                    .choice(node.hostIs(), HOST_IS)
+                    .string(node.address())
+                    .u16(node.port())
+                    .u8(
+                            switch (node.type()) {
+                                case NORMAL -> NORMAL;
+                                case HIDDEN -> HIDDEN;
+                            })
+                    .choice(node.source(), SOURCES)
+                    .choice(node.state(), STATES)
+                    .optional(node.peer(), FieldWriter::string)
+                    .optional(creation, FieldWriter::u32)
+                    .time(node.since())
+                    .u16(node.protocol().highestVersion())
+                    .u16(node.protocol().lowestVersion())
+                    .u8(node.protocol().protocol())
+                    .choice(node.standing(), STANDINGS);
+            if (node.type() == NodeEntry.Type.NORMAL && !node.mayAsk()) {
+                fields.bool(false); // without this field the type decides
+            }
+        });
     }
 
     static NodeEntry node(FieldReader in) {
-        return entry(
-                in,
-                "node",
-                f ->
-                        new NodeEntry(
-                                FullName.parse(f.string("node")),
-                                f.choice("hostIs", HOST_IS),
-                                f.string("address"),
-                                f.u16("port"),
-                                type(f),
-                                f.choice("source", SOURCES),
-                                f.choice("state", STATES),
-                                f.optional("peer", g -> g.string("peer")),
-                                f.optional("creation", g -> g.u32("creation"))
-                                        .map(OptionalLong::of)
-                                        .orElse(OptionalLong.empty()),
-                                f.time("since"),
-                                new NodeEntry.Protocol(
-                                        f.u16("highestVersion"),
-                                        f.u16("lowestVersion"),
-                                        f.u8("protocol")),
-                                f.choice("standing", STANDINGS)));
+        return entry(in, "node", EntryCodec::nodeFields);
+    }
+
+    private static NodeEntry nodeFields(FieldReader f) {
+        FullName node = FullName.parse(f.string("node"));
+        NodeEntry.HostIs hostIs = f.choice("hostIs", HOST_IS);
+        String address = f.string("address");
+        int port = f.u16("port");
+        NodeEntry.Type type = type(f);
+        return new NodeEntry(
+                node,
+                hostIs,
+                address,
+                port,
+                type,
+                f.choice("source", SOURCES),
+                f.choice("state", STATES),
+                f.optional("peer", g -> g.string("peer")),
+                f.optional("creation", g -> g.u32("creation"))
+                        .map(OptionalLong::of)
+                        .orElse(OptionalLong.empty()),
+                f.time("since"),
+                new NodeEntry.Protocol(
+                        f.u16("highestVersion"), f.u16("lowestVersion"), f.u8("protocol")),
+                f.choice("standing", STANDINGS),
+                f.hasMore() ? f.bool("mayAsk") : type == NodeEntry.Type.NORMAL);
     }
 
     static void peer(FieldWriter out, PeerEntry peer) {

@@ -48,7 +48,11 @@ class AdoptedNodesTest {
     private AdoptedNodes adopt(RecordedNode node, DistributionHandshake asking) {
         return new AdoptedNodes(
                 List.of(node),
-                new Prover(asking, ListeningSockets::read, InetAddress::isLoopbackAddress),
+                new Prover(
+                        asking,
+                        ListeningSockets::read,
+                        InetAddress::isLoopbackAddress,
+                        PortInfo::isBeam),
                 Runnable::run,
                 (before, after) -> handed.add(before.id() + " to " + after.id()));
     }
@@ -112,7 +116,10 @@ class AdoptedNodesTest {
                 new AdoptedNodes(
                         List.of(),
                         new Prover(
-                                handshake, ListeningSockets::read, InetAddress::isLoopbackAddress),
+                                handshake,
+                                ListeningSockets::read,
+                                InetAddress::isLoopbackAddress,
+                                PortInfo::isBeam),
                         Runnable::run,
                         (_, _) -> {});
         Registration late;

@@ -108,7 +108,8 @@ public final class ListeningNode implements AutoCloseable {
                 Instant.ofEpochMilli(5),
                 LOOPBACK,
                 OptionalLong.empty(),
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     /// Returns when the kernel no longer lists the socket, that is, when no thread waits on it.

@@ -23,7 +23,8 @@ class LogCodecTest {
                     Instant.ofEpochMilli(0x0102030405L),
                     InetAddress.ofLiteral("127.0.0.1"),
                     OptionalLong.of(0x1234),
-                    Optional.of(new SelfDescription("rabbit", "h1", 0xfffffffdL)));
+                    Optional.of(new SelfDescription("rabbit", "h1", 0xfffffffdL)),
+                    false);
 
     private static final RecordedNode BARE =
             new RecordedNode(
@@ -33,7 +34,8 @@ class LogCodecTest {
                     Instant.EPOCH,
                     InetAddress.ofLiteral("::1"),
                     OptionalLong.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    false);
 
     private static void check(LogRecord entry, String hex) {
         String bytes = hex.replace(" ", "");
@@ -54,6 +56,14 @@ class LogCodecTest {
         check(
                 new LogRecord.Held(BARE),
                 "02 00 0001 4d 00 0006 0005 00000004 0000000000000000 0000000000000000 00000000"
+                        + " 0001 61 0010 00000000000000000000000000000001 0000 0000 0000");
+    }
+
+    @Test
+    void held_declined_hasGoldenBytes() {
+        check(
+                new LogRecord.Held(BARE.asDeclined()),
+                "02 04 0001 4d 00 0006 0005 00000004 0000000000000000 0000000000000000 00000000"
                         + " 0001 61 0010 00000000000000000000000000000001 0000 0000 0000");
     }
 

@@ -78,7 +78,8 @@ class OtherEpmdPortTest {
                             plain.since(),
                             plain.source(),
                             OptionalLong.empty(),
-                            Optional.of(SELF)));
+                            Optional.of(SELF),
+                            false));
         }
         Files.writeString(directory.resolve("epmd-port"), port + "\n");
     }

@@ -29,9 +29,17 @@ class ProverTest {
     private final DistributionHandshake handshake =
             new DistributionHandshake(Duration.ofMinutes(1));
     private final Prover prover =
-            new Prover(handshake, ListeningSockets::read, InetAddress::isLoopbackAddress);
+            new Prover(
+                    handshake,
+                    ListeningSockets::read,
+                    InetAddress::isLoopbackAddress,
+                    PortInfo::isBeam);
     private final Prover blind =
-            new Prover(handshake, _ -> Optional.empty(), InetAddress::isLoopbackAddress);
+            new Prover(
+                    handshake,
+                    _ -> Optional.empty(),
+                    InetAddress::isLoopbackAddress,
+                    PortInfo::isBeam);
 
     @AfterEach
     void close() {
@@ -129,7 +137,11 @@ class ProverTest {
         try (ListeningNode node = ListeningNode.silent();
                 DistributionHandshake brief = new DistributionHandshake(Duration.ofMillis(300))) {
             Prover impatient =
-                    new Prover(brief, ListeningSockets::read, InetAddress::isLoopbackAddress);
+                    new Prover(
+                            brief,
+                            ListeningSockets::read,
+                            InetAddress::isLoopbackAddress,
+                            PortInfo::isBeam);
             assertThat(prove(impatient, node.remembered().withDescription(A)))
                     .isEqualTo(Proof.UNIDENTIFIED);
         }

@@ -46,6 +46,7 @@ class RecorderTest {
                 ListeningSockets::read,
                 InetAddress::isLoopbackAddress,
                 registration -> Optional.ofNullable(description.get(registration.id())),
+                _ -> false,
                 bug -> {
                     throw new AssertionError(bug);
                 },

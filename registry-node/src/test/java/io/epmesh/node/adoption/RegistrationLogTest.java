@@ -38,7 +38,8 @@ class RegistrationLogTest {
                 Instant.EPOCH,
                 ListeningNode.LOOPBACK,
                 OptionalLong.of(7),
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     private void write(RecordedNode... nodes) throws IOException {

@@ -64,7 +64,7 @@ class TakeoverTest {
     }
 
     private Takeover takeover(int port) {
-        return new Takeover(port, ListeningSockets::read, handshake);
+        return new Takeover(port, ListeningSockets::read, handshake, PortInfo::isBeam);
     }
 
     private static EpmdClient client(int port) {
@@ -313,7 +313,11 @@ class TakeoverTest {
         try (ListeningNode node = ListeningNode.withDescription(new SelfDescription("a", "h", 1))) {
             Takeover takeover = // cannot see that the port is ours
                     new Takeover(
-                            node.port(), _ -> Optional.empty(), handshake, Duration.ofMillis(300));
+                            node.port(),
+                            _ -> Optional.empty(),
+                            handshake,
+                            PortInfo::isBeam,
+                            Duration.ofMillis(300));
             assertThat(takeover.inspect()).isNotInstanceOf(Takeover.Found.Epmd.class);
         }
     }

@@ -2,6 +2,7 @@ package io.epmesh.node.adoption;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.local.SelfDescription;
@@ -47,7 +48,8 @@ class UndecidedNodesTest {
                             beforeRound.run();
                             return ListeningSockets.read(ports);
                         },
-                        InetAddress::isLoopbackAddress);
+                        InetAddress::isLoopbackAddress,
+                        PortInfo::isBeam);
         UndecidedNodes late =
                 new UndecidedNodes(
                         List.of(node), prover, Collections.nCopies(times, Duration.ZERO));

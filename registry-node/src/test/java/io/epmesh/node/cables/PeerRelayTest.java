@@ -269,7 +269,8 @@ class PeerRelayTest {
                         "127.0.0.1:4370",
                         List.of("h" + number),
                         List.of("127.0.0.1"),
-                        relay.address().map(InetSocketAddress::getPort).orElse(0)));
+                        relay.address().map(InetSocketAddress::getPort).orElse(0),
+                        true));
         return relay;
     }
 

@@ -48,6 +48,8 @@ class ConfigurationTest {
         defaults.put(ConfigurationKey.PACKET_TIMEOUT, "60s");
         defaults.put(ConfigurationKey.REPLY_DELAY, "none");
         defaults.put(ConfigurationKey.RELAXED_COMMAND_CHECK, "false");
+        defaults.put(ConfigurationKey.STOP_ON_KILL, "true");
+        defaults.put(ConfigurationKey.ASK_NODES, "true");
         defaults.put(ConfigurationKey.TAKEOVER, "false");
         defaults.put(ConfigurationKey.HOST_NAME, "h1,h1.example,10.0.0.1,2001:db8:0:0:0:0:0:1");
         defaults.put(ConfigurationKey.ADVERTISE, "127.0.0.1");
@@ -97,7 +99,9 @@ class ConfigurationTest {
                                         true,
                                         Duration.ofSeconds(60),
                                         Duration.ZERO,
-                                        false),
+                                        false,
+                                        true,
+                                        true),
                                 false,
                                 new Configuration.Host(
                                         List.of(
@@ -148,6 +152,8 @@ class ConfigurationTest {
                         packet-timeout = 2500ms
                         reply-delay = 2s
                         relaxed-command-check = true
+                        stop-on-kill = false
+                        ask-nodes = false
                         takeover = true
                         host-name=h9
                         advertise = 192.0.2.7,2001:db8::7
@@ -191,7 +197,9 @@ class ConfigurationTest {
                                 false,
                                 Duration.ofMillis(2500),
                                 Duration.ofSeconds(2),
-                                true));
+                                true,
+                                false,
+                                false));
         assertThat(configuration.takeover()).isTrue();
         assertThat(configuration.host())
                 .isEqualTo(
@@ -310,6 +318,8 @@ class ConfigurationTest {
                                 true,
                                 Duration.ofSeconds(60),
                                 Duration.ZERO,
+                                true,
+                                true,
                                 true));
         assertThat(of(Map.of(), Map.of("ERL_EPMD_ADDRESS", " ,")).epmd().addresses()).isEmpty();
         assertThat(of(Map.of(), Map.of("ERL_EPMD_ADDRESS", ",10.0.0.1, ,::1,")).epmd().addresses())

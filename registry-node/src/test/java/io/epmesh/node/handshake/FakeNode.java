@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// A listening socket that reads one `send_name`, sends the test's answer, and waits for EOF.
-final class FakeNode implements AutoCloseable {
+public final class FakeNode implements AutoCloseable {
     private final ServerSocket server;
     private final CompletableFuture<byte[]> sendName = new CompletableFuture<>();
     private final CompletableFuture<Boolean> hungUp = new CompletableFuture<>();
@@ -22,7 +22,7 @@ final class FakeNode implements AutoCloseable {
     }
 
     private void serve(byte[]... pieces) {
-        try (Socket socket = server.accept()) {
+        try (Socket socket = afterClientHello(server)) {
             socket.setTcpNoDelay(true);
             int length = socket.getInputStream().read() << 8 | socket.getInputStream().read();
             sendName.complete(socket.getInputStream().readNBytes(length));
@@ -34,6 +34,14 @@ final class FakeNode implements AutoCloseable {
             sendName.completeExceptionally(ended);
             hungUp.completeExceptionally(ended);
         }
+    }
+
+    /// Disconnects a client that tries TLS, like a node without it, and accepts the next one.
+    public static Socket afterClientHello(ServerSocket server) throws IOException {
+        try (Socket first = server.accept()) {
+            first.getInputStream().skipNBytes(ClientHello.BYTES);
+        }
+        return server.accept();
     }
 
     InetSocketAddress address() {

@@ -22,6 +22,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +44,7 @@ final class TlsNodeTest {
     @Test
     void ask_nodeOfThisMesh_givesNameAndCertificate() throws Exception {
         try (ServerSocket node = listenWithTls(own)) {
-            serve(node, true);
+            var _ = serve(node, true);
             assertThat(ask(node, LONG))
                     .isEqualTo(
                             new HandshakeResult.Identified(
@@ -53,8 +55,28 @@ final class TlsNodeTest {
     @Test
     void ask_nodeOfAnotherMesh_isEncrypted() throws Exception {
         try (ServerSocket node = listenWithTls(certificate("other"))) {
-            serve(node, true);
+            var _ = serve(node, true);
             assertThat(ask(node, LONG)).isEqualTo(new HandshakeResult.Encrypted());
+        }
+    }
+
+    @Test
+    void ask_nodeOfAnotherMesh_getsNoAlertToLog() throws Exception {
+        try (ServerSocket node = listenWithTls(certificate("other"))) {
+            CompletableFuture<String> failure = serve(node, true);
+            ask(node, LONG);
+            assertThat(failure.get(60, TimeUnit.SECONDS)).doesNotContain("alert");
+        }
+    }
+
+    @Test
+    void ask_withoutCertificate_isEncrypted() throws Exception {
+        try (ServerSocket node = listenWithTls(own);
+                DistributionHandshake handshake = new DistributionHandshake(LONG)) {
+            var _ = serve(node, true);
+            assertThat(handshake.ask((InetSocketAddress) node.getLocalSocketAddress(), 6))
+                    .succeedsWithin(LONG)
+                    .isEqualTo(new HandshakeResult.Encrypted());
         }
     }
 
@@ -62,7 +84,7 @@ final class TlsNodeTest {
     @Test
     void ask_nodeDisconnectsAfterTls_isEncrypted() throws Exception {
         try (ServerSocket node = listenWithTls(own)) {
-            serve(node, false);
+            var _ = serve(node, false);
             assertThat(ask(node, LONG)).isEqualTo(new HandshakeResult.Encrypted());
         }
     }
@@ -101,7 +123,9 @@ final class TlsNodeTest {
                 .createServerSocket(0, 1, InetAddress.getLoopbackAddress());
     }
 
-    private static void serve(ServerSocket node, boolean answers) {
+    /// Returns the message of the error with which the connection ends, if it has one.
+    private static CompletableFuture<String> serve(ServerSocket node, boolean answers) {
+        CompletableFuture<String> failure = new CompletableFuture<>();
         Thread.ofVirtual()
                 .start(() -> {
                     try (Socket socket = node.accept()) {
@@ -111,9 +135,10 @@ final class TlsNodeTest {
                             answer(new DataOutputStream(socket.getOutputStream()));
                         }
                     } catch (IOException refusedByTheClient) {
-                        // the test checks the client's result
+                        failure.complete(refusedByTheClient.toString());
                     }
                 });
+        return failure;
     }
 
     private static void answer(DataOutputStream out) throws IOException {

@@ -7,6 +7,7 @@ import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.node.handshake.DistributionHandshake;
+import io.epmesh.node.handshake.FakeNode;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.handshake.HandshakeResult.Accepts;
 import io.epmesh.node.handshake.HandshakeResult.Encrypted;
@@ -132,7 +133,7 @@ class OrphanVerificationTest {
                             OrphanVerificationTest::isNone)
                     .start();
 
-            try (Socket first = node.accept()) {
+            try (Socket first = FakeNode.afterClientHello(node)) {
                 assertThat(first.getInputStream().read()).as("a greeting").isZero();
                 first.getOutputStream().write("\0\fsnot_allowed".getBytes(US_ASCII));
                 assertThat(first.getInputStream().readAllBytes()).isNotEmpty();

@@ -66,6 +66,16 @@ class ValueLayoutTest {
         Optional<Object> decode(Bytes value);
     }
 
+    @Test
+    void description_askNodesOff_appendsAFlagAfterTheRelayPort() {
+        PeerDescription off = PEER.withAsksNodes(false);
+        HexFormat hex = HexFormat.of();
+
+        assertThat(hex.formatHex(off.encode().toArray()))
+                .isEqualTo(hex.formatHex(PEER.encode().toArray()) + "0000" + "01");
+        assertThat(PeerDescription.decode(off.encode())).contains(off);
+    }
+
     static Stream<Layout> layouts() {
         return Stream.of(
                 new Layout(
