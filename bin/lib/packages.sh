@@ -29,6 +29,7 @@ packages_tests() {
     local debs=("$kept"/*.deb)
     packages_try deb "${debs[0]}" onCleanDebian
     packages_try units "${debs[0]}" underSystemd
+    packages_try dependents "${debs[0]}" underEjabberd
     packages_try cluster "${debs[0]}" beneathRabbitmqCluster
     packages_try tls "${debs[0]}" withTls
     packages_try docker "$kept" asImage

@@ -7,12 +7,13 @@
 # control groups belong to the machine, and are removed at the end.
 
 hosts_packages=systemd,systemd-sysv,dbus,erlang-base,rabbitmq-server,iproute2,procps,adduser
+hosts_base=systemd.tar
 declare -A host_pid=()
 
 # Runs the script $0 again in new namespaces, as "$0 --within WORK DEB".
 #   hosts_begin DEB [BASE.tar]
 hosts_begin() {
-    local deb code=0 base=${2:-$root/target/debian/systemd.tar}
+    local deb code=0 base=${2:-$root/target/debian/$hosts_base}
     deb=$(readlink -e "$1") || { echo "$(basename "$0"): $1 (expected: a .deb)" >&2 && exit 2; }
     ((EUID == 0)) || skip "needs root, to unpack a Debian and create namespaces"
     unshare -m -n -p -u -i -C -f true 2>/dev/null || skip "cannot create namespaces"
