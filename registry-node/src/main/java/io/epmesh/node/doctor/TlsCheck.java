@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -136,7 +137,22 @@ record TlsCheck(Configuration configuration, Inspector inspector, Findings findi
     }
 
     private void mixture(List<NodeEntry> clear, List<NodeEntry> encrypted) {
-        if (!clear.isEmpty() && !encrypted.isEmpty()) {
+        // Nodes of one name are usually one cluster, so such a node has lost its flags.
+        Set<String> names =
+                encrypted.stream().map(it -> it.node().name()).collect(Collectors.toSet());
+        List<NodeEntry> open =
+                clear.stream()
+                        .filter(it -> names.contains(it.node().name()) && isExposed(it))
+                        .toList();
+        if (configuration.nodeTls() && !open.isEmpty()) {
+            findings.wrong(
+                    "mixed nodes",
+                    "nodes accept clear text from other hosts while others of the same name use"
+                            + " TLS: "
+                            + list(open),
+                    "restart them with -args_file tls/vm.args of data-dir, see docs/tls.md, and"
+                            + " check that no script overwrites ERL_AFLAGS");
+        } else if (!clear.isEmpty() && !encrypted.isEmpty()) {
             findings.note(
                     "mixed nodes",
                     "nodes with TLS (%s) and without (%s) cannot connect to each other"

@@ -69,6 +69,24 @@ class TlsCheckTest {
     }
 
     @Test
+    void run_openClearTextNextToTlsOfTheSameName_isWrongWithNodeTls() throws Exception {
+        node("shop@h2", THERE, "0.0.0.0", Transport.TLS);
+        node("shop@h3", THERE, "0.0.0.0", Transport.CLEAR_TEXT);
+        node("other@h2", THERE, "0.0.0.0", Transport.CLEAR_TEXT);
+        node("shop@localhost", HERE, "127.0.0.1", Transport.CLEAR_TEXT);
+        node("a@h1", HERE, "0.0.0.0", Transport.TLS);
+        assertThat(findings()).allMatch(Finding::isOk);
+
+        turnOn("rw-------");
+        assertThat(findings())
+                .filteredOn(it -> !it.isOk())
+                .extracting(Finding::text)
+                .singleElement()
+                .asString()
+                .endsWith("of the same name use TLS: shop@h3");
+    }
+
+    @Test
     void run_certificateLacksAHost_isWrong() throws Exception {
         turnOn("rw-------");
         node("a@H1", HERE, "0.0.0.0", Transport.TLS);
