@@ -19,6 +19,9 @@ final class Passage {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final int BLOCK_BYTES = 128 << 10;
 
+    /// A node's answer to the greeting, before which a relay passes nothing else.
+    private static final byte[] STATUS_OK = {0, 3, 's', 'o', 'k'};
+
     private final ServerSocketChannel target;
     private final Port port;
 
@@ -61,6 +64,8 @@ final class Passage {
             reached = target.accept();
         }
         reached.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        reached.write(ByteBuffer.wrap(STATUS_OK));
+        readFully(source, ByteBuffer.allocate(STATUS_OK.length));
         return new Ends(source, reached);
     }
 

@@ -1,5 +1,7 @@
 package io.epmesh.chaos;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -15,8 +17,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A mesh session with the peer of the calling thread's host: enough of one to write mappings,
-/// order cuts and watch names. It builds the bytes as drawn in `docs/internals/mesh-protocol.md`.
+/// A mesh session from the calling thread's host: enough of one to write mappings, order cuts,
+/// watch names and connect to nodes. It builds the bytes as drawn in
+/// `docs/internals/mesh-protocol.md`.
 final class MeshSession implements AutoCloseable {
     private static final int PORT = 4369;
     private static final int TIMEOUT_MILLIS = 5_000;
@@ -26,6 +29,7 @@ final class MeshSession implements AutoCloseable {
     private static final int CUT = 48;
     private static final int FIX = 49;
     private static final int SLOW = 50;
+    private static final int CONNECT = 53;
 
     /// Longer, because a peer asks all others about the effect of an order.
     private static final int ORDER_MILLIS = 10_000;
@@ -51,23 +55,29 @@ final class MeshSession implements AutoCloseable {
         }
     }
 
-    /// Opens a session.
+    /// Opens a session with the host's own peer.
     static MeshSession open() throws IOException {
+        return open("127.0.0.1", "", "");
+    }
+
+    /// Opens a session with the peer at an address.
+    ///
+    /// @param node the client's name, in ASCII or other characters of at most three bytes
+    static MeshSession open(String address, String node, String token) throws IOException {
         Namespace.renew();
         Socket socket = new Socket();
         try {
             socket.connect(
-                    new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), PORT),
-                    TIMEOUT_MILLIS);
+                    new InetSocketAddress(InetAddress.ofLiteral(address), PORT), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             ByteArrayOutputStream hello = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(hello);
-            out.writeShort(1 + 2 + 2 + 2 + 2 + 4);
+            out.writeShort(1 + 2 + 2 + 2 + 2 + 4 + (node + token).getBytes(UTF_8).length);
             out.writeByte(77);
             out.writeShort(1);
             out.writeShort(1);
-            out.writeUTF("");
-            out.writeUTF("");
+            out.writeUTF(node);
+            out.writeUTF(token);
             out.writeInt(0);
             socket.getOutputStream().write(hello.toByteArray());
             MeshSession session = new MeshSession(socket);
@@ -99,6 +109,16 @@ final class MeshSession implements AutoCloseable {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         new DataOutputStream(body).writeUTF(node);
         exchange(REMOVE_MAPPING, body.toByteArray());
+    }
+
+    /// Turns the session into a cable to a node.
+    ///
+    /// @throws RefusedException as [#add]
+    Socket connect(String node) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        new DataOutputStream(body).writeUTF(node);
+        exchange(CONNECT, body.toByteArray());
+        return socket;
     }
 
     /// Cuts the cables between two nodes.
@@ -211,6 +231,12 @@ final class MeshSession implements AutoCloseable {
             gone.add(body.readUTF());
         }
         return new Watched(isSnapshot, isLast, version, nodes, gone);
+    }
+
+    /// Skips what the peer sends until it closes the session.
+    void awaitEnd() throws IOException {
+        socket.setSoTimeout(ORDER_MILLIS);
+        var _ = in.readAllBytes();
     }
 
     private void exchange(int type, byte[] body) throws IOException {

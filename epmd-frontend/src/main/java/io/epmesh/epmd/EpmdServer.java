@@ -270,6 +270,17 @@ public final class EpmdServer implements AutoCloseable {
         return CompletableFuture.supplyAsync(registrations::active, executor());
     }
 
+    /// The connection that holds a registration.
+    ///
+    /// @param name as registered
+    /// @return completes on the event loop; empty if the name is not registered, or was adopted
+    /// @throws RejectedExecutionException if the server is closed
+    public CompletableFuture<Optional<RegistrationHolder.Connection>> connectionOf(NodeName name) {
+        return CompletableFuture.supplyAsync(
+                () -> registrations.owner(name).flatMap(RegistrationHolder::connection),
+                executor());
+    }
+
     /// Adopts a registration whose node has proved only now to be alive. Does nothing if its name
     /// was claimed since the start, if there is no room, or if the server is closed.
     ///

@@ -278,6 +278,7 @@ public final class Daemon {
             return 1;
         }
         EpmdServer epmd = started.get();
+        relay.attach(name -> epmd.connectionOf(name).join());
         nodes.describe(it -> it.withEpmdPort(epmd.port()));
 
         HttpPorts http;

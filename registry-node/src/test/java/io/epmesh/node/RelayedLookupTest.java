@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 /// Tests lookups through the relay. This host is h1, where the node `x` is registered and listens.
 /// The node `y` has the mesh host's name and runs elsewhere.
 class RelayedLookupTest {
+    private static final byte[] SEND_NAME = {0, 10, 'n', 0, 5, 0, 0, 0, 4, 'a', '@', 'h'};
     private static final InetAddress MESH = InetAddress.ofLiteral("127.77.0.1");
     private static final InetAddress DOTTED = InetAddress.ofLiteral("127.77.0.2");
     private static final InetAddress PEER = InetAddress.ofLiteral("10.0.0.2");
@@ -81,9 +82,10 @@ class RelayedLookupTest {
         assertThat(found.withPort(listening.getLocalPort())).isEqualTo(x.info());
         assertThat(found.port()).isNotEqualTo(listening.getLocalPort());
         try (Socket source = new Socket(LOOPBACK, found.port())) {
-            source.getOutputStream().write(new byte[] {0, 1, 'x'}); // like TLS, not a handshake
+            source.getOutputStream().write(SEND_NAME);
             try (Socket reached = listening.accept()) {
-                assertThat(reached.getInputStream().readNBytes(3)).containsExactly(0, 1, 'x');
+                assertThat(reached.getInputStream().readNBytes(SEND_NAME.length))
+                        .isEqualTo(SEND_NAME);
             }
         }
     }
@@ -95,9 +97,10 @@ class RelayedLookupTest {
         PortInfo found = lookup("x", Optional.of(x), PEER, LOOPBACK).orElseThrow();
         assertThat(found.port()).isNotEqualTo(listening.getLocalPort());
         try (Socket source = new Socket(LOOPBACK, found.port())) {
-            source.getOutputStream().write(new byte[] {0, 1, 'x'});
+            source.getOutputStream().write(SEND_NAME);
             try (Socket reached = listening.accept()) {
-                assertThat(reached.getInputStream().readNBytes(3)).containsExactly(0, 1, 'x');
+                assertThat(reached.getInputStream().readNBytes(SEND_NAME.length))
+                        .isEqualTo(SEND_NAME);
             }
         }
     }

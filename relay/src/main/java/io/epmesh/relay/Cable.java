@@ -1,35 +1,63 @@
 package io.epmesh.relay;
 
+import io.epmesh.relay.Gatekeeper.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Two joined connections, or one that waits for the other. Owned by the event loop.
 ///
 /// It ends when both directions have finished, or when an end is lost. If the direction from that
 /// end is stalled, the cable stays until it opens, and is then reset.
+///
+/// Both directions withhold their data until the [HandshakeCheck] has seen a node's first message.
 final class Cable {
+    /// Keeps the cables of a relay.
+    interface Owner {
+        /// The cable is about to be reset for what it carries.
+        void refused(Cable cable, Refusal why);
+
+        /// All cables together hold too much memory.
+        void makeRoom();
+
+        /// Nothing of the cable is left. Called once.
+        void ended(Cable cable);
+    }
+
+    private static final Logger LOG = System.getLogger(Cable.class.getName());
+
     private final long id;
     private final String source;
     private final String target;
     private final Policy.Span span;
     private final long since = System.nanoTime();
     private final Consumer<Cable> seek;
-    private final Consumer<Cable> over;
+    private final Owner owner;
     private final Channel sourceEnd;
     private final HeldBytes held;
     private final Direction toTarget;
     private @Nullable Channel targetEnd; // null while waiting, like toSource
     private @Nullable Direction toSource;
+    private @Nullable HandshakeCheck check = new HandshakeCheck(); // null once it has passed
+    private @Nullable Supplier<CompletionStage<Boolean>> allowsTls; // null while waiting
+    private boolean wantsTls;
     private Treatment.Carry treatment;
     private boolean seeking;
     private boolean isOver;
 
     /// @param seek called once, to connect the target
-    /// @param over called once, when nothing of the cable is left
     Cable(
             long id,
             String source,
@@ -39,7 +67,7 @@ final class Cable {
             Treatment.Carry treatment,
             HeldBytes held,
             Consumer<Cable> seek,
-            Consumer<Cable> over) {
+            Owner owner) {
         this.id = id;
         this.source = source;
         this.target = target;
@@ -48,7 +76,7 @@ final class Cable {
         this.treatment = treatment;
         this.held = held;
         this.seek = seek;
-        this.over = over;
+        this.owner = owner;
         this.toTarget = new Direction(sourceEnd, treatment.toTarget(), held, this::endIfFinished);
     }
 
@@ -72,6 +100,13 @@ final class Cable {
         return sourceEnd;
     }
 
+    boolean hasEndAt(Set<InetAddress> hosts) {
+        return Stream.concat(Stream.of(sourceEnd), Stream.ofNullable(targetEnd))
+                .anyMatch(end ->
+                        end.remoteAddress() instanceof InetSocketAddress remote
+                                && hosts.contains(remote.getAddress()));
+    }
+
     boolean isOver() {
         return isOver;
     }
@@ -86,11 +121,15 @@ final class Cable {
     }
 
     /// Joins the source to its connected target.
-    void join(Channel channel) {
+    ///
+    /// @param targetAllowsTls asked only if the source opens with TLS
+    void join(Channel channel, Supplier<CompletionStage<Boolean>> targetAllowsTls) {
         targetEnd = channel;
+        allowsTls = targetAllowsTls;
         toSource = new Direction(channel, treatment.toSource(), held, this::endIfFinished);
         toSource.connect(sourceEnd);
         toTarget.connect(channel);
+        askAboutTls();
     }
 
     /// Applies a new treatment.
@@ -124,11 +163,69 @@ final class Cable {
 
     void received(Channel end, ByteBuf bytes) {
         Direction direction = from(end);
-        if (isOver || direction == null) {
-            bytes.release();
-        } else {
-            direction.received(bytes);
+        if (check != null && direction != null && !isOver && bytes.isReadable()) {
+            judge(end, direction, check, bytes);
         }
+        if (isOver || direction == null || !bytes.isReadable()) {
+            bytes.release();
+            return;
+        }
+        direction.received(bytes);
+        if (held.isOverdrawn()) {
+            owner.makeRoom();
+        }
+    }
+
+    private void judge(Channel end, Direction direction, HandshakeCheck pending, ByteBuf bytes) {
+        boolean isSource = end.equals(sourceEnd);
+        switch (isSource ? pending.fromSource(bytes) : pending.fromTarget(bytes)) {
+            case INCOMPLETE -> {}
+            case NAME, ALERT -> direction.allow();
+            case CLIENT_HELLO -> {
+                wantsTls = true;
+                askAboutTls();
+            }
+            case ANSWER -> {
+                if (toTarget.isWithheld()) {
+                    refuse(Refusal.TARGET_IS_NO_NODE); // it has not been sent anything yet
+                } else {
+                    check = null;
+                    direction.allow();
+                }
+            }
+            case FOREIGN ->
+                    refuse(isSource ? Refusal.SOURCE_IS_NO_NODE : Refusal.TARGET_IS_NO_NODE);
+        }
+    }
+
+    /// Asks once both the source's first message and the target's address are known.
+    private void askAboutTls() {
+        if (wantsTls && allowsTls != null) {
+            var _ = allowsTls.get().whenCompleteAsync(this::decided, sourceEnd.eventLoop());
+        }
+    }
+
+    private void decided(@Nullable Boolean allowed, @Nullable Throwable bug) {
+        if (bug != null) {
+            LOG.log(Level.ERROR, "bug while checking the target of a cable", bug);
+            reset();
+        } else if (Boolean.TRUE.equals(allowed)) {
+            toTarget.allow();
+        } else {
+            refuse(Refusal.TLS_NOT_ALLOWED);
+        }
+    }
+
+    private void refuse(Refusal why) {
+        if (!isOver) {
+            owner.refused(this, why);
+            reset();
+        }
+    }
+
+    /// The memory of the data that it has read and not yet sent.
+    long heldBytes() {
+        return toTarget.heldBytes() + (toSource == null ? 0 : toSource.heldBytes());
     }
 
     void readComplete(Channel end) {
@@ -178,7 +275,10 @@ final class Cable {
     }
 
     private void endIfFinished() {
-        if (toTarget.isFinished() && toSource != null && toSource.isFinished()) {
+        if (toTarget.isFinished()
+                && toSource != null
+                && toSource.isFinished()
+                && heldBytes() == 0) {
             end(false);
         }
     }
@@ -201,7 +301,7 @@ final class Cable {
         if (targetEnd != null) {
             close(targetEnd, abruptly);
         }
-        over.accept(this);
+        owner.ended(this);
     }
 
     private static void close(Channel channel, boolean abruptly) {
@@ -212,12 +312,14 @@ final class Cable {
         }
     }
 
-    /// Closes a connection so that the other side sees a reset.
+    /// Closes a connection so that the other side sees a reset. It skips the handlers, because TLS
+    /// would keep the unsent data for seconds.
     static void abort(Channel channel) {
         if (channel.isOpen()) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
         }
-        var _ = channel.close();
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        var _ = first == null ? channel.close() : first.close();
     }
 
     private @Nullable Direction from(Channel end) {

@@ -1,23 +1,29 @@
 package io.epmesh.relay;
 
 import io.netty.channel.Channel;
+import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// All cables, and the policy that they follow. Owned by the event loop.
-final class Cables {
+final class Cables implements Cable.Owner {
     private final int limit;
     private final Map<Long, Cable> cables = new LinkedHashMap<>();
-    private final HeldBytes held = new HeldBytes(HeldBytes.LIMIT);
+    private final HeldBytes held;
+    private final Gatekeeper keeper;
     private Policy policy = (_, _, _) -> Treatment.OPEN;
     private long lastId;
     private int sources;
 
-    Cables(int limit) {
+    Cables(int limit, HeldBytes held, Gatekeeper keeper) {
         this.limit = limit;
+        this.held = held;
+        this.keeper = keeper;
     }
 
     /// Counts a connection that may become a cable, or resets it if there are too many. Returns
@@ -50,15 +56,7 @@ final class Cables {
             case Treatment.Carry carry -> {
                 Cable cable =
                         new Cable(
-                                ++lastId,
-                                source,
-                                target,
-                                span,
-                                sourceEnd,
-                                carry,
-                                held,
-                                seek,
-                                ended -> cables.remove(ended.id()));
+                                ++lastId, source, target, span, sourceEnd, carry, held, seek, this);
                 cables.put(cable.id(), cable);
                 sourceEnd.pipeline().addLast(new CableEnd(cable));
                 yield Optional.of(cable);
@@ -66,10 +64,36 @@ final class Cables {
         };
     }
 
+    @Override
+    public void refused(Cable cable, Gatekeeper.Refusal why) {
+        keeper.refused(cable.source(), cable.target(), why);
+    }
+
+    /// Resets the cable that holds the most, which is one whose receiver has stalled.
+    @Override
+    public void makeRoom() {
+        cables.values().stream()
+                .max(Comparator.comparingLong(Cable::heldBytes))
+                .ifPresent(Cable::reset);
+    }
+
+    @Override
+    public void ended(Cable cable) {
+        cables.remove(cable.id());
+    }
+
     void govern(Policy fresh) {
         policy = fresh;
         for (Cable cable : List.copyOf(cables.values())) {
             cable.govern(fresh.between(cable.source(), cable.target(), cable.span()));
+        }
+    }
+
+    void resetTunnels(Set<InetAddress> hosts) {
+        for (Cable cable : List.copyOf(cables.values())) {
+            if (cable.span() == Policy.Span.HALF && cable.hasEndAt(hosts)) {
+                cable.reset();
+            }
         }
     }
 

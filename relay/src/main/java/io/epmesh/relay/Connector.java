@@ -9,6 +9,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetSocketAddress;
 import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /// Connects waiting cables to their targets, directly or through a tunnel. Owned by the event loop.
 final class Connector {
@@ -23,13 +26,15 @@ final class Connector {
 
     private final Bootstrap bootstrap;
     private final TunnelClient tunnels;
+    private final Gatekeeper keeper;
     private final long deadlineNanos;
 
     /// @param bootstrap with group, channel and options
     /// @param deadlineNanos how long another relay may take to answer
-    Connector(Bootstrap bootstrap, TunnelClient tunnels, long deadlineNanos) {
+    Connector(Bootstrap bootstrap, TunnelClient tunnels, Gatekeeper keeper, long deadlineNanos) {
         this.bootstrap = bootstrap;
         this.tunnels = tunnels;
+        this.keeper = keeper;
         this.deadlineNanos = deadlineNanos;
     }
 
@@ -41,16 +46,18 @@ final class Connector {
     }
 
     private void near(Cable cable, Iterator<InetSocketAddress> addresses, Listener listener) {
+        InetSocketAddress address = addresses.next();
         ChannelFuture connecting =
-                bootstrap
-                        .clone()
-                        .handler(new ChannelInboundHandlerAdapter())
-                        .connect(addresses.next());
+                bootstrap.clone().handler(new ChannelInboundHandlerAdapter()).connect(address);
         connecting.addListener(
                 (ChannelFutureListener)
                         future -> {
                             if (future.isSuccess()) {
-                                join(cable, future.channel(), listener);
+                                join(
+                                        cable,
+                                        future.channel(),
+                                        listener,
+                                        () -> keeper.allowsTls(cable.target(), address));
                             } else if (addresses.hasNext() && !cable.isOver()) {
                                 near(cable, addresses, listener);
                             } else {
@@ -68,14 +75,18 @@ final class Connector {
                 () -> fail(cable, TunnelAnswer.NOT_REACHED, listener));
     }
 
-    private static void join(Cable cable, Channel channel, Listener listener) {
+    private static void join(
+            Cable cable,
+            Channel channel,
+            Listener listener,
+            Supplier<CompletionStage<Boolean>> allowsTls) {
         if (cable.isOver()) {
             Cable.abort(channel);
             return;
         }
         channel.pipeline().addLast(new CableEnd(cable));
         listener.joining(cable);
-        cable.join(channel);
+        cable.join(channel, allowsTls);
     }
 
     private static void fail(Cable cable, TunnelAnswer why, Listener listener) {
@@ -112,7 +123,8 @@ final class Connector {
             Channel channel = context.channel();
             channel.pipeline().remove(Deadline.class);
             channel.pipeline().addLast(new TunnelFrames());
-            join(cable, channel, listener);
+            // The relay that dials the target decides about TLS.
+            join(cable, channel, listener, () -> CompletableFuture.completedFuture(true));
             if (bytes.isReadable()) {
                 context.fireChannelRead(bytes); // the target sent data at once
             } else {

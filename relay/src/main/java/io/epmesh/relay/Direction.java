@@ -12,15 +12,19 @@ import org.jspecify.annotations.Nullable;
 
 /// One direction of a cable: the data that one end sends to the other. Owned by the event loop.
 ///
-/// Data is forwarded at once, or queued: until it is due, until the receiver is connected, or while
-/// the direction is stalled. The sender is read only while its data could be forwarded, so the
-/// queue of an undelayed direction holds at most one read.
+/// Data is forwarded at once, or queued: until it is allowed, until it is due, until the receiver
+/// is connected, or while the direction is stalled. The sender is read only while its data could be
+/// forwarded, so the queue of an undelayed direction holds at most one read. Data counts towards
+/// [HeldBytes] until the kernel has taken it.
 final class Direction {
     /// Most bytes in flight in a delayed direction. With 50 ms of latency, that is 80 MiB/s.
     private static final long MAX_DELAYED_BYTES = 4 << 20;
 
     /// More than one read can still deliver after reading is switched off.
     private static final long MAX_HELD_BYTES = 2 << 20;
+
+    /// What a buffer costs besides its capacity: its objects here and in Netty's queue.
+    private static final int BUFFER_OVERHEAD_BYTES = 256;
 
     /// @param bytes empty for the end of the sender's data
     /// @param due when it may be forwarded, by [System#nanoTime]
@@ -33,15 +37,18 @@ final class Direction {
     private Passage passage;
     private final Queue<Item> queue = new ArrayDeque<>();
     private long queuedBytes;
+    private long heldBytes;
     private long lastDue = System.nanoTime();
     private @Nullable Future<?> timer;
+    private boolean withheld = true;
+    private boolean closed;
     private boolean lost;
     private boolean ended;
     private boolean finished;
     private long passedBytes;
 
     /// @param held by all directions of the relay
-    /// @param whenFinished called after the end of the data was forwarded
+    /// @param whenFinished called after the end of the data was forwarded, and when it is sent
     Direction(Channel from, Passage passage, HeldBytes held, Runnable whenFinished) {
         this.from = from;
         this.held = held;
@@ -52,6 +59,21 @@ final class Direction {
     /// Bytes forwarded so far.
     long passedBytes() {
         return passedBytes;
+    }
+
+    /// The memory of the data that is queued, or forwarded and not yet sent.
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    boolean isWithheld() {
+        return withheld;
+    }
+
+    /// Stops withholding the sender's data.
+    void allow() {
+        withheld = false;
+        pump();
     }
 
     boolean isStalled() {
@@ -91,20 +113,29 @@ final class Direction {
     /// @param bytes owned by this direction from now on
     void received(ByteBuf bytes) {
         Channel receiver = to;
-        if (receiver != null && queue.isEmpty() && passage instanceof Passage.Open) {
+        if (receiver != null && !withheld && queue.isEmpty() && passage instanceof Passage.Open) {
+            hold(cost(bytes));
             pass(receiver, bytes);
+            if (held.isFull()) {
+                receiver.flush(); // the sender is read again only once this is sent
+            }
             updateReading();
         } else if (isStalled() && queuedBytes > MAX_HELD_BYTES) {
             bytes.release();
             lost = true;
         } else {
-            hold(bytes.readableBytes());
+            hold(cost(bytes));
+            queuedBytes += bytes.readableBytes();
             enqueue(Optional.of(bytes));
         }
     }
 
+    private static long cost(ByteBuf bytes) {
+        return (long) bytes.capacity() + BUFFER_OVERHEAD_BYTES;
+    }
+
     private void hold(long change) {
-        queuedBytes += change;
+        heldBytes += change;
         held.add(change);
     }
 
@@ -121,6 +152,10 @@ final class Direction {
             ended = true;
             lost = isStalled();
             if (!lost) {
+                if (withheld) { // its first message stays incomplete, so only the end passes
+                    dropQueue();
+                    withheld = false;
+                }
                 enqueue(Optional.empty());
             }
         }
@@ -154,7 +189,7 @@ final class Direction {
             timer = null;
         }
         Channel receiver = to;
-        if (receiver != null && !isStalled()) {
+        if (receiver != null && !withheld && !isStalled()) {
             pump(receiver);
         }
         updateReading();
@@ -171,7 +206,7 @@ final class Direction {
             }
             queue.remove();
             if (next.bytes().isPresent()) {
-                hold(-next.bytes().get().readableBytes());
+                queuedBytes -= next.bytes().get().readableBytes();
                 pass(receiver, next.bytes().get());
             } else {
                 finished = true;
@@ -186,7 +221,23 @@ final class Direction {
 
     private void pass(Channel receiver, ByteBuf bytes) {
         passedBytes += bytes.readableBytes();
-        var _ = receiver.write(bytes, receiver.voidPromise());
+        long cost = cost(bytes);
+        receiver.write(bytes).addListener(write -> sent(receiver, cost, write.isSuccess()));
+    }
+
+    private void sent(Channel receiver, long cost, boolean isSuccess) {
+        if (closed) {
+            return;
+        }
+        hold(-cost);
+        if (!isSuccess) {
+            var _ = receiver.close();
+        } else if (heldBytes == 0) {
+            updateReading();
+            if (finished) {
+                whenFinished.run();
+            }
+        }
     }
 
     private void updateReading() {
@@ -196,7 +247,7 @@ final class Direction {
                         && to != null
                         && to.isWritable()
                         && queuedBytes < MAX_DELAYED_BYTES
-                        && (queuedBytes == 0 || !held.isFull());
+                        && (heldBytes == 0 || withheld || !held.isFull());
         if (from.config().isAutoRead() != wanted) {
             from.config().setAutoRead(wanted);
         }
@@ -207,8 +258,20 @@ final class Direction {
         if (timer != null) {
             timer.cancel(false);
         }
-        queue.forEach(item -> item.bytes().ifPresent(ByteBuf::release));
+        dropQueue();
+        hold(-heldBytes);
+        closed = true;
+    }
+
+    private void dropQueue() {
+        for (Item item : queue) {
+            item.bytes()
+                    .ifPresent(bytes -> {
+                        hold(-cost(bytes));
+                        bytes.release();
+                    });
+        }
         queue.clear();
-        hold(-queuedBytes);
+        queuedBytes = 0;
     }
 }

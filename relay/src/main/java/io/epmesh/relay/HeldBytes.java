@@ -1,11 +1,15 @@
 package io.epmesh.relay;
 
-/// The data that all delayed cables hold together. Without a common limit, a few hundred slow
-/// cables could use up the peer's memory. Owned by the event loop.
+/// The memory that all cables hold together: data that was read, and that the kernel has not yet
+/// taken for its receiver. Owned by the event loop.
+///
+/// At the limit, a direction that holds data waits until that is gone. One that holds none goes on
+/// in [small reads][SmallReads]. So no cable waits for another, and a receiver that stalls then
+/// costs only one small read.
+///
+/// Not every read can be put off: Netty reads all that the kernel has when a sender closes, and TLS
+/// delivers whole records. So there is a second limit, twice as high, at which cables are reset.
 final class HeldBytes {
-    /// A quarter of the largest heap.
-    static final long LIMIT = 64 << 20;
-
     private final long limit;
     private long bytes;
 
@@ -13,7 +17,7 @@ final class HeldBytes {
         this.limit = limit;
     }
 
-    /// @param change negative if data was forwarded or dropped
+    /// @param change negative if data was sent or dropped
     void add(long change) {
         bytes += change;
     }
@@ -21,5 +25,10 @@ final class HeldBytes {
     /// Whether cables that hold data must wait with reading more.
     boolean isFull() {
         return bytes >= limit;
+    }
+
+    /// Whether a cable must be reset to make room.
+    boolean isOverdrawn() {
+        return bytes > 2 * limit;
     }
 }

@@ -2,12 +2,14 @@ package io.epmesh.relay;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelOption;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -49,11 +51,15 @@ public final class Relay implements AutoCloseable {
     /// @param tunnelSettings how relays reach each other; if empty, this one has no tunnel port and
     ///   calls others in clear text
     /// @param sources finds the node that opened a connection if its first message does not name it
+    /// @param keeper decides where TLS may lead
     /// @throws IOException if the tunnel port cannot be opened, with the address and the reason
     public static Relay start(
-            Optional<TunnelSettings> tunnelSettings, RelayLimits limits, SourceFinder sources)
+            Optional<TunnelSettings> tunnelSettings,
+            RelayLimits limits,
+            SourceFinder sources,
+            Gatekeeper keeper)
             throws IOException {
-        return start(tunnelSettings, TunnelVersions.OURS, limits, sources);
+        return start(tunnelSettings, TunnelVersions.OURS, limits, sources, keeper);
     }
 
     /// Starts a relay that has no tunnel port, but calls those of others.
@@ -61,23 +67,28 @@ public final class Relay implements AutoCloseable {
     /// @param tls for new connections to them; clear text if empty
     /// @throws IOException as [#start] declares; no port is opened here
     public static Relay startWithoutTunnel(
-            Supplier<Optional<TunnelSettings.Tls>> tls, RelayLimits limits, SourceFinder sources)
+            Supplier<Optional<TunnelSettings.Tls>> tls,
+            RelayLimits limits,
+            SourceFinder sources,
+            Gatekeeper keeper)
             throws IOException {
-        return start(Optional.empty(), tls, TunnelVersions.OURS, limits, sources);
+        return start(Optional.empty(), tls, TunnelVersions.OURS, limits, sources, keeper);
     }
 
     static Relay start(
             Optional<TunnelSettings> tunnelSettings,
             TunnelVersions versions,
             RelayLimits limits,
-            SourceFinder sources)
+            SourceFinder sources,
+            Gatekeeper keeper)
             throws IOException {
         return start(
                 tunnelSettings,
                 () -> tunnelSettings.flatMap(settings -> settings.tls().get()),
                 versions,
                 limits,
-                sources);
+                sources,
+                keeper);
     }
 
     private static Relay start(
@@ -85,14 +96,20 @@ public final class Relay implements AutoCloseable {
             Supplier<Optional<TunnelSettings.Tls>> tls,
             TunnelVersions versions,
             RelayLimits limits,
-            SourceFinder sources)
+            SourceFinder sources,
+            Gatekeeper keeper)
             throws IOException {
         RelayLoop loop = new RelayLoop();
-        ServerBootstrap accepting = loop.accepting();
-        Bootstrap connecting = loop.connecting(limits.connect());
+        HeldBytes held = new HeldBytes(limits.heldBytes());
+        SmallReads reads = new SmallReads(held);
+        ServerBootstrap accepting =
+                loop.accepting().childOption(ChannelOption.RECVBUF_ALLOCATOR, reads);
+        Bootstrap connecting =
+                loop.connecting(limits.connect()).option(ChannelOption.RECVBUF_ALLOCATOR, reads);
         TunnelClient tunnels = new TunnelClient(connecting, tls, versions, loop.computing());
-        Cables cables = new Cables(limits.cables());
-        Connector connector = new Connector(connecting, tunnels, limits.connect().toNanos());
+        Cables cables = new Cables(limits.cables(), held, keeper);
+        Connector connector =
+                new Connector(connecting, tunnels, keeper, limits.connect().toNanos());
         RouteListeners listeners =
                 new RouteListeners(accepting, limits, cables, connector, sources, tunnels);
         try {
@@ -166,6 +183,11 @@ public final class Relay implements AutoCloseable {
                 },
                 () -> done.complete(null)); // the relay and all its cables are closed
         return done;
+    }
+
+    /// Resets the cables that lead through a tunnel to or from one of these hosts.
+    public void resetTunnels(Set<InetAddress> hosts) {
+        loop.run(() -> cables.resetTunnels(hosts), () -> {});
     }
 
     /// Lists the cables, oldest first; none if the relay is closed.

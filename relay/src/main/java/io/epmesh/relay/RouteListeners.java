@@ -2,6 +2,7 @@ package io.epmesh.relay;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -191,7 +192,11 @@ final class RouteListeners {
                             found -> {
                                 if (channel.isActive()) {
                                     channel.pipeline().remove(Waiting.class);
-                                    addRead(channel, found.orElse(route.fallback()), bytes);
+                                    addRead(
+                                            channel,
+                                            found.filter(TunnelCodec::isName)
+                                                    .orElse(route.fallback()),
+                                            bytes);
                                 } else {
                                     bytes.release();
                                 }
@@ -200,7 +205,7 @@ final class RouteListeners {
         }
 
         private void add(Channel channel, String source) {
-            addRead(channel, source, channel.alloc().buffer(0));
+            addRead(channel, source, Unpooled.EMPTY_BUFFER);
         }
 
         private void addRead(Channel channel, String source, ByteBuf bytes) {

@@ -43,7 +43,9 @@ class ChurnTest {
     @BeforeEach
     void join() throws Exception {
         target = Nodes.listening();
-        relay = Relay.start(Optional.empty(), RelayLimits.DEFAULTS, SourceFinder.NONE);
+        relay =
+                Relay.start(
+                        Optional.empty(), RelayLimits.DEFAULTS, SourceFinder.NONE, Nodes.ANY_TLS);
         Route route =
                 new Route(
                         LOOPBACK,
@@ -59,6 +61,7 @@ class ChurnTest {
             send(source, greeting);
             Socket reached = accept(target);
             assertThat(reached.getInputStream().readNBytes(greeting.length)).isEqualTo(greeting);
+            Nodes.answer(reached, source);
             pairs.add(new Pair(source, reached));
         }
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class DirectionTest {
     private static final Passage SLOW = new Passage.Delayed(Duration.ofMinutes(1), Duration.ZERO);
 
-    private final HeldBytes held = new HeldBytes(100);
+    private final HeldBytes held = new HeldBytes(1_000);
     private final EmbeddedChannel one = new EmbeddedChannel();
     private final EmbeddedChannel two = new EmbeddedChannel();
     private final EmbeddedChannel receiver = new EmbeddedChannel();
@@ -18,6 +18,7 @@ class DirectionTest {
     private Direction slow(EmbeddedChannel from) {
         Direction direction = new Direction(from, SLOW, held, () -> {});
         direction.connect(receiver);
+        direction.allow();
         return direction;
     }
 
@@ -26,7 +27,7 @@ class DirectionTest {
     void received_allSlowCablesHoldTooMuch_eachWaitsForItsOwnData() {
         Direction first = slow(one);
         Direction second = slow(two);
-        first.received(Unpooled.buffer().writeZero(100));
+        first.received(Unpooled.buffer().writeZero(1_000));
         assertThat(one.config().isAutoRead()).isFalse();
         assertThat(two.config().isAutoRead()).as("it holds nothing").isTrue();
         second.received(Unpooled.buffer().writeZero(1));
@@ -41,7 +42,7 @@ class DirectionTest {
     @Test
     void close_withHeldData_makesRoomForOthers() {
         Direction first = slow(one);
-        first.received(Unpooled.buffer().writeZero(100));
+        first.received(Unpooled.buffer().writeZero(1_000));
         first.close();
         assertThat(held.isFull()).isFalse();
     }

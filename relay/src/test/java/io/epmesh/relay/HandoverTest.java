@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Test;
 /// Tests cables whose source was accepted by another server, on another event loop.
 class HandoverTest {
     private static final Duration LONG = Duration.ofSeconds(30);
-    private static final RelayLimits ONE_CABLE = new RelayLimits(1, 1, LONG, LONG, LONG);
+    private static final RelayLimits ONE_CABLE =
+            new RelayLimits(1, RelayLimits.DEFAULTS.heldBytes(), 1, LONG, LONG, LONG);
 
     /// Far more than the buffers of four sockets hold.
     private static final long FLOOD_BYTES = 256 << 20;
@@ -48,7 +49,9 @@ class HandoverTest {
     @BeforeEach
     void start() throws IOException {
         target = Nodes.listening();
-        relay = Relay.startWithoutTunnel(Optional::empty, ONE_CABLE, SourceFinder.NONE);
+        relay =
+                Relay.startWithoutTunnel(
+                        Optional::empty, ONE_CABLE, SourceFinder.NONE, Nodes.ANY_TLS);
         Channel listener =
                 server.accepting()
                         .childOption(ChannelOption.AUTO_READ, false)
@@ -70,8 +73,10 @@ class HandoverTest {
     void handover_repliesThenCarriesBothWays_andIsListed() throws Exception {
         try (Socket source = Nodes.connect(port);
                 Socket reached = accept(target)) {
+            assertThat(read(source, 6)).isEqualTo("JOINED");
+            Nodes.shakeHands(source, reached);
             send(reached, "first");
-            assertThat(read(source, 11)).isEqualTo("JOINEDfirst");
+            assertThat(read(source, 5)).isEqualTo("first");
             send(source, "second");
             assertThat(read(reached, 6)).isEqualTo("second");
             assertThat(get(relay.cables()))
@@ -79,6 +84,16 @@ class HandoverTest {
                     .containsExactly("me@laptop x@h2");
         }
         await("the cable has ended", () -> get(relay.cables()).isEmpty());
+    }
+
+    @Test
+    void handover_toAServiceThatSpeaksFirst_passesNothingOfIt() throws Exception {
+        try (Socket source = Nodes.connect(port);
+                Socket reached = accept(target)) {
+            assertThat(read(source, 6)).isEqualTo("JOINED");
+            send(reached, Nodes.STATUS_OK);
+            Nodes.assertReset(source);
+        }
     }
 
     @Test
@@ -123,6 +138,8 @@ class HandoverTest {
                         SocketChannel.open(new InetSocketAddress(Nodes.LOOPBACK, port));
                 Socket reached = accept(target);
                 Selector selector = Selector.open()) {
+            assertThat(read(source.socket(), 6)).isEqualTo("JOINED");
+            Nodes.shakeHands(source.socket(), reached);
             source.configureBlocking(false).register(selector, SelectionKey.OP_WRITE);
             ByteBuffer chunk = ByteBuffer.allocate(1 << 16);
             long sent = 0;

@@ -1,5 +1,6 @@
 package io.epmesh.relay;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
@@ -10,10 +11,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -24,6 +27,11 @@ final class Nodes {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private static final int SILENCE_MILLIS = 150;
+
+    /// A node's answer to a greeting.
+    static final String STATUS_OK = "\0\3sok";
+
+    static final Gatekeeper ANY_TLS = new NotingGatekeeper(CompletableFuture.completedFuture(true));
 
     private Nodes() {}
 
@@ -79,6 +87,31 @@ final class Nodes {
             out.writeInt(0x4);
             out.write(text);
         });
+    }
+
+    /// The shape of the first record of a TLS client.
+    static byte[] clientHello() {
+        return new byte[] {22, 3, 1, 0, 5, 1, 2, 3, 4, 5};
+    }
+
+    /// Exchanges the first messages over a joined cable, which then carries any bytes.
+    static void shakeHands(Socket source, Socket target) throws IOException {
+        byte[] greeting = greeting("a@h1");
+        send(source, greeting);
+        assertThat(target.getInputStream().readNBytes(greeting.length)).isEqualTo(greeting);
+        answer(target, source);
+    }
+
+    /// Answers a greeting that has arrived.
+    static void answer(Socket target, Socket source) throws IOException {
+        send(target, STATUS_OK);
+        assertThat(read(source, STATUS_OK.length())).isEqualTo(STATUS_OK);
+    }
+
+    /// Checks that a reset comes next, and no byte.
+    static void assertReset(Socket socket) {
+        assertThatThrownBy(() -> socket.getInputStream().read())
+                .isInstanceOf(SocketException.class);
     }
 
     private interface Writing {

@@ -34,7 +34,12 @@ class RelayTest {
     private static final Treatment CUT = new Treatment.Carry(STALLED, STALLED);
     private static final RelayLimits LIMITS =
             new RelayLimits(
-                    4, 2, Duration.ofSeconds(30), Duration.ofSeconds(15), Duration.ofSeconds(5));
+                    4,
+                    RelayLimits.DEFAULTS.heldBytes(),
+                    2,
+                    Duration.ofSeconds(30),
+                    Duration.ofSeconds(15),
+                    Duration.ofSeconds(5));
 
     private Relay relay;
 
@@ -45,7 +50,7 @@ class RelayTest {
 
     @BeforeEach
     void start() throws IOException {
-        relay = Relay.start(Optional.empty(), LIMITS, SourceFinder.NONE);
+        relay = Relay.start(Optional.empty(), LIMITS, SourceFinder.NONE, Nodes.ANY_TLS);
         target = Nodes.listening();
     }
 
@@ -89,7 +94,7 @@ class RelayTest {
         await(
                 "all counted",
                 () ->
-                        cables().getFirst().bytesToSource() == bytes
+                        cables().getFirst().bytesToSource() == bytes + Nodes.STATUS_OK.length()
                                 && cables().getFirst().bytesToTarget()
                                         == bytes + greeting("a@h1").length);
     }
@@ -311,11 +316,13 @@ class RelayTest {
                         Optional.empty(),
                         new RelayLimits(
                                 4,
+                                RelayLimits.DEFAULTS.heldBytes(),
                                 2,
                                 Duration.ofSeconds(2), // time for a source to connect
                                 Duration.ofSeconds(15),
                                 Duration.ofSeconds(5)),
-                        SourceFinder.NONE);
+                        SourceFinder.NONE,
+                        Nodes.ANY_TLS);
         Pair pair = join();
         int port = pair.source().getPort();
         await(
@@ -342,11 +349,13 @@ class RelayTest {
                         Optional.empty(),
                         new RelayLimits(
                                 4,
+                                RelayLimits.DEFAULTS.heldBytes(),
                                 2,
                                 Duration.ofSeconds(30),
                                 Duration.ofSeconds(1), // time for its first message
                                 Duration.ofSeconds(5)),
-                        SourceFinder.NONE);
+                        SourceFinder.NONE,
+                        Nodes.ANY_TLS);
         try (Socket source = connect(open("b@h1"))) {
             send(source, new byte[] {0});
             assertThat(source.getInputStream().read()).isEqualTo(-1);
@@ -366,6 +375,7 @@ class RelayTest {
         Socket reached = accept(target);
         sockets.addAll(List.of(source, reached));
         assertThat(reached.getInputStream().readNBytes(greeting.length)).isEqualTo(greeting);
+        Nodes.answer(reached, source);
         return new Pair(source, reached);
     }
 

@@ -59,7 +59,7 @@ class SourceReaderTest {
 
     @Test
     void greeting_longerThanAny_isNobodyBeforeItEnds() {
-        byte[] bytes = new byte[SourceReader.MAX_BYTES];
+        byte[] bytes = new byte[SendName.MAX_BYTES];
         bytes[0] = (byte) 0xff;
         bytes[2] = 'N';
         check(bytes, "nobody");

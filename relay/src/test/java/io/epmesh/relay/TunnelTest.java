@@ -61,8 +61,18 @@ class TunnelTest {
     @BeforeEach
     void start() throws Exception {
         target = Nodes.listening();
-        here = Relay.start(Optional.of(settings(key)), RelayLimits.DEFAULTS, SourceFinder.NONE);
-        there = Relay.start(Optional.of(settings(key)), RelayLimits.DEFAULTS, SourceFinder.NONE);
+        here =
+                Relay.start(
+                        Optional.of(settings(key)),
+                        RelayLimits.DEFAULTS,
+                        SourceFinder.NONE,
+                        Nodes.ANY_TLS);
+        there =
+                Relay.start(
+                        Optional.of(settings(key)),
+                        RelayLimits.DEFAULTS,
+                        SourceFinder.NONE,
+                        Nodes.ANY_TLS);
         // Does the first handshake, which is the slowest: a cable waits for only 5 s.
         assertThat(listing(here, there).total()).isZero();
     }
@@ -157,7 +167,8 @@ class TunnelTest {
                 Relay.start(
                         Optional.of(settings(foreignKey)),
                         RelayLimits.DEFAULTS,
-                        SourceFinder.NONE)) {
+                        SourceFinder.NONE,
+                        Nodes.ANY_TLS)) {
             Route route = route(there, "b@h2");
             int port = ((OpenResult.Opened) get(foreign.open(route))).port();
             try (Socket source = connect(port)) {
@@ -175,7 +186,8 @@ class TunnelTest {
                         Relay.start(
                                 Optional.of(plainSettings()),
                                 RelayLimits.DEFAULTS,
-                                SourceFinder.NONE);
+                                SourceFinder.NONE,
+                                Nodes.ANY_TLS);
                 Socket stranger = connect(plain.tunnelAddress().orElseThrow().getPort())) {
             send(stranger, "GET / HTTP/1.1\r\n");
             assertThat(stranger.getInputStream().read()).isEqualTo(TunnelAnswer.MALFORMED.code());
@@ -255,7 +267,8 @@ class TunnelTest {
                         Relay.start(
                                 Optional.of(plainSettings()),
                                 RelayLimits.DEFAULTS,
-                                SourceFinder.NONE);
+                                SourceFinder.NONE,
+                                Nodes.ANY_TLS);
                 Socket oldest = connect(plain.tunnelAddress().orElseThrow().getPort())) {
             send(oldest, new byte[] {0x65});
             List<Socket> others = new ArrayList<>();
@@ -278,12 +291,18 @@ class TunnelTest {
                     asked.addAll(List.of(client, server));
                     return CompletableFuture.completedFuture(Optional.of("tls@h2"));
                 };
-        try (Relay other = Relay.start(Optional.of(settings(key)), RelayLimits.DEFAULTS, knows);
+        try (Relay other =
+                        Relay.start(
+                                Optional.of(settings(key)),
+                                RelayLimits.DEFAULTS,
+                                knows,
+                                Nodes.ANY_TLS);
                 Relay asking =
                         Relay.start(
                                 Optional.of(settings(key)),
                                 RelayLimits.DEFAULTS,
-                                new AskingOther(tunnel(other)))) {
+                                new AskingOther(tunnel(other)),
+                                Nodes.ANY_TLS)) {
             assertThat(listing(asking, other).total()).isZero(); // the first handshake is slow
             int port =
                     ((OpenResult.Opened)
@@ -300,7 +319,7 @@ class TunnelTest {
                             .port();
             Socket source = connect(port);
             sockets.add(source);
-            send(source, new byte[] {22, 3, 1}); // a TLS record
+            send(source, Nodes.clientHello());
             sockets.add(accept(target));
             assertThat(cables(asking)).extracting(CableView::source).containsExactly("tls@h2");
             assertThat(asked)
@@ -341,7 +360,8 @@ class TunnelTest {
                 Relay.start(
                         Optional.of(settings(foreignKey)),
                         RelayLimits.DEFAULTS,
-                        SourceFinder.NONE)) {
+                        SourceFinder.NONE,
+                        Nodes.ANY_TLS)) {
             assertThat(cablesOf(foreign, there)).isEmpty();
         }
     }
@@ -371,6 +391,7 @@ class TunnelTest {
         Socket reached = accept(target);
         sockets.addAll(List.of(source, reached));
         assertThat(reached.getInputStream().readNBytes(greeting.length)).isEqualTo(greeting);
+        Nodes.answer(reached, source);
         return new Pair(source, reached);
     }
 
@@ -419,12 +440,20 @@ class TunnelTest {
 
     private Relay relay(TunnelVersions versions) throws IOException {
         return Relay.start(
-                Optional.of(settings(key)), versions, RelayLimits.DEFAULTS, SourceFinder.NONE);
+                Optional.of(settings(key)),
+                versions,
+                RelayLimits.DEFAULTS,
+                SourceFinder.NONE,
+                Nodes.ANY_TLS);
     }
 
     private Relay plain(TunnelVersions versions) throws IOException {
         return Relay.start(
-                Optional.of(plainSettings()), versions, RelayLimits.DEFAULTS, SourceFinder.NONE);
+                Optional.of(plainSettings()),
+                versions,
+                RelayLimits.DEFAULTS,
+                SourceFinder.NONE,
+                Nodes.ANY_TLS);
     }
 
     private TunnelSettings settings(TunnelSettings.Tls tls) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests which node a connection belongs to, and where its target may be.
 class WaysTest {
-    private static final byte[] HELLO_OF_TLS = {0x16, 3, 1, 0, 5, 1, 2, 3, 4, 5};
+    private static final byte[] HELLO_OF_TLS = Nodes.clientHello();
 
     private final CompletableFuture<Optional<String>> found = new CompletableFuture<>();
     private final CompletableFuture<List<Integer>> asked = new CompletableFuture<>();
@@ -34,7 +34,7 @@ class WaysTest {
     @BeforeEach
     void start() throws IOException {
         target = Nodes.listening();
-        relay = Relay.start(Optional.empty(), RelayLimits.DEFAULTS, this::find);
+        relay = Relay.start(Optional.empty(), RelayLimits.DEFAULTS, this::find, Nodes.ANY_TLS);
     }
 
     @AfterEach

@@ -1,5 +1,7 @@
 package io.epmesh.node.cables;
 
+import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.RegistrationHolder.Connection;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.lookup.Question;
@@ -29,9 +31,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -41,14 +43,15 @@ import java.util.function.Supplier;
 /// is configured off. In that case a relay without a tunnel port starts for the first of them.
 public final class PeerRelay implements AutoCloseable {
     private static final Logger LOG = System.getLogger(PeerRelay.class.getName());
-    private static final long LOG_INTERVAL_NANOS = 1_000_000_000;
 
     private final Configuration configuration;
     private final TunnelKey key;
     private final Resolver resolver;
     private final Supplier<NameTable> table;
     private final SourceFinder sources;
-    private final AtomicLong nextLogAt = new AtomicLong(System.nanoTime());
+    private final CableGatekeeper keeper;
+    private final LimitedLog refusedPorts = new LimitedLog(LOG, Level.WARNING);
+    private final LimitedLog forwarded = new LimitedLog(LOG, Level.INFO);
 
     /// Queries the other relays while this one is configured off.
     private final Optional<Onlooker> onlooker;
@@ -70,6 +73,7 @@ public final class PeerRelay implements AutoCloseable {
         this.resolver = resolver;
         this.table = table;
         this.sources = sources;
+        this.keeper = new CableGatekeeper(resolver, table);
         this.onlooker =
                 configuration.relay().isOn() ? Optional.empty() : Optional.of(new Onlooker(key));
     }
@@ -91,8 +95,17 @@ public final class PeerRelay implements AutoCloseable {
                         target ->
                                 FullName.read(target)
                                         .flatMap(it -> resolver.placeHere(it, table.get())));
-        started = Optional.of(Relay.start(Optional.of(tunnel), RelayLimits.DEFAULTS, sources));
+        started =
+                Optional.of(
+                        Relay.start(Optional.of(tunnel), RelayLimits.DEFAULTS, sources, keeper));
         LOG.log(Level.INFO, "the relay is on: connections through it end when this peer stops");
+    }
+
+    /// Lets TLS reach this host's registered nodes.
+    ///
+    /// @param connections finds the connection that holds a registration; may block
+    public void attach(Function<NodeName, Optional<Connection>> connections) {
+        keeper.attach(connections);
     }
 
     public boolean isOn() {
@@ -150,10 +163,8 @@ public final class PeerRelay implements AutoCloseable {
         PortRange ports =
                 listenOn.isLoopbackAddress() ? PortRange.ANY : configuration.relay().cablePorts();
         String unknown = unknownSource();
-        Route route =
-                new Route(
-                        listenOn, target.node().toString(), target.place(), source, unknown, ports);
-        return open(route)
+        String node = target.node().toString();
+        return open(() -> new Route(listenOn, node, target.place(), source, unknown, ports))
                 .thenApply(result ->
                         switch (result) {
                             case OpenResult.Opened(int port) -> Optional.of(port);
@@ -164,10 +175,10 @@ public final class PeerRelay implements AutoCloseable {
                         });
     }
 
-    private CompletionStage<OpenResult> open(Route route) {
+    private CompletionStage<OpenResult> open(Supplier<Route> route) {
         try {
-            return running().open(route);
-        } catch (IOException e) {
+            return running().open(route.get());
+        } catch (IOException | IllegalArgumentException e) { // also for a name that is too long
             return CompletableFuture.completedFuture(
                     new OpenResult.Refused(String.valueOf(e.getMessage())));
         }
@@ -191,7 +202,7 @@ public final class PeerRelay implements AutoCloseable {
     ///
     /// @param source full name of the client's node, if it has one
     /// @param detach run before the relay takes the connection
-    /// @throws IllegalArgumentException if `node` is not a valid name
+    /// @throws IllegalArgumentException if `node` is not valid, or a name is too long for a cable
     public Forwarding forward(
             Channel channel,
             Optional<String> source,
@@ -200,8 +211,16 @@ public final class PeerRelay implements AutoCloseable {
             Function<Handover.Outcome, byte[]> reply) {
         return switch (resolver.resolve(new Question.Forward(node), table.get())) {
             case Resolution.ViaRelay target -> {
+                // Made first: after the detach, no session is left to report a bad name.
+                Handover handover =
+                        new Handover(
+                                channel,
+                                source.orElseGet(this::unknownSource),
+                                target.node().toString(),
+                                target.place(),
+                                reply);
                 detach.run();
-                adopt(channel, source, target, reply);
+                adopt(handover);
                 yield Forwarding.TAKEN;
             }
             case Resolution.Direct _, Resolution.SameHost _ -> Forwarding.NO_ADDRESS;
@@ -209,24 +228,19 @@ public final class PeerRelay implements AutoCloseable {
         };
     }
 
-    private void adopt(
-            Channel channel,
-            Optional<String> source,
-            Resolution.ViaRelay target,
-            Function<Handover.Outcome, byte[]> reply) {
-        String from = source.orElseGet(this::unknownSource);
+    private void adopt(Handover handover) {
         try {
-            running()
-                    .adopt(
-                            new Handover(
-                                    channel,
-                                    from,
-                                    target.node().toString(),
-                                    target.place(),
-                                    reply));
+            running().adopt(handover);
+            forwarded.log(
+                    "remote-access: connecting %s to %s"
+                            .formatted(handover.source(), handover.target()));
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "relay: no cable to {0}: {1}", target.node(), e.getMessage());
-            var _ = channel.close();
+            LOG.log(
+                    Level.WARNING,
+                    "relay: no cable to {0}: {1}",
+                    handover.target(),
+                    e.getMessage());
+            var _ = handover.channel().close();
         }
     }
 
@@ -239,24 +253,27 @@ public final class PeerRelay implements AutoCloseable {
             throw new IOException("the peer is stopping");
         }
         if (started.isEmpty()) {
-            started = Optional.of(Relay.startWithoutTunnel(key, RelayLimits.DEFAULTS, sources));
+            started =
+                    Optional.of(
+                            Relay.startWithoutTunnel(key, RelayLimits.DEFAULTS, sources, keeper));
             var _ = govern(policy);
         }
         return started.orElseThrow();
     }
 
     private void logRefusal(FullName target, InetAddress listenOn, String reason) {
-        long now = System.nanoTime();
-        long next = nextLogAt.get();
         if (resolver.aliasedHost(listenOn).isPresent()) {
             LOG.log(Level.WARNING, "relay: no port for {0}: {1}", target, reason);
-        } else if (now - next >= 0 && nextLogAt.compareAndSet(next, now + LOG_INTERVAL_NANOS)) {
-            LOG.log(
-                    Level.WARNING,
-                    "relay: nodes cannot find {0}, because no port could be opened for it: {1}",
-                    target,
-                    reason);
+        } else {
+            refusedPorts.log(
+                    "relay: nodes cannot find %s, because no port could be opened for it: %s"
+                            .formatted(target, reason));
         }
+    }
+
+    /// Resets the cables that lead through a tunnel to or from one of these hosts.
+    public void resetTunnels(Set<InetAddress> hosts) {
+        started().ifPresent(relay -> relay.resetTunnels(hosts));
     }
 
     /// {@return access to its cables and those of the mesh}
@@ -293,5 +310,6 @@ public final class PeerRelay implements AutoCloseable {
         }
         started().ifPresent(Relay::close); // outside the lock: it waits for the relay's thread
         onlooker.ifPresent(Onlooker::close);
+        keeper.close();
     }
 }

@@ -4,12 +4,23 @@ import io.epmesh.node.config.Configuration;
 import java.net.InetAddress;
 import java.util.List;
 
-/// Checks who can list this host's nodes. It looks at the bound sockets, because a systemd socket
-/// unit opens them regardless of `epmd-address`.
+/// Checks who can list this host's nodes, and connect to nodes through the peer. It looks at the
+/// bound sockets, because a systemd socket unit opens them regardless of `epmd-address`.
 ///
 /// @param bound addresses of the sockets; empty if the system does not list them
 record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, Findings findings) {
     void run(PortOccupant.Peer peer) {
+        lookups(peer);
+        if (epmd.remoteAccess()) {
+            findings.note(
+                    "remote-access",
+                    "is on, so whoever reaches port %d from loopback, also through a proxy or ssh, can connect to the mesh's nodes"
+                            .formatted(epmd.port()),
+                    "set remote-access = false, unless somebody uses EPMESH_VIA with this host");
+        }
+    }
+
+    private void lookups(PortOccupant.Peer peer) {
         List<InetAddress> wanted = epmd.addresses();
         if (!wanted.isEmpty()
                 && bound.stream().anyMatch(it -> !it.isLoopbackAddress() && !wanted.contains(it))) {

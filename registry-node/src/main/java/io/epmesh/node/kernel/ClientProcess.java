@@ -33,6 +33,20 @@ public final class ClientProcess {
                 .orElse(Set.of());
     }
 
+    /// Whether connections to an address of this host reach the process of a client.
+    ///
+    /// @param client the client's end of its connection
+    /// @param server the other end
+    /// @return false also if the client is on another host or cannot be identified
+    public static boolean listensAt(
+            InetSocketAddress client, InetSocketAddress server, InetSocketAddress address) {
+        return OwnAddresses.contains(client.getAddress())
+                && ListeningSockets.read(Set.of(address.getPort()))
+                        .flatMap(all -> portsOfClient(all.accepting(address), client, server))
+                        .filter(ports -> !ports.isEmpty())
+                        .isPresent();
+    }
+
     private static Optional<Set<Integer>> portsOfClient(
             ListeningSockets servers, InetSocketAddress client, InetSocketAddress server) {
         Optional<SocketDiagnostics.Entry> socket = SocketDiagnostics.connected(client, server);

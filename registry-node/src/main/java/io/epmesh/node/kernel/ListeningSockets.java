@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -128,6 +129,26 @@ public final class ListeningSockets {
         return listeners.size() == 1
                 ? OptionalLong.of(listeners.getFirst().inode())
                 : OptionalLong.empty();
+    }
+
+    /// Keeps only the sockets that get connections to an address: those bound to it, otherwise to
+    /// the wildcard of its family, otherwise to that of IPv6.
+    ListeningSockets accepting(InetSocketAddress address) {
+        InetAddress anyV6 = InetAddress.ofLiteral("::");
+        InetAddress any =
+                address.getAddress() instanceof Inet6Address
+                        ? anyV6
+                        : InetAddress.ofLiteral("0.0.0.0");
+        for (InetAddress bound : List.of(address.getAddress(), any, anyV6)) {
+            List<Listener> found =
+                    at(address.getPort()).stream()
+                            .filter(it -> it.address().equals(bound))
+                            .toList();
+            if (!found.isEmpty()) {
+                return new ListeningSockets(Map.of(address.getPort(), found));
+            }
+        }
+        return new ListeningSockets(Map.of());
     }
 
     Set<Long> inodes() {

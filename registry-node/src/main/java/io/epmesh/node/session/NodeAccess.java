@@ -49,8 +49,8 @@ record NodeAccess(Mesh mesh, Optional<PeerRelay> relay, String client, Runnable 
         if (!relay.get().allowsRemoteAccess()) {
             return refusal(
                     ErrorCode.NOT_ALLOWED,
-                    "not allowed: this peer has remote-access = false. Set it to true, or use"
-                            + " another host.");
+                    "not allowed: this peer has remote-access = false. Set remote-access = true in its"
+                            + " configuration and restart it, or use another host.");
         }
         Runnable detach =
                 () -> {

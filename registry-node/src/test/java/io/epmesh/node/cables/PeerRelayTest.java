@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.PortInfo;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.Await;
@@ -23,6 +24,7 @@ import io.epmesh.node.lookup.Resolvers;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.MeshState;
 import io.epmesh.node.naming.PeerDescription;
+import io.epmesh.relay.Place;
 import io.epmesh.relay.SourceFinder;
 import io.epmesh.relay.Treatment;
 import java.io.IOException;
@@ -198,6 +200,20 @@ class PeerRelayTest {
         assertThat(between(h1, "y@mesh").port()).isNotEqualTo(4_712);
     }
 
+    /// Once this threw, which a lookup on the EPMD port logged as a bug.
+    @Test
+    void node_withANameTooLongForACable_getsNoPort() throws Exception {
+        PeerRelay h1 = start(1, Map.of(ConfigurationKey.RELAY, "all"));
+        String part = "\uD83D\uDE00".repeat(200);
+        ViaRelay target =
+                new ViaRelay(
+                        new FullName(part, part),
+                        new Place.Near(List.of(new InetSocketAddress(LOOPBACK, x.getLocalPort()))),
+                        PortInfo.ofErlangNode(1));
+
+        assertThat(get(h1.open(target, LOOPBACK))).isEmpty();
+    }
+
     @Test
     void policy_treatsTheCablesOfThisRelay() throws Exception {
         mesh.register(2, MeshState.verified("x@h2", x.getLocalPort()));
@@ -314,8 +330,9 @@ class PeerRelayTest {
         open.add(reached);
         reached.setSoTimeout(PATIENCE_MILLIS);
         assertThat(reached.getInputStream().readNBytes(hello().length)).isEqualTo(hello());
-        reached.getOutputStream().write(7);
-        assertThat(source.getInputStream().read()).isEqualTo(7);
+        byte[] status = {0, 3, 's', 'o', 'k'};
+        reached.getOutputStream().write(status);
+        assertThat(source.getInputStream().readNBytes(status.length)).isEqualTo(status);
     }
 
     private static Socket connect(InetAddress address, int port) throws IOException {

@@ -55,6 +55,7 @@ class HostCheckTest {
         inspector.hosts.put("h1", OWN);
         inspector.own.add(OWN);
         inspector.atPort = peer(self("192.0.2.1"), "peers", true);
+        flags.put(ConfigurationKey.REMOTE_ACCESS, "false");
     }
 
     @Test

@@ -1,0 +1,123 @@
+package io.epmesh.node.cables;
+
+import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.RegistrationHolder.Connection;
+import io.epmesh.node.kernel.ClientProcess;
+import io.epmesh.node.kernel.OwnAddresses;
+import io.epmesh.node.lookup.Question;
+import io.epmesh.node.lookup.Resolution;
+import io.epmesh.node.lookup.Resolver;
+import io.epmesh.node.naming.FullName;
+import io.epmesh.node.naming.NameTable;
+import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.relay.Gatekeeper;
+import io.epmesh.relay.RelayLimits;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Decides where a cable may carry TLS, and logs the cables that the relay refuses. It checks one
+/// cable at a time on the thread `gatekeeper`. If its queue is full, the cable is refused.
+///
+/// A node with TLS looks like any TLS server, and whoever reaches loopback can register any port.
+/// So a port of this host counts only if the operator has named it, or if the process that listens
+/// there has registered it. That is checked for each cable, since a port can change hands. The
+/// sockets of other hosts cannot be seen from here.
+final class CableGatekeeper implements Gatekeeper, AutoCloseable {
+    private final Resolver resolver;
+    private final Supplier<NameTable> table;
+    private final LimitedLog refusals =
+            new LimitedLog(System.getLogger(CableGatekeeper.class.getName()), Level.WARNING);
+    private final ThreadPoolExecutor executor =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    30,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(RelayLimits.DEFAULTS.cables()),
+                    task -> Thread.ofPlatform().name("gatekeeper").daemon().unstarted(task));
+
+    private volatile Function<NodeName, Optional<Connection>> registrations = _ -> Optional.empty();
+
+    CableGatekeeper(Resolver resolver, Supplier<NameTable> table) {
+        this.resolver = resolver;
+        this.table = table;
+    }
+
+    /// Starts to ask the EPMD server, which starts after the relay.
+    ///
+    /// @param connections finds the connection that holds a registration; may block
+    void attach(Function<NodeName, Optional<Connection>> connections) {
+        registrations = connections;
+    }
+
+    @Override
+    public CompletionStage<Boolean> allowsTls(String target, InetSocketAddress address) {
+        try {
+            return CompletableFuture.supplyAsync(() -> allows(target, address), executor);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.completedFuture(false);
+        }
+    }
+
+    private boolean allows(String target, InetSocketAddress address) {
+        return !OwnAddresses.contains(address.getAddress())
+                || FullName.read(target)
+                        .filter(node ->
+                                isNamedByOperator(node, address.getPort())
+                                        || isRegisteredByListener(node, address))
+                        .isPresent();
+    }
+
+    private boolean isNamedByOperator(FullName node, int port) {
+        NameTable now = table.get();
+        Stream<NodeEntry> winner =
+                resolver.resolve(new Question.Entry(node.toString()), now)
+                                instanceof Resolution.Direct(NodeEntry entry)
+                        ? Stream.of(entry)
+                        : Stream.empty();
+        return Stream.concat(winner, now.mappingsHere(node.name()).stream())
+                .filter(entry -> entry.port() == port)
+                .anyMatch(entry ->
+                        switch (entry.source()) {
+                            case STATIC -> true;
+                            case MAPPING -> OwnAddresses.containsLiteral(entry.address());
+                            case LIVE, ADOPTED -> false;
+                        });
+    }
+
+    private boolean isRegisteredByListener(FullName node, InetSocketAddress address) {
+        return registrations
+                .apply(new NodeName(node.name()))
+                .filter(it -> ClientProcess.listensAt(it.client(), it.server(), address))
+                .isPresent();
+    }
+
+    @Override
+    public void refused(String source, String target, Refusal why) {
+        String reason =
+                switch (why) {
+                    case SOURCE_IS_NO_NODE -> "it did not begin with Erlang's handshake";
+                    case TARGET_IS_NO_NODE -> "the port did not answer as an Erlang node";
+                    case TLS_NOT_ALLOWED ->
+                            "it uses TLS, and the process at the port does not hold the"
+                                    + " registration. If that is a node, map it with 'epmesh"
+                                    + " add-node'";
+                };
+        refusals.log("relay: refused a cable from %s to %s: %s".formatted(source, target, reason));
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+    }
+}

@@ -1,0 +1,26 @@
+package io.epmesh.relay;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// Gives one answer about TLS, and notes what it is asked and told.
+record NotingGatekeeper(
+        CompletionStage<Boolean> answer, List<InetSocketAddress> asked, List<Refusal> refusals)
+        implements Gatekeeper {
+    NotingGatekeeper(CompletionStage<Boolean> answer) {
+        this(answer, new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
+    }
+
+    @Override
+    public CompletionStage<Boolean> allowsTls(String target, InetSocketAddress address) {
+        asked.add(address);
+        return answer;
+    }
+
+    @Override
+    public void refused(String source, String target, Refusal why) {
+        refusals.add(why);
+    }
+}

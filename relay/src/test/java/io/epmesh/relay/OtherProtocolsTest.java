@@ -1,0 +1,147 @@
+package io.epmesh.relay;
+
+import static io.epmesh.relay.Nodes.LOOPBACK;
+import static io.epmesh.relay.Nodes.accept;
+import static io.epmesh.relay.Nodes.address;
+import static io.epmesh.relay.Nodes.assertReset;
+import static io.epmesh.relay.Nodes.assertSilent;
+import static io.epmesh.relay.Nodes.await;
+import static io.epmesh.relay.Nodes.clientHello;
+import static io.epmesh.relay.Nodes.get;
+import static io.epmesh.relay.Nodes.greeting;
+import static io.epmesh.relay.Nodes.read;
+import static io.epmesh.relay.Nodes.send;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.relay.Gatekeeper.Refusal;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A cable once carried any bytes to any port that somebody had registered. Each test runs with one
+/// relay, and with two and a tunnel.
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
+class OtherProtocolsTest {
+    @Parameter boolean isFar;
+
+    private final CompletableFuture<Boolean> tlsIsAllowed = new CompletableFuture<>();
+    private final NotingGatekeeper keeper = new NotingGatekeeper(tlsIsAllowed);
+    private ServerSocket service;
+    private Relay here;
+    private Relay there;
+    private Socket source;
+    private Socket target;
+
+    /// The route names its source, so the target is connected before the first byte.
+    @BeforeEach
+    void join() throws Exception {
+        service = Nodes.listening();
+        Place.Near near = new Place.Near(List.of(address(service)));
+        TunnelSettings tunnel =
+                new TunnelSettings(
+                        new InetSocketAddress(LOOPBACK, 0),
+                        Optional::empty,
+                        _ -> Optional.of(near));
+        here = Relay.start(Optional.empty(), RelayLimits.DEFAULTS, SourceFinder.NONE, keeper);
+        there = Relay.start(Optional.of(tunnel), RelayLimits.DEFAULTS, SourceFinder.NONE, keeper);
+        Place place = isFar ? new Place.Far(there.tunnelAddress().orElseThrow()) : near;
+        Route route =
+                new Route(LOOPBACK, "b@h2", place, Optional.of("a@h1"), "?@h1", PortRange.ANY);
+        source = Nodes.connect(((OpenResult.Opened) get(here.open(route))).port());
+        target = accept(service);
+        await("joined", () -> get(here.cables()).getFirst().state() == CableView.State.JOINED);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        source.close();
+        target.close();
+        here.close();
+        there.close();
+        service.close();
+    }
+
+    @Test
+    void source_withAnotherProtocol_reachesNothing() throws IOException {
+        send(source, "GET / HTTP/1.0\r\n\r\n");
+        assertRefused(Refusal.SOURCE_IS_NO_NODE);
+    }
+
+    @Test
+    void source_thatGoesOnBeforeTheAnswer_getsNoMoreThrough() throws IOException {
+        greet(greeting("a@h1"));
+        send(source, "\r\nFLUSHALL\r\n");
+        assertRefused(Refusal.SOURCE_IS_NO_NODE);
+    }
+
+    @Test
+    void source_thatEndsInItsFirstMessage_getsOnlyTheEndThrough() throws IOException {
+        send(source, "\0\100n\0\r\nFLUSHALL\r\n");
+        source.shutdownOutput();
+        assertThat(target.getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void target_thatSpeaksFirst_isNotHeard() throws IOException {
+        send(target, "220 private\r\n");
+        assertRefused(Refusal.TARGET_IS_NO_NODE);
+    }
+
+    @Test
+    void target_withAnotherAnswer_isNotHeard() throws IOException {
+        greet(greeting("a@h1"));
+        send(target, "HTTP/1.1 400 private\r\n");
+        assertRefused(Refusal.TARGET_IS_NO_NODE);
+    }
+
+    @Test
+    void tls_waitsForTheGatekeeper_andThenPassesBothWays() throws Exception {
+        send(source, clientHello());
+        await("asked", () -> keeper.asked().equals(List.of(address(service))));
+        assertSilent(target);
+        tlsIsAllowed.complete(true);
+        assertThat(target.getInputStream().readNBytes(clientHello().length))
+                .isEqualTo(clientHello());
+        send(target, "\26\3\3hello");
+        assertThat(read(source, 8)).isEqualTo("\26\3\3hello");
+        send(source, "any");
+        assertThat(read(target, 3)).isEqualTo("any");
+    }
+
+    @Test
+    void tls_thatIsNotAllowed_reachesNothing() throws IOException {
+        tlsIsAllowed.complete(false);
+        send(source, clientHello());
+        assertRefused(Refusal.TLS_NOT_ALLOWED);
+    }
+
+    @Test
+    void resetTunnels_endsOnlyTunnels() throws Exception {
+        Nodes.shakeHands(source, target);
+        here.resetTunnels(Set.of(LOOPBACK));
+        assertThat(get(here.cables())).hasSize(isFar ? 0 : 1);
+    }
+
+    private void greet(byte[] bytes) throws IOException {
+        send(source, bytes);
+        assertThat(target.getInputStream().readNBytes(bytes.length)).isEqualTo(bytes);
+    }
+
+    private void assertRefused(Refusal why) {
+        assertReset(source);
+        assertReset(target);
+        assertThat(keeper.refusals()).containsExactly(why);
+    }
+}
