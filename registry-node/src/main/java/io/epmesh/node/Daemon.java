@@ -78,6 +78,7 @@ public final class Daemon {
     private final PeerDns dns;
     private final ReplicatedMesh mesh;
     private final MeshSessions sessions;
+    private final RightsReview rights;
     private final EpmdStarter epmdStarter;
 
     /// Preloads slow classes on a background thread, while the configuration is being read.
@@ -228,6 +229,7 @@ public final class Daemon {
                                                 && OwnAddresses.contains(remote.getAddress()),
                                 access::admitsMeshReader,
                                 operator));
+        rights = new RightsReview(peers, sessions, relay);
         EpmdDirectory directory =
                 new EpmdDirectory(
                         resolver,
@@ -257,6 +259,7 @@ public final class Daemon {
         replication.onPublished(cuts::published);
         replication.onPublished((_, _) -> dns.changed());
         replication.onPublished(network::published);
+        replication.onPublished((_, _) -> rights.published(replication.table()));
     }
 
     private int run(Consumer<Ports> up) throws InterruptedException, IOException {

@@ -65,13 +65,18 @@ public final class AccessRules implements Access {
         return isListed(meshReaders, remote);
     }
 
-    /// Like [#mayReadMesh], and logs a refusal.
+    /// Whether another host may have a mesh session, for which both lists must admit it. Logs a
+    /// refusal.
     public boolean admitsMeshReader(InetAddress remote) {
-        boolean allowed = mayReadMesh(remote);
-        if (!allowed) {
+        if (!mayReadMesh(remote)) {
             log(new Refusal("a mesh session", ConfigurationKey.MESH_READ_ALLOW, remote));
+            return false;
         }
-        return allowed;
+        if (!isListed(lookups, remote)) {
+            log(new Refusal("a mesh session", ConfigurationKey.EPMD_ALLOW, remote));
+            return false;
+        }
+        return true;
     }
 
     private boolean isListed(Allowed list, InetAddress remote) {

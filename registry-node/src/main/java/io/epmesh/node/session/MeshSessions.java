@@ -12,10 +12,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
@@ -67,6 +71,7 @@ public final class MeshSessions {
     private final SourceShares readers = new SourceShares(MAX_READERS, MAX_READERS_PER_SOURCE);
     private final SendScheduler localScheduler = new SendScheduler(MAX_UNREAD_LOCAL);
     private final SendScheduler remoteScheduler = new SendScheduler(MAX_UNREAD_REMOTE);
+    private final ChannelGroup remote = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private int localSessions;
 
     /// @param relay empty if this peer never makes cables
@@ -123,7 +128,10 @@ public final class MeshSessions {
             return;
         }
         boolean isLocal = access.local().test(channel);
-        InetAddress source = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        InetAddress source = source(channel);
+        if (!isLocal) {
+            remote.add(channel); // before the check, or a review at the same time could miss it
+        }
         if (!isLocal && !access.reader().test(source)) {
             refuse(
                     channel,
@@ -158,6 +166,27 @@ public final class MeshSessions {
         channel.writeAndFlush(
                         Unpooled.wrappedBuffer(MeshCodec.encodeWelcome(welcome.get()).encode()))
                 .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    }
+
+    /// Ends the sessions of other hosts that may no longer read the mesh. Any thread may call this.
+    public void review() {
+        for (Channel channel : remote) {
+            try {
+                channel.eventLoop().execute(() -> review(channel));
+            } catch (RejectedExecutionException _) {
+                return; // the server is closed, and its sessions with it
+            }
+        }
+    }
+
+    private void review(Channel channel) {
+        if (channel.isActive() && !access.reader().test(source(channel))) {
+            var _ = channel.close();
+        }
+    }
+
+    private static InetAddress source(Channel channel) {
+        return ((InetSocketAddress) channel.remoteAddress()).getAddress();
     }
 
     /// {@return the number of open sessions} Any thread may call this.
