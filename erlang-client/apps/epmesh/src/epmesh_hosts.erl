@@ -14,8 +14,20 @@ names(Host, Timeout) ->
         end,
     case {[N || N <- nodes_known(), is_of(Host, Peer, N)], Peer} of
         {[], undefined} -> unknown;
-        {Nodes, _} -> {ok, lists:sort(lists:map(fun short/1, Nodes))}
+        {Nodes, undefined} -> {ok, shorts(mapped_first(Nodes))};
+        {Nodes, _} -> {ok, shorts(Nodes)}
     end.
+
+%% A host without a peer is where its mappings lead. Any user can start a node with that host part
+%% elsewhere.
+mapped_first(Nodes) ->
+    case [Address || #{source := mapping, address := Address} <- Nodes] of
+        [] -> Nodes;
+        Mapped -> [N || #{address := Address} = N <- Nodes, lists:member(Address, Mapped)]
+    end.
+
+shorts(Nodes) ->
+    lists:sort(lists:map(fun short/1, Nodes)).
 
 peer_of(Host, Peers) ->
     Own = is_loopback(Host),

@@ -10,6 +10,7 @@ all() ->
     [
         addNode_onOneNode_isEnoughForAll,
         names_areThoseOfTheMesh,
+        names_ofAMappedHost_leaveOutNodesElsewhere,
         subscriber_isToldOfEachChange,
         badInput_isAnErrorTerm,
         writes_needTheTokenOfTheOperator,
@@ -106,6 +107,19 @@ names_areThoseOfTheMesh(Config) ->
      || Name <- ["localhost", localhost, Host, {127, 0, 0, 1}]
     ],
     ?assertMatch({ok, [{"a", _}, {"b", _}]}, epmesh_world:call(A, {epmesh_epmd, names, []})).
+
+names_ofAMappedHost_leaveOutNodesElsewhere(Config) ->
+    A = start(Config, a),
+    _ = start(Config, z, #{host => "legacy"}),
+    Names = fun() -> epmesh_world:call(A, {net_adm, names, ["legacy"]}) end,
+    epmesh_world:until(fun() -> lists:member(<<"z@legacy">>, [N || #{node := N} <- names(A)]) end),
+    ?assertMatch({ok, [{"z", _}]}, Names()),
+    ok = epmesh_world:call(A, {epmesh, add_node, ['db@legacy', "127.0.0.9", 9100]}),
+    try
+        epmesh_world:until(fun() -> Names() =:= {ok, [{"db", 9100}]} end)
+    after
+        ok = epmesh_world:call(A, {epmesh, remove_node, ['db@legacy']})
+    end.
 
 subscriber_isToldOfEachChange(Config) ->
     A = start(Config, a),

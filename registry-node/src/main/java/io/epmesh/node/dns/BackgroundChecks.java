@@ -1,8 +1,11 @@
 package io.epmesh.node.dns;
 
+import java.net.InetAddress;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -25,14 +28,21 @@ final class BackgroundChecks {
         Result run();
     }
 
-    enum Result {
-        YES,
-        NO,
-        /// Counts as [#NO]. All failed checks are repeated as soon as one of them gets an answer.
-        FAILED;
+    /// @param hasFailed all failed checks are repeated as soon as one of them gets an answer
+    /// @param addresses what a lookup has found
+    record Result(boolean isYes, boolean hasFailed, List<InetAddress> addresses) {
+        static final Result YES = new Result(true, false, List.of());
+        static final Result NO = new Result(false, false, List.of());
+        static final Result FAILED = new Result(false, true, List.of());
 
         static Result of(boolean answer) {
             return answer ? YES : NO;
+        }
+
+        /// Sorts the addresses, so that a server that rotates them changes nothing.
+        static Result of(List<InetAddress> found) {
+            Comparator<InetAddress> order = Comparator.comparing(InetAddress::getHostAddress);
+            return new Result(!found.isEmpty(), false, found.stream().sorted(order).toList());
         }
     }
 
@@ -72,13 +82,13 @@ final class BackgroundChecks {
     }
 
     /// Empty until the check has ended for the first time.
-    Optional<Boolean> result(Check check) {
+    Optional<Result> result(Check check) {
         State state = checks.computeIfAbsent(check, _ -> new State());
         if (!state.isWanted && state.result.isEmpty()) {
             unstarted.add(check);
         }
         state.isWanted = true;
-        return state.result.map(it -> it == Result.YES);
+        return state.result;
     }
 
     void endRound() {
@@ -88,7 +98,7 @@ final class BackgroundChecks {
     /// Queues the check with the oldest result for a repeat, and also the oldest failed one.
     void repeatOldest() {
         idle(_ -> true).limit(1).forEach(this::repeat);
-        idle(it -> it == Result.FAILED).limit(1).forEach(this::repeat);
+        idle(Result::hasFailed).limit(1).forEach(this::repeat);
     }
 
     void repeatAll() {
@@ -145,8 +155,8 @@ final class BackgroundChecks {
         if (state.isOutdated) { // the system's settings changed while it ran
             outdated.add(check);
         }
-        if (before.equals(FAILED) && result != Result.FAILED && outdated.isEmpty()) {
-            idle(it -> it == Result.FAILED).forEach(this::repeat); // an outage has ended
+        if (before.equals(FAILED) && !result.hasFailed() && outdated.isEmpty()) {
+            idle(Result::hasFailed).forEach(this::repeat); // an outage has ended
         }
         if (state.isOutdated || !state.result.equals(before)) {
             changed.run();

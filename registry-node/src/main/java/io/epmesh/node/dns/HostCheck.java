@@ -1,30 +1,20 @@
 package io.epmesh.node.dns;
 
 import io.epmesh.node.dns.BackgroundChecks.Result;
+import io.epmesh.node.kernel.AddressLookup;
 import io.epmesh.node.lookup.HostRoute;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /// The inputs of the hosts file other than the mesh. These checks use the system's resolver as a
 /// node does, so its hosts file, search domains and other sources all count.
 sealed interface HostCheck extends BackgroundChecks.Check {
-    /// Whether the system resolves a name.
+    /// The addresses that the system has for a name.
     record Resolves(String name) implements HostCheck {
-        /// Java exposes `EAI_AGAIN` only in the message. These are the texts of glibc and musl.
-        private static final Pattern OUTAGE = Pattern.compile("Temporary failure|Try again");
-
         @Override
         public Result run() {
-            try {
-                return Result.of(InetAddress.getAllByName(name).length > 0);
-            } catch (UnknownHostException e) {
-                return OUTAGE.matcher(String.valueOf(e.getMessage())).find()
-                        ? Result.FAILED
-                        : Result.NO;
-            }
+            return AddressLookup.of(name).map(Result::of).orElse(Result.FAILED);
         }
     }
 
@@ -45,7 +35,7 @@ sealed interface HostCheck extends BackgroundChecks.Check {
 
         private boolean fits(String name, String own) {
             return DomainNames.firstLabel(name).equalsIgnoreCase(DomainNames.firstLabel(own))
-                    || addresses(own).contains(address);
+                    || AddressLookup.of(own).orElse(List.of()).contains(address);
         }
     }
 
@@ -54,14 +44,6 @@ sealed interface HostCheck extends BackgroundChecks.Check {
         @Override
         public Result run() {
             return Result.of(hosts.hasEpmd(host));
-        }
-    }
-
-    private static List<InetAddress> addresses(String name) {
-        try {
-            return List.of(InetAddress.getAllByName(name));
-        } catch (UnknownHostException _) {
-            return List.of();
         }
     }
 }

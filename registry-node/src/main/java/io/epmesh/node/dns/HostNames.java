@@ -1,8 +1,10 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.gossip.PeerId;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.lookup.HostRoute;
 import io.epmesh.node.lookup.Resolver;
+import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.PeerDescription;
 import java.net.InetAddress;
 import java.util.Comparator;
@@ -15,17 +17,43 @@ record HostNames(NameIndex index) {
     /// @param name in lower case
     Optional<HostRoute> route(String name) {
         return DomainNames.isHostName(name)
-                ? Resolver.resolveHost(
-                        index.peers(name), HostNodes.of(index.onHost(name).stream()), index.table())
+                ? Resolver.resolveHost(index.peers(name), nodes(name), index.table())
                 : Optional.empty();
+    }
+
+    boolean isOfPeer(String name) {
+        return !index.peers(name).isEmpty();
     }
 
     Optional<String> nameOf(InetAddress address) {
         List<String> ofPeer =
                 index.peer(address.getHostAddress()).map(PeerDescription::hosts).orElse(List.of());
         Stream<String> ofNodes =
-                index.at(address).stream().limit(HostNodes.SAMPLE).map(node -> node.node().host());
+                index.at(address).stream()
+                        .limit(HostNodes.SAMPLE)
+                        .filter(this::hasItsHostPart)
+                        .map(node -> node.node().host());
         return byPreference(ofNodes, ofPeer).findFirst();
+    }
+
+    private boolean hasItsHostPart(NodeEntry node) {
+        String name = DomainNames.lower(node.node().host());
+        return node.peer()
+                .map(owner -> nodes(name).mayClaim(PeerId.parse(owner), index.peers(name)))
+                .orElse(true);
+    }
+
+    /// The index has only winners, and registrations may hide mappings there.
+    private HostNodes nodes(String name) {
+        HostNodes winners = HostNodes.of(index.onHost(name).stream());
+        return isOfPeer(name) || winners.registered().isEmpty()
+                ? winners
+                : index.onHost(name).stream()
+                        .limit(HostNodes.SAMPLE)
+                        .map(node -> node.node().host())
+                        .distinct()
+                        .map(spelling -> HostNodes.of(index.table(), spelling))
+                        .reduce(HostNodes.NONE, HostNodes::and);
     }
 
     /// Orders the names of a host for reverse lookups. RabbitMQ builds node names from the answer,

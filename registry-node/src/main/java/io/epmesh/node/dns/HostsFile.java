@@ -57,11 +57,16 @@ record HostsFile(SequencedMap<String, Host> hosts) {
     /// The text depends on the order of the hosts only as far as Erlang's answers do, so that a
     /// restart of the peer does not change it.
     String text() {
+        return text(HEADER);
+    }
+
+    /// @param header a line of comment
+    String text(String header) {
         Set<InetAddress> named = new HashSet<>();
         List<Host> first = new ArrayList<>();
         List<Host> others = new ArrayList<>();
         hosts.values().forEach(it -> (named.addAll(it.addresses()) ? first : others).add(it));
-        StringBuilder text = new StringBuilder(HEADER);
+        StringBuilder text = new StringBuilder(header);
         // Peers on one machine use loopback addresses, which must still map back to localhost.
         LOCALHOST.stream().filter(named::contains).forEach(it -> line(text, it, "localhost"));
         for (List<Host> group : List.of(first, others)) {

@@ -9,9 +9,9 @@ import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.node.tasks.TaskThread;
 import java.net.InetAddress;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -47,9 +47,9 @@ final class HostsKeeper {
             HostsSelection.Result selection,
             Map<String, HostNodes> nodes,
             Map<PeerId, PeerDescription> peers) {
-        static State of(HostsFile file) {
+        static State of(HostsFile file, HostsFile resolved) {
             return new State(
-                    new HostsSelection.Result(file, Set.of(), Set.of(), true, 0),
+                    new HostsSelection.Result(file, resolved, Set.of(), true, 0),
                     Map.of(),
                     Map.of());
         }
@@ -63,17 +63,17 @@ final class HostsKeeper {
             return DomainNames.isHostName(host.get())
                     && (selection.pending().contains(DomainNames.lower(host.get()))
                             || !nodes.getOrDefault(host.get(), HostNodes.NONE)
-                                    .equals(HostNodes.of(table.winnersOf(host.get()))));
+                                    .equals(HostNodes.of(table, host.get())));
         }
     }
 
     private final PeerDns.View mesh;
     private final MappedHosts mapped;
     private final TaskThread thread;
-    private final Consumer<String> writer;
+    private final Consumer<HostsSelection.Result> writer;
     private final BackgroundChecks checks;
     private final AtomicBoolean isUpdateDue = new AtomicBoolean();
-    private volatile State state = State.of(HostsFile.EMPTY);
+    private volatile State state = State.of(HostsFile.EMPTY, HostsFile.EMPTY);
     private volatile long pausedUntil = System.nanoTime();
 
     /// Null before the first update.
@@ -81,18 +81,25 @@ final class HostsKeeper {
 
     private PMap<String, HostNodes> nodes = HashTreePMap.empty();
     private Set<String> excluded = Set.of();
+    private ResolvConf conf = ResolvConf.parse(List.of());
 
-    /// Peers that an earlier run knew and that the table lacks. Null until this peer has joined,
-    /// because any host may be missing until then.
-    private @Nullable List<PeerDescription> absent;
+    /// Peers that an earlier run knew and that the table lacks.
+    private List<PeerDescription> absent = List.of();
+
+    /// Until this peer has joined, any host may be missing.
+    private boolean hasJoined;
 
     /// Whether the selection is older than a check's result, or than the fields above.
     private boolean isStale = true;
 
     private boolean hasQueuedChecks;
 
-    /// @param writer writes the file; may block
-    HostsKeeper(PeerDns.View mesh, MappedHosts mapped, TaskThread thread, Consumer<String> writer) {
+    /// @param writer writes the files; may block
+    HostsKeeper(
+            PeerDns.View mesh,
+            MappedHosts mapped,
+            TaskThread thread,
+            Consumer<HostsSelection.Result> writer) {
         this.mesh = mesh;
         this.mapped = mapped;
         this.thread = thread;
@@ -109,9 +116,9 @@ final class HostsKeeper {
         return state;
     }
 
-    /// Starts from the file of the last run.
-    void restore(HostsFile file) {
-        state = State.of(file);
+    /// Starts from the files of the last run.
+    void restore(HostsFile file, HostsFile resolved) {
+        state = State.of(file, resolved);
     }
 
     /// Schedules an update after the name table has changed.
@@ -124,10 +131,9 @@ final class HostsKeeper {
     }
 
     /// Repeats all checks, because new resolver settings may change every result.
-    ///
-    /// @param names that never belong into the file, in lower case
-    void systemChanged(Set<String> names) {
-        excluded = names;
+    void systemChanged(SystemResolver system) {
+        excluded = system.ownNames();
+        conf = system.conf();
         isStale = true;
         checks.repeatAll();
         update();
@@ -151,12 +157,15 @@ final class HostsKeeper {
     @SuppressWarnings("ReferenceEquality") // unchanged parts are shared, and equals would walk them
     private void update() {
         isUpdateDue.set(false);
-        List<PeerDescription> absentNow = mesh.hasJoined() ? mesh.absentPeers() : null;
+        boolean hasJoinedNow = mesh.hasJoined();
+        List<PeerDescription> absentNow = mesh.absentPeers();
         NameHistory newest = mesh.history(); // read last: it must not predate the join
         boolean hasChanged =
                 updateNodes(newest)
                         || newest.table().descriptions() != state.peers()
-                        || !Objects.equals(absentNow, absent);
+                        || hasJoinedNow != hasJoined
+                        || !absentNow.equals(absent);
+        hasJoined = hasJoinedNow;
         absent = absentNow;
         if (isStale || hasChanged) {
             isStale = false;
@@ -172,17 +181,34 @@ final class HostsKeeper {
         NameTable table = newest.table();
         Optional<Set<FullName>> names =
                 Optional.ofNullable(lastHistory).flatMap(it -> newest.changedSince(it.version()));
+        Set<String> hosts = new HashSet<>(hosts(names.orElseGet(table::names)));
+        hosts.addAll(withOtherMappings(table));
         lastHistory = newest;
         boolean hasChanged = names.isEmpty();
         nodes = hasChanged ? HashTreePMap.empty() : nodes;
-        for (String host : hosts(names.orElseGet(table::names))) {
-            HostNodes now = HostNodes.of(table.winnersOf(host));
+        for (String host : hosts) {
+            HostNodes now = HostNodes.of(table, host);
             if (!now.equals(nodes.getOrDefault(host, HostNodes.NONE))) {
                 nodes = now.isEmpty() ? nodes.minus(host) : nodes.plus(host, now);
                 hasChanged = true;
             }
         }
         return hasChanged;
+    }
+
+    /// The history has only changes of winners, so it lacks a mapping that a registration hides.
+    @SuppressWarnings("ReferenceEquality") // as in update
+    private List<String> withOtherMappings(NameTable table) {
+        if (lastHistory == null
+                || lastHistory.table().snapshot().mappings() == table.snapshot().mappings()) {
+            return List.of();
+        }
+        return nodes.entrySet().stream()
+                .filter(it -> !it.getValue().registered().isEmpty())
+                .filter(it ->
+                        !it.getValue().mapped().equals(HostNodes.mappings(table, it.getKey())))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private static List<String> hosts(Collection<FullName> names) {
@@ -194,21 +220,26 @@ final class HostsKeeper {
     }
 
     private void select(NameTable table) {
-        HostsSelection.Input input = new HostsSelection.Input(table, nodes, isAbsent(), excluded);
+        Set<String> absentNames =
+                absent.stream()
+                        .flatMap(it -> it.hosts().stream())
+                        .map(DomainNames::lower)
+                        .collect(Collectors.toSet());
+        HostsSelection.Input input =
+                new HostsSelection.Input(table, nodes, isAbsent(), absentNames, excluded, conf);
         long start = System.nanoTime();
         checks.beginRound();
         HostsSelection.Result selection =
-                new HostsSelection(input, state.selection().file(), checks::result, mapped)
-                        .select();
+                new HostsSelection(input, state.selection(), checks::result, mapped).select();
         checks.endRound();
         long end = System.nanoTime();
         pausedUntil = end + PAUSE_FACTOR * (end - start);
-        writer.accept(selection.file().text());
+        writer.accept(selection);
         state = new State(selection, nodes, table.descriptions());
     }
 
     private Predicate<InetAddress> isAbsent() {
-        if (absent == null) {
+        if (!hasJoined) {
             return _ -> true;
         }
         Set<InetAddress> addresses =

@@ -9,6 +9,7 @@ import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.naming.NameTable;
 import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.node.naming.PeerDescription;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,8 +26,8 @@ import java.util.function.Predicate;
 
 /// Chooses the content of the hosts file. Single use; does no I/O.
 ///
-/// Nodes consult the file before the system, so it must not list a name that the system resolves.
-/// While a name's check is pending, the name stays listed or unlisted as it was.
+/// Nodes consult the file before the system, so it must not lead a name away from the system's
+/// addresses. While a name's check is pending, the name stays listed or unlisted as it was.
 final class HostsSelection {
     /// Each node loads the whole file.
     static final int MAX_HOSTS = 10_000;
@@ -38,33 +39,37 @@ final class HostsSelection {
     private static final Comparator<NodeEntry> BY_AGE =
             Comparator.comparing(NodeEntry::since).thenComparing(NodeEntry::node);
 
-    /// What is known about the mesh.
+    /// What is known about the mesh and this host. Names are in lower case.
     ///
     /// @param nodes by host part
     /// @param isAbsent whether an address may belong to a peer that the table lacks
-    /// @param excluded names that never belong into the file, in lower case
+    /// @param absentNames the host names of peers that an earlier run knew, and the table lacks
+    /// @param excluded names that never belong into the file
     record Input(
             NameTable table,
             Map<String, HostNodes> nodes,
             Predicate<InetAddress> isAbsent,
-            Set<String> excluded) {}
+            Set<String> absentNames,
+            Set<String> excluded,
+            ResolvConf conf) {}
 
     /// All names are in lower case.
     ///
-    /// @param resolved names that the system resolves
+    /// @param resolved the hosts that the system resolves, with the addresses of its last answer
     /// @param pending names whose checks have not ended
     /// @param arePeersPending whether one of these belongs to a peer or a registered node
     /// @param omitted how many hosts had no room
     record Result(
             HostsFile file,
-            Set<String> resolved,
+            HostsFile resolved,
             Set<String> pending,
             boolean arePeersPending,
             int omitted) {}
 
     private final Input mesh;
     private final HostsFile before;
-    private final Function<HostCheck, Optional<Boolean>> checks;
+    private final Function<HostCheck, Optional<BackgroundChecks.Result>> checks;
+    private final SystemAnswers system;
     private final MappedHosts mapped;
 
     private final Map<String, HostNodes> nodesByName = new HashMap<>();
@@ -73,23 +78,23 @@ final class HostsSelection {
 
     private final SequencedMap<String, Host> reverseNames = new LinkedHashMap<>();
     private final SequencedMap<String, Host> listed = new LinkedHashMap<>();
-    private final Set<InetAddress> listedAddresses = new HashSet<>();
+    private final SharedAddresses shared = new SharedAddresses();
     private final Set<String> seen = new HashSet<>();
-    private final Set<String> resolved = new HashSet<>();
     private final Set<String> pending = new HashSet<>();
     private int freeSlots = MAX_HOSTS;
     private int omitted;
 
-    /// @param before the current file
+    /// @param last the previous selection
     /// @param checks gives the result of a check, if it has one
     HostsSelection(
             Input mesh,
-            HostsFile before,
-            Function<HostCheck, Optional<Boolean>> checks,
+            Result last,
+            Function<HostCheck, Optional<BackgroundChecks.Result>> checks,
             MappedHosts mapped) {
         this.mesh = mesh;
-        this.before = before;
+        this.before = last.file();
         this.checks = checks;
+        this.system = new SystemAnswers(mesh.conf(), last.resolved(), checks);
         this.mapped = mapped;
     }
 
@@ -106,6 +111,7 @@ final class HostsSelection {
                 .sorted(BY_AGE.reversed()) // so that add-node works when the file is full
                 .forEach(newest -> add(newest.node().host()));
         reverseNames.putAll(listed);
+        HostsFile resolved = system.resolved(it -> !seen.contains(it.name()) && isAbsent(it));
         return new Result(new HostsFile(reverseNames), resolved, pending, arePeersPending, omitted);
     }
 
@@ -128,7 +134,10 @@ final class HostsSelection {
     /// Each line changes the reverse name of its address. So if the system resolves a host, its
     /// other names are listed only when nodes use them.
     private void addPeer(PeerId id, PeerDescription peer) {
-        List<String> used = hostPartsByOwner.getOrDefault(id, List.of());
+        List<String> used =
+                hostPartsByOwner.getOrDefault(id, List.of()).stream()
+                        .filter(host -> mayClaim(id, DomainNames.lower(host)))
+                        .toList();
         List<String> names = HostNames.byPreference(used.stream().sorted(), peer.hosts()).toList();
         String main = peer.hosts().getFirst();
         boolean isSelf = id.equals(mesh.table().snapshot().self());
@@ -152,6 +161,13 @@ final class HostsSelection {
         }
     }
 
+    private boolean mayClaim(PeerId owner, String key) {
+        List<PeerId> peers = peersByName.getOrDefault(key, List.of());
+        return nodesByName.getOrDefault(key, HostNodes.NONE).mayClaim(owner, peers)
+                && !(peers.isEmpty() && mesh.absentNames().contains(key))
+                && !MeshZone.contains(key);
+    }
+
     private boolean leadsTo(String name, InetAddress address) {
         return route(DomainNames.lower(name)).orElse(null) instanceof HostRoute.Direct(var all)
                 && all.contains(address);
@@ -162,13 +178,14 @@ final class HostsSelection {
         String name = DomainNames.firstLabel(host) + REVERSE_NAMES;
         String key = DomainNames.lower(name);
         seen.add(key);
-        if (listed.containsKey(DomainNames.lower(host)) || freeSlots == 0) {
+        Host own = listed.get(DomainNames.lower(host));
+        if ((own != null && own.addresses().contains(address)) || freeSlots == 0) {
             return;
         }
         Optional<Boolean> hasName =
-                listedAddresses.contains(address)
+                shared.hasName(address)
                         ? Optional.of(false)
-                        : checks.apply(
+                        : check(
                                 new HostCheck.HasReverseName(
                                         address, Optional.of(host).filter(_ -> isSelf)));
         if (hasName.isEmpty()) {
@@ -184,10 +201,14 @@ final class HostsSelection {
     /// Keeps a host from the previous file. After a restart the table lacks the hosts of dead
     /// peers, and all hosts until this peer has joined.
     private void keepIfAbsent(Host host) {
-        if (host.addresses().stream()
-                .anyMatch(it -> !HostAliases.isAlias(it) && mesh.isAbsent().test(it))) {
+        if (isAbsent(host)) {
             add(host.name(), new HostRoute.Direct(host.addresses()));
         }
+    }
+
+    private boolean isAbsent(Host host) {
+        return host.addresses().stream()
+                .anyMatch(it -> !HostAliases.isAlias(it) && mesh.isAbsent().test(it));
     }
 
     private void add(String name) {
@@ -203,21 +224,80 @@ final class HostsSelection {
             omitted++;
             return;
         }
-        Optional<Boolean> isKnown =
-                key.endsWith(REVERSE_NAMES) ? Optional.of(false) : resolves(key);
-        if (isKnown.orElse(false)) {
-            resolved.add(key);
+        boolean isReverseName = key.endsWith(REVERSE_NAMES);
+        List<InetAddress> known = isReverseName ? List.of() : system.addresses(key);
+        if (!known.isEmpty()) {
+            addBesides(known, name, route);
             return;
         }
         freeSlots--;
-        if (isKnown.isEmpty()) {
+        Optional<Boolean> isFree = isReverseName ? Optional.of(true) : isFree(key, route);
+        if (isFree.isEmpty()) {
             pending.add(key);
         }
+        if (isFree.orElse(false) || wasListed(key)) {
+            List<InetAddress> addresses = addresses(key, route);
+            list(name, hasRoom(key, addresses) ? addresses : alias(name, addresses));
+        }
+    }
+
+    /// Whether the mesh may have a name for which the system has no address; empty while that is
+    /// being checked. Any user can start a node with any host part, so such a claim does not get a
+    /// name that an outage of DNS may hide.
+    private Optional<Boolean> isFree(String key, HostRoute route) {
+        if (system.isPending(key)) {
+            return Optional.empty();
+        }
+        return system.hasFailed(key) && isClaim(key, route)
+                ? system.isOutsideDns(key)
+                : Optional.of(true);
+    }
+
+    /// Lists a host that the system resolves, where that moves no name: in an address family that
+    /// the system lacks, and during an outage at the system's own addresses.
+    private void addBesides(List<InetAddress> known, String name, HostRoute route) {
+        String key = DomainNames.lower(name);
+        List<InetAddress> ofMesh =
+                switch (route) {
+                    case HostRoute.Direct(List<InetAddress> all) -> all;
+                    case HostRoute.Mapped(List<NodeEntry> nodes) ->
+                            DomainNames.literal(nodes.getFirst().address()).stream().toList();
+                };
+        if (system.isPending(key)) {
+            pending.add(key);
+        }
+        boolean isOutage = system.hasFailed(key) || (pending.contains(key) && wasListed(key));
         List<InetAddress> addresses =
-                isKnown.isPresent() || wasListed(key) ? addresses(key, route) : List.of();
+                ofMesh.stream()
+                        .filter(it ->
+                                known.stream().anyMatch(it.getClass()::isInstance)
+                                        ? isOutage && known.contains(it)
+                                        : !isClaim(key, route))
+                        .toList();
+        if (!addresses.isEmpty() && hasRoom(key, addresses)) {
+            freeSlots--;
+            list(name, addresses);
+        }
+    }
+
+    private boolean hasRoom(String key, List<InetAddress> addresses) {
+        return isOfPeer(key) || shared.hasRoom(key, addresses);
+    }
+
+    /// An address that no other name has, for a host whose own address has too many. Nodes then
+    /// connect through this peer, which they can only by IPv4.
+    private List<InetAddress> alias(String name, List<InetAddress> crowded) {
+        if (crowded.stream().anyMatch(Inet4Address.class::isInstance)) {
+            return List.of(mapped.alias(name));
+        }
+        omitted++;
+        return List.of();
+    }
+
+    private void list(String name, List<InetAddress> addresses) {
         if (!addresses.isEmpty()) {
-            listed.put(key, new Host(name, addresses));
-            listedAddresses.addAll(addresses);
+            listed.put(DomainNames.lower(name), new Host(name, addresses));
+            addresses.forEach(address -> shared.add(name, address));
         }
     }
 
@@ -225,7 +305,7 @@ final class HostsSelection {
         return switch (route) {
             case HostRoute.Direct(List<InetAddress> addresses) -> addresses;
             case HostRoute.Mapped host -> {
-                Optional<Boolean> hasEpmd = checks.apply(new HostCheck.HasEpmd(mapped, host));
+                Optional<Boolean> hasEpmd = check(new HostCheck.HasEpmd(mapped, host));
                 if (hasEpmd.isEmpty()) {
                     pending.add(key);
                 }
@@ -247,7 +327,22 @@ final class HostsSelection {
     }
 
     private Optional<Boolean> resolves(String name) {
-        return checks.apply(new HostCheck.Resolves(DomainNames.lower(name)));
+        String key = DomainNames.lower(name);
+        boolean isKnown = !system.addresses(key).isEmpty();
+        return Optional.of(isKnown).filter(_ -> isKnown || !system.isPending(key));
+    }
+
+    private Optional<Boolean> check(HostCheck check) {
+        return checks.apply(check).map(BackgroundChecks.Result::isYes);
+    }
+
+    /// Whether a name is known only as the host part of registered nodes.
+    private boolean isClaim(String key, HostRoute route) {
+        return route instanceof HostRoute.Direct && !isOfPeer(key);
+    }
+
+    private boolean isOfPeer(String key) {
+        return peersByName.containsKey(key) || mesh.absentNames().contains(key);
     }
 
     private boolean isCandidate(String name) {

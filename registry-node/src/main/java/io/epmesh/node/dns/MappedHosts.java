@@ -40,7 +40,12 @@ final class MappedHosts {
         NodeEntry first = host.nodes().getFirst();
         return DomainNames.literal(first.address())
                 .filter(_ -> hasEpmd)
-                .orElseGet(() -> aliases.of(first.node().host()));
+                .orElseGet(() -> alias(first.node().host()));
+    }
+
+    /// @param host as in the names of its nodes
+    InetAddress alias(String host) {
+        return aliases.of(host);
     }
 
     /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks.

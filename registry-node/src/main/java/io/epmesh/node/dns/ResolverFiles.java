@@ -14,7 +14,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The files `inetrc` and `hosts` in a peer's data directory, which nodes read. The thread
+/// The files `inetrc` and `hosts` in a peer's data directory, which nodes read, and `hosts.system`,
+/// which keeps the system's answers for a start during an outage of DNS. The thread
 /// `resolver-files` writes them, and owns the mutable fields.
 final class ResolverFiles implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ResolverFiles.class.getName());
@@ -22,9 +23,13 @@ final class ResolverFiles implements AutoCloseable {
     /// Erlang checks its resolver files at the same interval.
     private static final int REFRESH_SECONDS = 5;
 
+    private static final String RESOLVED_HEADER =
+            "# The system's last answers for hosts of the mesh. epmesh writes this file.\n";
+
     private final Path directory;
     private final ResolverFile inetrc;
     private final ResolverFile hostsFile;
+    private final ResolverFile resolvedFile;
     private final TaskThread thread;
     private final HostsKeeper hosts;
 
@@ -37,17 +42,18 @@ final class ResolverFiles implements AutoCloseable {
         directory = dataDir;
         inetrc = new ResolverFile(directory.resolve(Inetrc.FILE_NAME));
         hostsFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME));
+        resolvedFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME + ".system"));
         thread = new TaskThread("resolver-files", onBug);
         thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after close
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        hosts = new HostsKeeper(mesh, mapped, thread, text -> write(hostsFile, text));
+        hosts = new HostsKeeper(mesh, mapped, thread, this::write);
     }
 
     HostsKeeper hosts() {
         return hosts;
     }
 
-    /// Starts to maintain both files. Call it before the first [HostsKeeper#changed].
+    /// Starts to maintain the files. Call it before the first [HostsKeeper#changed].
     ///
     /// @param server the peer's DNS port. Without one the files are empty, so nodes that name them
     ///   resolve as usual
@@ -62,12 +68,17 @@ final class ResolverFiles implements AutoCloseable {
     }
 
     private void restore() {
+        hosts.restore(read(hostsFile), read(resolvedFile));
+    }
+
+    private static HostsFile read(ResolverFile file) {
         try {
-            hosts.restore(HostsFile.parse(hostsFile.read()));
+            return HostsFile.parse(file.read());
         } catch (NoSuchFileException _) {
-            // the first start
+            return HostsFile.EMPTY; // the first start
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "dns: cannot read {0}: {1}", hostsFile.path(), e.toString());
+            LOG.log(Level.WARNING, "dns: cannot read {0}: {1}", file.path(), e.toString());
+            return HostsFile.EMPTY;
         }
     }
 
@@ -84,8 +95,15 @@ final class ResolverFiles implements AutoCloseable {
         }
         systemVersion = version;
         SystemResolver system = SystemResolver.read();
-        hosts.systemChanged(system.ownNames());
+        hosts.systemChanged(system);
         write(inetrc, new Inetrc(server, directory, system).after(""));
+    }
+
+    private void write(HostsSelection.Result selection) {
+        write(hostsFile, selection.file().text());
+        if (!selection.resolved().equals(hosts.state().selection().resolved())) {
+            write(resolvedFile, selection.resolved().text(RESOLVED_HEADER));
+        }
     }
 
     private void write(ResolverFile file, String text) {

@@ -40,7 +40,12 @@ final class Responder {
     /// The mesh's answer for a host.
     ///
     /// @param mayBlock whether it needs the network
-    private record MeshAnswer(Supplier<Answer> answer, boolean mayBlock) {}
+    /// @param holdsInOutage whether it also counts if the system's servers fail
+    private record MeshAnswer(Supplier<Answer> answer, boolean mayBlock, boolean holdsInOutage) {
+        MeshAnswer(Answer answer) {
+            this(() -> answer, false, true);
+        }
+    }
 
     /// @param hosts the current hosts file, and the hosts of the mesh that the system resolves
     Responder(
@@ -92,7 +97,9 @@ final class Responder {
         }
         CompletableFuture<Forwarder.Outcome> outcome =
                 skipsSystem
-                        ? CompletableFuture.completedFuture(new Forwarder.Failed())
+                        ? CompletableFuture.completedFuture(
+                                new Forwarder.Answered(
+                                        DnsCodec.encode(query, Answer.NO_SUCH_NAME, transport)))
                         : system.forward(query, transport);
         CompletableFuture<Optional<ByteBuf>> response =
                 meshAnswer.isPresent()
@@ -116,16 +123,25 @@ final class Responder {
         if (reverse.isPresent()) {
             return names.nameOf(reverse.get())
                     .map(host -> List.of(new Answer.Pointer(host)))
-                    .map(records -> new MeshAnswer(() -> Answer.of(query.type(), records), false));
+                    .map(records -> new MeshAnswer(Answer.of(query.type(), records)));
         }
-        // The file also lists hosts of peers that have not been seen since this peer started.
+        // The file comes first, so that both agree. It also knows the peers of an earlier run.
         List<InetAddress> listed = hosts.get().file().addresses(query.name());
+        if (!listed.isEmpty()) {
+            return Optional.of(new MeshAnswer(Answer.ofAddresses(query.type(), listed)));
+        }
         return names.route(query.name())
-                .or(() -> Optional.of(new HostRoute.Direct(listed)).filter(_ -> !listed.isEmpty()))
-                .map(route ->
-                        new MeshAnswer(
-                                () -> Answer.ofAddresses(query.type(), addresses(route)),
-                                route instanceof HostRoute.Mapped));
+                .map(route -> {
+                    boolean isMapped = route instanceof HostRoute.Mapped;
+                    return new MeshAnswer(
+                            () -> Answer.ofAddresses(query.type(), addresses(route)),
+                            isMapped,
+                            !isResolved(query) && (isMapped || names.isOfPeer(query.name())));
+                });
+    }
+
+    private boolean isResolved(Query query) {
+        return hosts.get().resolved().hosts().containsKey(query.name());
     }
 
     private List<InetAddress> addresses(HostRoute route) {
@@ -136,7 +152,7 @@ final class Responder {
     }
 
     private boolean isUnknownToSystem(Query query) {
-        return hosts.get().file().hosts().containsKey(query.name())
+        return (hosts.get().file().hosts().containsKey(query.name()) && !isResolved(query))
                 || unknownToSystem.getIfPresent(question(query)) != null;
     }
 
@@ -161,7 +177,7 @@ final class Responder {
             CompletableFuture<Forwarder.Outcome> outcome,
             MeshAnswer meshAnswer) {
         CompletableFuture<Forwarder.Outcome> inTime = outcome.copy();
-        if (!hosts.get().resolved().contains(query.name())) {
+        if (!isResolved(query) && meshAnswer.holdsInOutage()) {
             var _ =
                     inTime.completeOnTimeout(
                             new Forwarder.TimedOut(), SYSTEM_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
@@ -171,6 +187,9 @@ final class Responder {
                     if (it instanceof Forwarder.Answered(ByteBuf response)
                             && DnsCodec.hasRecords(response)) {
                         return Optional.of(DnsCodec.asResponseTo(query, response));
+                    }
+                    if (!(it instanceof Forwarder.Answered) && !meshAnswer.holdsInOutage()) {
+                        return systemOnly(query, transport, it);
                     }
                     unknownToSystem.asMap().putIfAbsent(question(query), true);
                     return Optional.of(

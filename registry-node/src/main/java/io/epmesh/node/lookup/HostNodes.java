@@ -1,6 +1,7 @@
 package io.epmesh.node.lookup;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.node.naming.NameTable;
 import io.epmesh.node.naming.NodeEntry;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,9 +19,19 @@ public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
     /// Where a registered node runs.
     public record Location(PeerId owner, String address) {}
 
+    /// The nodes with exactly this host part. A mapping counts even if a registration has its name.
+    public static HostNodes of(NameTable table, String host) {
+        return new HostNodes(of(table.winnersOf(host)).registered(), mappings(table, host));
+    }
+
+    /// {@return the `mapped` nodes alone, which are quicker to find}
+    public static List<NodeEntry> mappings(NameTable table, String host) {
+        return of(table.mappingsOn(host)).mapped();
+    }
+
     /// Nodes with port 0 take no connections, and do not count.
-    public static HostNodes of(Stream<NodeEntry> winners) {
-        List<NodeEntry> nodes = winners.filter(it -> it.port() != 0).limit(SAMPLE).toList();
+    public static HostNodes of(Stream<NodeEntry> entries) {
+        List<NodeEntry> nodes = entries.filter(it -> it.port() != 0).limit(SAMPLE).toList();
         return new HostNodes(
                 nodes.stream()
                         .flatMap(node ->
@@ -29,6 +40,14 @@ public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
                         .distinct()
                         .toList(),
                 nodes.stream().filter(node -> node.peer().isEmpty()).toList());
+    }
+
+    /// Whether a peer's nodes have a say in where their host part leads. They have none if the name
+    /// belongs to other peers, or to mappings.
+    ///
+    /// @param peers the peers that have the name as their own
+    public boolean mayClaim(PeerId owner, List<PeerId> peers) {
+        return peers.isEmpty() ? mapped.isEmpty() : peers.contains(owner);
     }
 
     public boolean isEmpty() {

@@ -6,12 +6,12 @@ import java.util.List;
 
 /// Where a host name of the mesh leads, in the hosts file and in DNS alike. Immutable.
 public sealed interface HostRoute {
-    /// A host with a peer, or with nodes that have registered with one.
+    /// A host with a peer, or one that only registered nodes have as their host part.
     ///
     /// @param addresses at least one; Erlang dials the first
     record Direct(List<InetAddress> addresses) implements HostRoute {}
 
-    /// A host with mappings only. Its address only helps if an epmd there knows its nodes.
+    /// A host with mappings and no peer. Its address only helps if an epmd there knows its nodes.
     ///
     /// @param nodes at least one
     record Mapped(List<NodeEntry> nodes) implements HostRoute {}

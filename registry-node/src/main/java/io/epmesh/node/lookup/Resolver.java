@@ -310,14 +310,18 @@ public final class Resolver {
         return Extra.of(address.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Finds where a host name leads, for DNS and the hosts file. Of several hosts with one name,
-    /// the one where its nodes run is chosen.
+    /// Finds where a host name leads, for DNS and the hosts file. A peer's own names come first,
+    /// then mappings, then what registered nodes claim, since any user can start such a node. Of
+    /// several peers with one name, the one where its nodes run is chosen.
     ///
     /// @param peers the peers that have the host name
     /// @param nodes the nodes that have it as their host part
     public static Optional<HostRoute> resolveHost(
             List<PeerId> peers, HostNodes nodes, NameTable table) {
-        List<HostNodes.Location> places = nodes.registered();
+        List<HostNodes.Location> places =
+                nodes.registered().stream()
+                        .filter(it -> nodes.mayClaim(it.owner(), peers))
+                        .toList();
         List<PeerId> owners = places.stream().map(HostNodes.Location::owner).toList();
         Optional<PeerDescription> peer =
                 peers.stream()

@@ -271,6 +271,13 @@ public final class NameTable {
                 .takeWhile(entry -> entry.node().host().equals(host));
     }
 
+    /// {@return the mappings of a host's nodes in the order of their names, also those that lose}
+    public Stream<NodeEntry> mappingsOn(String host) {
+        return mappings().tailSet(new FullName("!", host), true).stream()
+                .takeWhile(name -> name.host().equals(host))
+                .flatMap(name -> mapping(name.name(), host).stream());
+    }
+
     /// {@return all names that have an entry, in order}
     public NavigableSet<FullName> names() {
         return byName.keySet();

@@ -41,7 +41,7 @@ class BackgroundChecksTest {
         for (int tick = 0; tick < 2; tick++) {
             checks.repeatOldest();
             checks.start(1_000);
-            assertThat(checks.result(all.get(tick))).contains(false);
+            assertThat(checks.result(all.get(tick))).contains(Result.NO);
             finish();
             answer = Result.YES;
         }
@@ -62,7 +62,7 @@ class BackgroundChecksTest {
         assertThat(ran).hasSize(2);
         checks.start(50);
         finish();
-        assertThat(all.subList(0, 50)).allMatch(it -> checks.result(it).orElseThrow());
+        assertThat(all.subList(0, 50)).allMatch(it -> checks.result(it).orElseThrow().isYes());
     }
 
     @Test

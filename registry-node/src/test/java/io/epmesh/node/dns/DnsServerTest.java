@@ -38,6 +38,7 @@ class DnsServerTest {
     private final ServerSocket epmd = new ServerSocket(0, 1, LOOPBACK);
     private final DnsServer server;
     private volatile HostsFile listed = HostsFile.EMPTY;
+    private volatile HostsFile resolved = HostsFile.EMPTY;
 
     DnsServerTest() throws IOException {
         server = serve(view, system);
@@ -182,6 +183,27 @@ class DnsServerTest {
     }
 
     @Test
+    void nodeOnAnotherHost_takesNeitherAPeersNameNorAMappedOne() throws Exception {
+        mesh.map("db@legacy", "127.0.0.1", 9100);
+        mesh.register(1, MeshState.verified("y@h2", 9001));
+        mesh.register(1, MeshState.verified("db@legacy", 9002));
+        assertThat(records("h2 legacy -x 10.0.0.1"))
+                .containsExactly("10.0.0.2", aliases.of("legacy").getHostAddress(), "h1.");
+    }
+
+    @Test
+    void outage_movesNoNameOfTheSystem_andGivesNoneToANode() throws Exception {
+        resolved = HostsFile.parse("10.9.9.9 h2.example");
+        mesh.register(1, MeshState.verified("x@db.example", 9001));
+        try (DatagramSocket closed = new DatagramSocket(ANY_PORT)) {
+            system.add((InetSocketAddress) closed.getLocalSocketAddress());
+        }
+        assertThat(dig("h2.example")).contains("REFUSED");
+        assertThat(dig("db.example")).contains("REFUSED");
+        assertThat(records("h2")).containsExactly("10.0.0.2");
+    }
+
+    @Test
     void mappedHost_withASilentEpmd_leadsToAnAlias() throws Exception {
         mesh.map("c@H3", "127.0.0.1", 9100);
         InetAddress alias = InetAddress.ofLiteral(records("h3").getFirst());
@@ -254,7 +276,7 @@ class DnsServerTest {
     private Responder responder(FakeView of, List<InetSocketAddress> servers) {
         return new Responder(
                 of,
-                () -> HostsKeeper.State.of(listed).selection(),
+                () -> HostsKeeper.State.of(listed, resolved).selection(),
                 new Forwarder(() -> servers),
                 new MappedHosts(aliases, epmd.getLocalPort()));
     }

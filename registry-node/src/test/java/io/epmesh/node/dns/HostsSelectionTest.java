@@ -2,6 +2,7 @@ package io.epmesh.node.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.node.dns.BackgroundChecks.Result;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.naming.FullName;
@@ -22,13 +23,17 @@ import org.junit.jupiter.api.Test;
 class HostsSelectionTest {
     private final MeshState mesh = new MeshState();
     private final HostAliases aliases = new HostAliases();
-    private final Set<String> resolved = new HashSet<>();
+    private final Map<String, Result> system = new HashMap<>();
     private final Set<HostCheck> asked = new HashSet<>();
     private boolean hasAnswered = true;
     private boolean hasReverseNames = true;
     private boolean hasEpmd;
     private Predicate<InetAddress> isAbsent = _ -> false;
+    private Set<String> absentNames = Set.of();
+    private Result otherNames = Result.NO;
+    private ResolvConf conf = ResolvConf.parse(List.of("nameserver 10.0.0.53", "search corp.test"));
     private HostsFile file = HostsFile.EMPTY;
+    private HostsFile resolved = HostsFile.EMPTY;
 
     HostsSelectionTest() {
         mesh.describe(1, "10.0.0.1", "h1", "h1.corp.test", "10.0.0.1");
@@ -49,7 +54,7 @@ class HostsSelectionTest {
 
     @Test
     void hostThatTheSystemKnows_hasNoLine_untilANodeUsesAnotherName() {
-        resolved.add("h2");
+        resolve("h2", "10.0.0.2");
         mesh.register(2, MeshState.verified("b@h2", 1));
         assertThat(lines()).isEmpty();
         mesh.register(2, MeshState.verified("c@second", 2));
@@ -58,7 +63,7 @@ class HostsSelectionTest {
 
     @Test
     void addressWithoutAReverseName_getsOne_withoutItsHostBeingListed() {
-        resolved.add("h2");
+        resolve("h2", "10.0.0.2");
         hasReverseNames = false;
         assertThat(lines())
                 .containsExactly(
@@ -86,7 +91,7 @@ class HostsSelectionTest {
 
     @Test
     void namesThatAreNoHostNames_areLeftOut() {
-        resolved.add("h2");
+        resolve("h2", "10.0.0.2");
         List<String> hosts = List.of("app-1..svc", "0x7f", "10", "LOCALHOST", "a#b", "é", "x.");
         hosts.forEach(host -> mesh.map("n@" + host, "10.0.0.9", 1));
         assertThat(lines()).isEmpty();
@@ -94,7 +99,7 @@ class HostsSelectionTest {
 
     @Test
     void peerOnLoopback_leavesLocalhostItsAddress() {
-        resolved.add("h2");
+        resolve("h2", "10.0.0.2");
         mesh.describe(3, "127.0.0.1", "next");
         assertThat(lines()).containsExactly("127.0.0.1 localhost", "127.0.0.1 next");
     }
@@ -136,6 +141,93 @@ class HostsSelectionTest {
                 .isEqualTo(HostsSelection.MAX_HOSTS);
     }
 
+    @Test
+    void nodeOnAnotherHost_takesNeitherAPeersNameNorAMappedOne() {
+        hasEpmd = true;
+        mesh.map("db@legacy", "10.0.0.9", 9100);
+        List<String> before = lines();
+        for (String node : List.of("y@h2", "z@H2", "db@legacy", "r@h2.hosts.epmesh.internal")) {
+            mesh.register(1, MeshState.verified(node, 1));
+        }
+        for (int i = 0; i < HostNodes.SAMPLE; i++) {
+            mesh.register(1, MeshState.verified("a" + i + "@legacy", 1));
+        }
+        assertThat(lines()).contains("10.0.0.2 h2", "10.0.0.9 legacy").isEqualTo(before);
+    }
+
+    @Test
+    void peerOfAnEarlierRun_keepsItsName() {
+        List<String> before = lines();
+        mesh.drop(2);
+        isAbsent = InetAddress.ofLiteral("10.0.0.2")::equals;
+        absentNames = Set.of("h2", "h2.corp.test");
+        mesh.register(1, MeshState.verified("y@h2", 1));
+        assertThat(lines()).isEqualTo(before);
+    }
+
+    @Test
+    void outage_listsANameOfTheSystem_onlyAtTheSystemsAddress() {
+        resolve("h2", "10.0.0.2");
+        resolve("db", "10.9.9.9");
+        resolve("mapped.corp.test", "10.9.9.8");
+        mesh.register(1, MeshState.verified("x@db", 1));
+        mesh.map("m@mapped.corp.test", "10.0.0.8", 1);
+        assertThat(lines()).isEmpty();
+        system.replaceAll((_, _) -> Result.FAILED);
+        assertThat(lines()).containsExactly("10.0.0.2 h2");
+        hasAnswered = false; // as after a restart
+        assertThat(lines()).containsExactly("10.0.0.2 h2");
+    }
+
+    @Test
+    void outage_givesANodeNoNewName_butLeavesItThoseItHas() {
+        mesh.register(1, MeshState.verified("p@pod.corp.test", 1));
+        List<String> before = lines();
+        otherNames = Result.FAILED;
+        mesh.register(1, MeshState.verified("x@db.corp.test", 2));
+        mesh.register(1, MeshState.verified("y@db", 3));
+        assertThat(lines()).contains("10.0.0.1 pod.corp.test").isEqualTo(before);
+        assertThat(select().pending()).isEmpty();
+    }
+
+    @Test
+    void failureThatIsNoOutage_givesANodeItsName() {
+        otherNames = Result.FAILED;
+        mesh.register(1, MeshState.verified("p@pod", 1));
+        mesh.register(1, MeshState.verified("q@pod.other.test", 2));
+        system.put("pod.corp.test.", Result.NO);
+        assertThat(lines()).contains("10.0.0.1 pod").doesNotContain("10.0.0.1 pod.other.test");
+        conf = ResolvConf.parse(List.of());
+        assertThat(lines()).contains("10.0.0.1 pod.other.test");
+    }
+
+    @Test
+    void addressFamilyThatTheSystemLacks_comesFromPeersAndMappings_notFromNodes() {
+        mesh.describe(3, "fd00:0:0:0:0:0:0:3", "h3");
+        mesh.map("m@mapped", "10.0.0.8", 1);
+        mesh.register(1, MeshState.verified("x@db", 1));
+        List.of("h2", "mapped", "db").forEach(name -> resolve(name, "fd00::9"));
+        resolve("h3", "10.0.0.3");
+        assertThat(lines()).containsExactly("10.0.0.2 h2", "fd00::3 h3", "10.0.0.8 mapped");
+    }
+
+    @Test
+    void manyNamesAtOneAddress_theRestGetsAliases_butNoPeer() {
+        for (int i = 0; i < 500; i++) {
+            mesh.register(1, MeshState.verified("n%d@pod-%021d.test".formatted(i, i), 1));
+        }
+        HostsFile selected = select().file();
+        assertThat(selected.hosts()).hasSize(502);
+        assertThat(lines()).contains("10.0.0.2 h2", "10.0.0.2 h2.corp.test");
+        assertThat(lines()).filteredOn(it -> it.startsWith("10.0.0.1 ")).hasSize(183);
+        String last = "pod-%021d.test".formatted(499);
+        assertThat(aliases.hostAt(selected.addresses(last).getFirst())).contains(last);
+    }
+
+    private void resolve(String name, String address) {
+        system.put(name, Result.of(List.of(InetAddress.ofLiteral(address))));
+    }
+
     private List<String> lines() {
         return select().file().text().lines().skip(1).toList();
     }
@@ -145,21 +237,24 @@ class HostsSelectionTest {
         Map<String, HostNodes> nodes = new HashMap<>();
         table.names().stream()
                 .map(FullName::host)
-                .forEach(host -> nodes.put(host, HostNodes.of(table.winnersOf(host))));
-        HostsSelection.Input input = new HostsSelection.Input(table, nodes, isAbsent, Set.of("h1"));
+                .forEach(host -> nodes.put(host, HostNodes.of(table, host)));
+        HostsSelection.Input input =
+                new HostsSelection.Input(table, nodes, isAbsent, absentNames, Set.of("h1"), conf);
+        HostsSelection.Result last = HostsKeeper.State.of(file, resolved).selection();
         HostsSelection.Result result =
-                new HostsSelection(input, file, this::check, new MappedHosts(aliases, 1)).select();
+                new HostsSelection(input, last, this::check, new MappedHosts(aliases, 1)).select();
         file = result.file();
+        resolved = result.resolved();
         return result;
     }
 
-    private Optional<Boolean> check(HostCheck check) {
+    private Optional<Result> check(HostCheck check) {
         asked.add(check);
-        boolean result =
+        Result result =
                 switch (check) {
-                    case HostCheck.Resolves(String name) -> resolved.contains(name);
-                    case HostCheck.HasReverseName _ -> hasReverseNames;
-                    case HostCheck.HasEpmd _ -> hasEpmd;
+                    case HostCheck.Resolves(String name) -> system.getOrDefault(name, otherNames);
+                    case HostCheck.HasReverseName _ -> Result.of(hasReverseNames);
+                    case HostCheck.HasEpmd _ -> Result.of(hasEpmd);
                 };
         return Optional.of(result).filter(_ -> hasAnswered);
     }

@@ -211,14 +211,16 @@ class ResolverTest {
                     nowhere | unknown
                     """)
     void host(String name, String expected) {
+        // What nodes claim counts only for names that no peer and no mapping has.
+        mesh.register(3, verified("claims@h2", 9053));
+        mesh.register(3, verified("f@far", 9063));
         NameTable table = mesh.table(1);
         List<PeerId> peers =
                 table.descriptions().keySet().stream()
                         .filter(id -> table.hostsOf(id).contains(name))
                         .toList();
 
-        Optional<HostRoute> route =
-                Resolver.resolveHost(peers, HostNodes.of(table.winnersOf(name)), table);
+        Optional<HostRoute> route = Resolver.resolveHost(peers, HostNodes.of(table, name), table);
 
         assertThat(route.map(ResolverTest::text).orElse("unknown")).isEqualTo(expected);
     }
