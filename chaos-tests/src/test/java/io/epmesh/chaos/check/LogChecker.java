@@ -34,13 +34,13 @@ public record LogChecker() implements Checker {
 
     private static boolean isToldOfADamagedJournal(Operation error, List<Operation> history) {
         return error.field("line").contains("journal: damaged")
-                && isAmid(
-                        error,
-                        history,
-                        op ->
-                                op.function().equals("fault")
-                                        && op.field("what")
-                                                .startsWith("TRUNCATE [" + error.process() + "] "));
+                && isAmid(error, history, op -> isTruncationOn(error.process(), op));
+    }
+
+    /// Whether an operation is the fault that cuts off a host's journal.
+    static boolean isTruncationOn(String host, Operation op) {
+        return op.function().equals("fault")
+                && op.field("what").startsWith("TRUNCATE [" + host + "] ");
     }
 
     private static boolean isAmid(

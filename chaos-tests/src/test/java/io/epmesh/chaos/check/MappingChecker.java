@@ -14,12 +14,13 @@ import java.util.stream.Collectors;
 /// Checks that no acknowledged mapping is lost, and no removed one comes back. Compares `put`
 /// (`key`, `value`; no value twice) and `remove` (`key`) with each `dump` (lines `key value`,
 /// conflicting ones included), taken when all peers are healed and nobody writes, and with each
-/// `find` (`key`, `value`, empty if there is none) at any time.
+/// `find` (`key`, `at`, `value`, empty if there is none) at any time.
 ///
 /// A put may be missing from a dump only if a put or remove of the same key superseded it, one that
 /// did not end before it began. It must be missing after a later write that saw it: by the same
 /// writer, or by anybody after a dump that showed it. Once a put is missing that was acknowledged,
-/// or was in an earlier dump, it must never come back.
+/// or was in an earlier dump, it must never come back. Only a peer whose journal was cut off may
+/// answer it again, until the peers have converged.
 public record MappingChecker() implements Checker {
     /// A dump with its mappings.
     private record Dump(Operation op, Set<String> lines) {}
@@ -77,11 +78,26 @@ public record MappingChecker() implements Checker {
             Long gone = goneAt.get(line(find));
             if (gone == null) {
                 violations.add("never written: " + find.toJson());
-            } else if (gone < find.start()) {
+            } else if (gone < find.start() && !isFromACutJournal(find, history)) {
                 violations.add("came back: " + find.toJson());
             }
         }
         return finds;
+    }
+
+    /// A peer answers from its journal before it has met another, and the journal may have lost the
+    /// removal.
+    private static boolean isFromACutJournal(Operation find, List<Operation> history) {
+        return history.stream()
+                .filter(op -> LogChecker.isTruncationOn(find.field("at"), op))
+                .filter(fault -> fault.start() <= find.start())
+                .anyMatch(fault ->
+                        history.stream()
+                                .filter(op -> op.function().equals("converge"))
+                                .filter(converge -> converge.end() >= fault.end())
+                                .min(Comparator.comparingLong(Operation::end))
+                                .filter(converge -> find.start() <= converge.end())
+                                .isPresent());
     }
 
     /// Checks one put against all dumps. Returns since when it is gone, `Long.MAX_VALUE`: never.

@@ -31,7 +31,19 @@ class MappingCheckerTest {
     }
 
     private static Script find(Script script, long at, String value) {
-        return script.did("h2/reader", "find", Outcome.OK, at, at, "key", "k", "value", value);
+        return script.did(
+                "h2/reader", "find", Outcome.OK, at, at, "key", "k", "at", "h2", "value", value);
+    }
+
+    /// v1 is gone since 210. The fault lasts from 300 to 400, and the peers are equal at 500.
+    private static Script removedBefore(String fault) {
+        Script script = put(Script.hosts(2), "h1/writer", "v1", 100);
+        remove(script, "h1/writer", 150);
+        script.did("nemesis", "converge", Outcome.OK, 180, 210);
+        dump(script, 200);
+        script.saw("nemesis", "fault", 300, 400, "what", fault);
+        script.did("nemesis", "converge", Outcome.OK, 400, 500);
+        return script.did("nemesis", "converge", Outcome.OK, 800, 900);
     }
 
     private static void assertValid(Script script) {
@@ -147,6 +159,18 @@ class MappingCheckerTest {
         dump(script, 200);
         assertValid(find(script, 250, ""));
         assertViolation(find(script, 300, "v1"), "came back: {");
+    }
+
+    @Test
+    void find_ofWhatIsGone_isExcusedOnAHostWithACutJournal_untilThePeersAreEqual() {
+        String fault = "TRUNCATE [h2] 40%";
+        assertValid(find(find(removedBefore(fault), 350, "v1"), 500, "v1"));
+        assertViolation(find(removedBefore(fault), 299, "v1"), "came back: {");
+        assertViolation(find(removedBefore(fault), 501, "v1"), "came back: {");
+        assertViolation(find(removedBefore("TRUNCATE [h1] 40%"), 450, "v1"), "came back: {");
+        assertViolation(find(removedBefore("POWER [h2]"), 450, "v1"), "came back: {");
+        assertViolation(find(removedBefore(fault), 450, "v7"), "never written: {");
+        assertViolation(dump(removedBefore(fault), 490, "v1"), "came back, or was refused: k v1");
     }
 
     @Test
