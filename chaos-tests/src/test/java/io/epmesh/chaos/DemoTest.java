@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,38 @@ final class DemoTest {
                     .endsWith("connected\n")
                     .doesNotContain("pong");
             checkNothingLeft(directory);
+        }
+    }
+
+    @Test
+    void anotherUser_changesNothing_andHasNoRemoteAccess(@TempDir Path directory)
+            throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            Path out = directory.resolve("out");
+            Process demo =
+                    demo(host, directory, "PATH=$PWD/path", "")
+                            .redirectOutput(out.toFile())
+                            .start();
+            Await.within(PATIENCE, () -> assertThat(out).content().contains("commands  "));
+            String asStranger =
+                    """
+                    port=$(sed -n 's/.*ERL_EPMD_PORT=\\([0-9]*\\) .*/\\1/p' tmp/*/h1)
+                    export EPMESH_APP=$PWD/app EPMESH_PEER=127.0.0.1:$port HOME=/nonexistent
+                    exec setpriv --reuid=65533 --regid=65533 --clear-groups bin/epmesh $0
+                    """;
+            Function<String, Finished> stranger =
+                    line ->
+                            Commands.run(
+                                    host.process("sh", "-c", asStranger, line)
+                                            .directory(directory.toFile()));
+
+            assertThat(stranger.apply("remove-node c@h4").err()).contains("token");
+            assertThat(stranger.apply("config show").out())
+                    .containsPattern("remote-access\\W+false");
+
+            host.signal("TERM", demo);
+            Await.within(PATIENCE, () -> checkNothingLeft(directory));
         }
     }
 

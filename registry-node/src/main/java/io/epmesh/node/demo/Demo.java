@@ -45,6 +45,9 @@ public final class Demo implements AutoCloseable {
         String onH3 = "sh " + Host.quoted(network.host(3).script());
         transcript.heading("The mesh is yours. Ctrl-C ends it and removes its files.");
         transcript.line("   dashboard   " + network.dashboard(network.host(3)));
+        transcript.line(
+                "   its token   cat "
+                        + Host.quoted(sandbox.directory().resolve(Network.TOKEN_FILE)));
         transcript.line("   commands    " + onH3 + " epmesh peers");
         if (erl.isPresent()) {
             transcript.line("   your node   " + onH3 + " erl -sname me@h3");

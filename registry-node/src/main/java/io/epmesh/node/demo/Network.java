@@ -11,7 +11,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -27,6 +30,12 @@ final class Network implements Closeable {
     /// The hosts up to this number have a peer. The next one has only a node.
     static final int PEERS = 3;
 
+    /// The operator token of all peers, in the demo's directory.
+    static final String TOKEN_FILE = "token";
+
+    private static final int SECRET_BYTES = 16;
+    private static final byte PORT_PLEASE2_REQ = 122;
+    private static final byte NAMES_REQ = 110;
     private static final int FIRST_PORT = 26_000;
     private static final int PORT_COUNT = 4_000;
 
@@ -44,6 +53,8 @@ final class Network implements Closeable {
         int gossipPort = ports.removeLast();
         int dnsPort = ports.removeLast();
         dashboardPort = ports.removeLast();
+        writeSecret(home.resolve(TOKEN_FILE));
+        writeSecret(home.resolve(".erlang.cookie")); // Erlang's own would be easy to guess
         for (Host host : hosts) {
             Files.writeString(host.file("inetrc"), inetrc(host, dnsPort));
             Files.writeString(
@@ -60,10 +71,23 @@ final class Network implements Closeable {
         }
     }
 
-    /// Forwards one EPMD request and its response.
+    /// Other users of the machine reach the demo's ports too.
+    private static void writeSecret(Path file) throws IOException {
+        byte[] secret = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(secret);
+        Files.writeString(file, HexFormat.of().formatHex(secret));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--------"));
+    }
+
+    /// Forwards one lookup and its response. The peer would take any other request for one of the
+    /// demo's user.
     private static void forward(Socket client, Host target) throws IOException {
+        byte[] request = Frames.read(client);
+        if (request.length == 0 || (request[0] != PORT_PLEASE2_REQ && request[0] != NAMES_REQ)) {
+            return;
+        }
         try (Socket peer = new Socket(target.address(), target.port())) {
-            Frames.write(peer, Frames.read(client));
+            Frames.write(peer, request);
             peer.getInputStream().transferTo(client.getOutputStream());
         }
     }
@@ -105,6 +129,7 @@ final class Network implements Closeable {
                 export EPMESH_EPMD_ADDRESS=%3$s,%4$s
                 export EPMESH_GOSSIP_ADDRESS=%3$s EPMESH_GOSSIP_PORT=%5$d
                 export EPMESH_DNS=%3$s:%6$d EPMESH_HTTP=%3$s:%7$d EPMESH_RELAY_PORT=0
+                export EPMESH_OPERATOR_FILE="$HOME/%8$s" EPMESH_REMOTE_ACCESS=false
                 export EPMESH_JAVA_OPTIONS=-Djdk.net.hosts.file=/dev/null
                 """
                         .formatted(
@@ -114,7 +139,8 @@ final class Network implements Closeable {
                                 alias.getHostAddress(),
                                 gossipPort,
                                 dnsPort,
-                                dashboardPort);
+                                dashboardPort,
+                                TOKEN_FILE);
         return withPeers().contains(host) ? nodeVariables + peerVariables : nodeVariables;
     }
 
