@@ -2,8 +2,10 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.DirectoryTrust;
 import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.dns.Inetrc;
 import io.epmesh.node.dns.ResolverFile;
@@ -18,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 final class EnvCommand implements Command {
@@ -70,13 +73,41 @@ final class EnvCommand implements Command {
         }
         try {
             // A node may start before its peer. Then the configuration says where the peer will be.
-            Sources sources = peer.sourcesOfPeer().orElse(peer.sources());
             HostFacts host = HostFacts.read(environment());
+            Optional<Sources> ofPeer = peer.sourcesOfPeer();
+            Sources sources = ofPeer.isPresent() ? asSeenHere(ofPeer.get(), host) : peer.sources();
             return print(Configuration.of(sources, host), host);
         } catch (ConfigurationException e) {
             peer.terminal().error(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
         }
+    }
+
+    /// A container may see the running peer's data directory at another path, or not at all.
+    private Sources asSeenHere(Sources ofPeer, HostFacts host) throws ConfigurationException {
+        Configuration configuration = Configuration.of(ofPeer, host);
+        if (!isMissing(configuration.dataDir())) {
+            return ofPeer;
+        }
+        Path named = peer.dataDir(host);
+        if (!named.equals(host.stateDir()) && !isMissing(named)) {
+            return ofPeer.with(new Setting(ConfigurationKey.DATA_DIR.key(), "" + named, "env"));
+        }
+        if (configuration.dns().isPresent()) {
+            peer.terminal()
+                    .error(
+                            ("the peer's files are not in %s here, so nodes get no host names from"
+                                            + " the mesh. Mount its data directory, and name that"
+                                            + " path in EPMESH_DATA_DIR")
+                                    .formatted(configuration.dataDir()));
+        }
+        return ofPeer;
+    }
+
+    /// A peer writes its identity before it answers, and its hosts file soon after.
+    private static boolean isMissing(Path dataDir) {
+        return Stream.of("identity", Inetrc.HOSTS_FILE_NAME)
+                .allMatch(name -> Files.notExists(dataDir.resolve(name)));
     }
 
     private int print(Configuration configuration, HostFacts host)
@@ -210,7 +241,10 @@ final class EnvCommand implements Command {
             return Optional.of(path.toAbsolutePath());
         } catch (IOException e) {
             String problem = "cannot write %s: %s".formatted(path, e);
-            boolean fits = Inetrc.ownPart(text).isEmpty() && Files.isReadable(ofPeer);
+            boolean fits =
+                    Inetrc.ownPart(text).isEmpty()
+                            && Files.isReadable(ofPeer)
+                            && Inetrc.missedHostsFile(Path.of("/"), ofPeer).isEmpty();
             if (extended != null || !(fits || tls)) {
                 throw new ConfigurationException(
                         problem + " (expected: write access to its directory)");

@@ -1,7 +1,9 @@
 package io.epmesh.node.dns;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +97,28 @@ public final class Inetrc {
         return methods.contains("file")
                 && !file.isEmpty()
                 && !(file.equals("/etc/hosts") && methods.contains("native"));
+    }
+
+    /// The hosts file that a peer's inetrc names, if a node would not find it, because it sees the
+    /// data directory at another path. Erlang takes only an absolute path, and treats a missing
+    /// file as empty.
+    ///
+    /// @param root the root directory of the node
+    /// @param inetrc as the node sees it, absolute
+    /// @return empty also if the inetrc cannot be read, or is not in a data directory
+    public static Optional<String> missedHostsFile(Path root, Path inetrc) {
+        Path file = Path.of(root + "/" + inetrc);
+        if (!Files.isRegularFile(file) || !Files.exists(file.resolveSibling(HOSTS_FILE_NAME))) {
+            return Optional.empty();
+        }
+        try {
+            String text = new ResolverFile(file).read();
+            return lastValue(HOSTS_FILE, text.substring(ownPart(text).length()))
+                    .filter(named -> named.matches("[ -~]*") && !named.contains("\\"))
+                    .filter(named -> Files.notExists(Path.of(root + "/" + named)));
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
     }
 
     private String servers() {

@@ -7,6 +7,7 @@ import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.NodeEntry;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,8 +20,24 @@ public final class Doctor {
     /// @param next the settings that the next start would use
     public static List<Finding> host(Configuration configuration, List<Setting> next) {
         try (SystemInspector inspector = new SystemInspector()) {
-            return new HostCheck(configuration, next, inspector).run();
+            List<Finding> findings =
+                    new ArrayList<>(new HostCheck(configuration, next, inspector).run());
+            new Namespaces(Path.of("/proc"))
+                    .nodesWithoutHostsFile()
+                    .forEach(node -> findings.add(withoutHostsFile(node)));
+            return findings;
         }
+    }
+
+    private static Finding withoutHostsFile(Namespaces.Node node) {
+        return new Finding(
+                "hosts file",
+                true,
+                "the node in process %d sees data-dir at another path than its peer, so it gets no"
+                                .formatted(node.process())
+                        + " host names from the mesh",
+                "mount the directory at the peer's path, or start the node after 'epmesh env' with"
+                        + " its own path in EPMESH_DATA_DIR");
     }
 
     /// Reports a configuration with which no peer can start.

@@ -59,6 +59,21 @@ class EnvCommandTest {
         assertThat(askPeer(home, data, data.toString())).doesNotContain("another user");
     }
 
+    @Tag("integration")
+    @Test
+    void env_dataDirectoryAtAnotherPath_usesTheNamedOne_orWarns(@TempDir Path home)
+            throws Exception {
+        Path ofPeer = home.resolve("elsewhere");
+        Path mounted = Files.createDirectory(home.resolve("mounted"));
+        Files.writeString(mounted.resolve("hosts"), "");
+        assertThat(askPeer(home, ofPeer, "")).contains("are not in " + ofPeer, "EPMESH_DATA_DIR");
+
+        assertThat(askPeer(home, ofPeer, "" + mounted)).doesNotContain("are not in");
+        assertThat(Path.of(exported().getOrDefault("ERL_INETRC", "")))
+                .content()
+                .contains("{hosts_file, \"%s/hosts\"}".formatted(mounted));
+    }
+
     /// What a successful `env` prints next to a peer with this data directory.
     ///
     /// @param named the value of `EPMESH_DATA_DIR`; empty for none

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.node.Await;
+import io.epmesh.node.dns.Inetrc;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -42,6 +45,23 @@ class NamespacesTest {
         Files.delete(proc.resolve("7/ns/net"));
         assertThat(new Namespaces(proc).nodesElsewhere()).isEmpty();
         assertThat(new Namespaces(proc.resolve("none")).nodesElsewhere()).isEmpty();
+    }
+
+    @Test
+    void nodesWithoutHostsFile_seeTheDataDirectoryAtAnotherPath() throws IOException {
+        InetSocketAddress dns = new InetSocketAddress(InetAddress.getLoopbackAddress(), 4373);
+        String inetrc = new Inetrc(dns, Path.of("/data")).after("");
+        for (String mount : List.of("data", "mnt")) {
+            String id = "" + mount.length();
+            process(id, "beam.smp", "net:[1]", "beam.smp", "-sname", mount);
+            Path seen = Files.createDirectories(proc.resolve(id, "root", mount));
+            Files.writeString(seen.resolve("inetrc"), inetrc);
+            Files.writeString(seen.resolve("hosts"), "");
+            Files.writeString(proc.resolve(id, "environ"), "A=1\0ERL_INETRC=/" + mount + "/inetrc");
+        }
+        process("8", "beam.smp", "net:[1]", "beam.smp", "-sname", "plain");
+        assertThat(new Namespaces(proc).nodesWithoutHostsFile())
+                .containsExactly(new Namespaces.Node(3, "mnt"));
     }
 
     @Tag("integration")
