@@ -26,7 +26,7 @@ public final class DataModes implements AutoCloseable {
     private static final int CHECK_SECONDS = 5;
 
     private static final String FILES =
-            "{inetrc,hosts,identity,*.journal,lock,mesh,members,peers,"
+            "{inetrc,hosts,hosts.system,identity,*.journal,lock,mesh,members,peers,"
                     + "epmd-port,epmd-address,epmd.log}";
     private static final String TLS_FILES = "{*.pem,*.args,ssl_dist.conf}";
 
