@@ -2,9 +2,11 @@ package io.epmesh.node.cli;
 
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.naming.FullName;
+import io.epmesh.node.tls.ErlFlags;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /// Validates arguments before the peer is contacted. An invalid one causes a [UsageException].
@@ -33,10 +35,13 @@ final class Arguments {
         }
     }
 
-    /// Reads the file of `--cookie-file`.
-    static Cookie cookie(Path file) {
+    /// Reads the file of `--cookie-file`. The cookie needs TLS if the environment asks for that.
+    static Cookie cookie(Path file, Map<String, String> environment) {
         try {
-            return Cookie.read(file);
+            Cookie cookie = Cookie.read(file);
+            return ErlFlags.protocols(environment).stream().anyMatch(it -> it.endsWith("_tls"))
+                    ? cookie.onlyOverTls()
+                    : cookie;
         } catch (IOException e) {
             throw new UsageException("--cookie-file: " + e.getMessage());
         }

@@ -71,7 +71,9 @@ final class DoctorCommand implements Command {
     }
 
     private List<Finding> node(FullName name) throws ConfigurationException {
-        Optional<Cookie> cookie = Optional.ofNullable(cookieFile).map(Arguments::cookie);
+        Optional<Cookie> cookie =
+                Optional.ofNullable(cookieFile)
+                        .map(it -> Arguments.cookie(it, peer.terminal().environment()));
         Sources sources = peer.sourcesOfPeer().orElse(peer.sources());
         HostFacts facts = HostFacts.read(peer.terminal().environment());
         return Doctor.node(name, peer.port(), Configuration.of(sources, facts).dataDir(), cookie);

@@ -101,7 +101,9 @@ final class ShellCommand implements Command {
                         && Files.isReadable(cookieFile)
                         && !Files.isRegularFile(cookieFile)
                         && !Files.isDirectory(cookieFile);
-        return isPipe ? Optional.empty() : Optional.ofNullable(cookieFile).map(Arguments::cookie);
+        return isPipe
+                ? Optional.empty()
+                : Optional.ofNullable(cookieFile).map(it -> Arguments.cookie(it, environment()));
     }
 
     private boolean isPattern() {

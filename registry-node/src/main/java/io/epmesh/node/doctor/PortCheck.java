@@ -232,6 +232,13 @@ final class PortCheck {
                             "%s has another cookie".formatted(node),
                             "give all nodes the same one; -setcookie and RELEASE_COOKIE take"
                                     + " precedence over ~/.erlang.cookie");
+            case WITHHELD ->
+                    findings.wrong(
+                            COOKIE,
+                            "not checked, since %s uses clear text and the environment asks for TLS"
+                                    .formatted(node),
+                            "start the node with TLS, or remove the flags for TLS from ERL_AFLAGS,"
+                                    + " ERL_FLAGS and ERL_ZFLAGS");
             case UNKNOWN ->
                     findings.wrong(
                             COOKIE,

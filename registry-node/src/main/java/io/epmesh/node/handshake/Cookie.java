@@ -21,9 +21,11 @@ public final class Cookie {
     private static final Pattern FILE = Pattern.compile("([ -~]{1,255})([\r\n][\r\n ]*)?");
 
     private final String secret;
+    private final boolean needsTls;
 
-    private Cookie(String secret) {
+    private Cookie(String secret, boolean needsTls) {
         this.secret = secret;
+        this.needsTls = needsTls;
     }
 
     /// Reads a file in the format of `.erlang.cookie`. It may be a pipe.
@@ -48,7 +50,17 @@ public final class Cookie {
                     "%s has no cookie (expected: one line of 1 to 255 printable ASCII characters)"
                             .formatted(file));
         }
-        return new Cookie(content.group(1));
+        return new Cookie(content.group(1), false);
+    }
+
+    /// {@return the same cookie, whose digest is never sent in clear text} A digest lets its
+    /// receiver search for the cookie offline.
+    public Cookie onlyOverTls() {
+        return new Cookie(secret, true);
+    }
+
+    boolean needsTls() {
+        return needsTls;
     }
 
     /// The answer to a challenge, which is unsigned.

@@ -8,6 +8,9 @@ public enum CookieResult {
     /// It disconnected after the cookie's digest, or answered with a wrong one.
     REJECTED,
 
+    /// It uses clear text, and the cookie is [Cookie#onlyOverTls]. Nothing was sent.
+    WITHHELD,
+
     /// The handshake did not get that far, or the node did not answer in time.
     UNKNOWN
 }

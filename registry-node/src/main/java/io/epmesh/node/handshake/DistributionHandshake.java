@@ -167,6 +167,9 @@ public final class DistributionHandshake implements AutoCloseable {
     /// @param node what [#ask] has found at the address
     public CompletionStage<CookieResult> checkCookie(
             InetSocketAddress address, HandshakeResult.Identified node, Cookie cookie) {
+        if (cookie.needsTls() && !node.usesTls()) {
+            return CompletableFuture.completedFuture(CookieResult.WITHHELD);
+        }
         long end = begin(address);
         CompletableFuture<HandshakeResult> done = new CompletableFuture<>();
         CookieHandler handler = new CookieHandler(nextName(), node, cookie, done);

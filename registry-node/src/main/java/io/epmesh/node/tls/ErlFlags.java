@@ -1,14 +1,19 @@
 package io.epmesh.node.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The flags with which `erl` uses this host's certificate, as an arguments file or as environment
 /// variables. The variables keep the flags that the user has set, and replace our own.
@@ -33,6 +38,9 @@ public final class ErlFlags {
 
     private static final Pattern CARRIER =
             Pattern.compile("(?<!\\S)-proto_dist\\s+['\"]?(\\w+)['\"]?\\s*");
+    private static final Pattern ARGUMENTS =
+            Pattern.compile("(?<!\\S)-args_file\\s+('[^']*'|\"[^\"]*\"|(\\\\.|[^\\s\\\\])+)");
+    private static final int MAX_NESTED_FILES = 4;
     private static final Pattern OWN_OPTIONS = own("-ssl_dist_optfile", TlsFiles.OPTIONS_NAME);
     private static final Pattern OWN_ARGUMENTS = own("-args_file", TlsFiles.ARGUMENTS_NAME);
     private static final Pattern OWN_IPV6_ARGUMENTS =
@@ -118,9 +126,31 @@ public final class ErlFlags {
     /// {@return the values of `-proto_dist` that `erl` takes from the environment}
     public static List<String> protocols(Map<String, String> environment) {
         return VARIABLES.stream()
-                .flatMap(it -> CARRIER.matcher(flags(environment, it)).results())
-                .map(carrier -> carrier.group(1))
+                .flatMap(it -> protocols(environment.getOrDefault(it, ""), MAX_NESTED_FILES))
                 .toList();
+    }
+
+    /// Also reads the files of `-args_file`, since an application's `vm.args` may name ours.
+    private static Stream<String> protocols(String text, int files) {
+        String flags = withOwnProtocol(text);
+        return Stream.concat(
+                CARRIER.matcher(flags).results().map(carrier -> carrier.group(1)),
+                ARGUMENTS
+                        .matcher(files > 0 ? flags : "")
+                        .results()
+                        .map(it -> it.group(1).replaceAll("\\\\(.)|['\"]", "$1"))
+                        .flatMap(file -> protocols(withoutComments(file), files - 1)));
+    }
+
+    private static String withoutComments(String file) {
+        try {
+            Path path = Path.of(file);
+            return Files.isRegularFile(path)
+                    ? Files.readString(path, ISO_8859_1).replaceAll("(?m)(?<!\\\\)#.*", "")
+                    : "";
+        } catch (IOException | InvalidPathException unreadable) {
+            return ""; // erl does not start then
+        }
     }
 
     private static Map<String, String> with(
@@ -148,8 +178,11 @@ public final class ErlFlags {
 
     /// A variable's flags. Each of our arguments files is replaced by the protocol that it sets.
     private static String flags(Map<String, String> environment, String variable) {
-        String flags = environment.getOrDefault(variable, "");
-        flags = OWN_ARGUMENTS.matcher(flags).replaceAll("-proto_dist inet_tls ");
+        return withOwnProtocol(environment.getOrDefault(variable, ""));
+    }
+
+    private static String withOwnProtocol(String text) {
+        String flags = OWN_ARGUMENTS.matcher(text).replaceAll("-proto_dist inet_tls ");
         return OWN_IPV6_ARGUMENTS.matcher(flags).replaceAll("-proto_dist inet6_tls ");
     }
 

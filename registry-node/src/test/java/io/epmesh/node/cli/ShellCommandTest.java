@@ -15,10 +15,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What `shell` prints and refuses. `ShellTest` of the chaos tests opens real shells.
 @SuppressWarnings("NullAway.Init")
@@ -29,10 +32,14 @@ final class ShellCommandTest {
 
     private static final String TLS_ALERT = "1503030002020a";
 
+    /// The length and the tag of the message that has the digest.
+    private static final String CHALLENGE_REPLY = "\0\25r";
+
     @TempDir private static Path directory;
     private static RunningPeer peer;
 
     private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+    private final AtomicInteger digests = new AtomicInteger();
     private final Map<String, String> environment = new HashMap<>();
 
     @BeforeAll
@@ -75,6 +82,26 @@ final class ShellCommandTest {
         }
         assertThat(text())
                 .contains("needs -proto_dist inet_tcp, but the environment sets inet_tls");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ERL_AFLAGS, -proto_dist inet_tls, 0",
+        "ERL_FLAGS, -args_file /data/tls/vm.args, 0",
+        "ERL_AFLAGS, -args_file NESTED, 0",
+        "ERL_AFLAGS, -hidden, 2"
+    })
+    void cookie_environmentAsksForTls_isNotSentInClearText(String variable, String flags, int sent)
+            throws Exception {
+        Path own = Files.writeString(directory.resolve("own.args"), "-args_file /data/tls/vm.args");
+        environment.put(variable, flags.replace("NESTED", "'" + own + "'"));
+        String file = "" + Files.writeString(directory.resolve("cookie"), "s3cret");
+        try (ServerSocket _ = node("a@localhost", CLEAR_TEXT)) {
+            run("shell", "a@localhost", "--print", "--cookie-file", file);
+            assertThat(run("doctor", "a@localhost", "--cookie-file", file)).isEqualTo(1);
+            assertThat(digests).hasValue(sent);
+        }
+        assertThat(text().contains("the environment asks for TLS")).isEqualTo(sent == 0);
     }
 
     @Test
@@ -125,13 +152,23 @@ final class ShellCommandTest {
         return server;
     }
 
-    private static void serve(ServerSocket server, byte[] answer) {
+    private void serve(ServerSocket server, byte[] answer) {
         while (!server.isClosed()) {
             try (Socket client = server.accept()) {
                 client.getOutputStream().write(answer);
-                byte[] _ = client.getInputStream().readAllBytes();
+                countDigests(client);
             } catch (IOException ended) {
                 // The client has disconnected, or the test has closed the server.
+            }
+        }
+    }
+
+    /// Reads until the client disconnects.
+    private void countDigests(Socket client) throws IOException {
+        StringBuilder received = new StringBuilder();
+        for (int next; (next = client.getInputStream().read()) >= 0; ) {
+            if (received.append((char) next).toString().endsWith(CHALLENGE_REPLY)) {
+                digests.incrementAndGet();
             }
         }
     }
