@@ -254,7 +254,7 @@ public final class Daemon {
         NameLearner learner =
                 new NameLearner(handshake, scheduler, nodes, configuration.epmd()::mayAsk);
         BoundAddresses bound = new BoundAddresses(scheduler, nodes, learner);
-        nodes.setListener(new LocalNodesListener(replication, learner, bound, adoption));
+        nodes.setListener(new LocalNodesListener(replication, learner, bound, adoption, relay));
         network.onBound(relay::moveTo);
         replication.onPublished(cuts::published);
         replication.onPublished((_, _) -> dns.changed());
