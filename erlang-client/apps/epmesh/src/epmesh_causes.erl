@@ -23,8 +23,10 @@
     | other_node
     | not_allowed
     | cookie
+    | auto_connect
     %% These only prevent the check.
     | allow_list
+    | cuts_unknown
     | not_beam
     | ask_nodes
     | old_release
@@ -132,6 +134,18 @@ text(cookie, Node, _) ->
         "~ts has another cookie. Give both nodes the same one, or set it for that node with"
         " erlang:set_cookie/2.",
         [Node]
+    };
+text(auto_connect, Node, #{own := Own}) ->
+    {
+        "~ts would accept this node, but this node has dist_auto_connect ~s. Connect with"
+        " net_kernel:connect_node/1.",
+        [Node, Own]
+    };
+text(cuts_unknown, Node, #{reason := Reason}) ->
+    {
+        "The peer did not say whether a cut applies to ~ts (~0p). Try again, or run"
+        " 'epmesh doctor'.",
+        [Node, Reason]
     };
 text(allow_list, Node, _) ->
     {

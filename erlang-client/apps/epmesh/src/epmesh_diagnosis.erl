@@ -62,8 +62,23 @@ check_connecting(Node) ->
     check_may_ask(Node),
     check_via(Node),
     case epmesh_handshake:check(Node, Endpoint, Transport) of
-        accepted -> ok;
+        accepted -> check_auto_connect(Node);
         Failure -> explain(Failure, Node, Endpoint, Transport)
+    end.
+
+%% A ping does not connect by itself if the kernel is told so.
+check_auto_connect(Node) ->
+    case application:get_env(kernel, dist_auto_connect) of
+        {ok, never} ->
+            pang(auto_connect, #{own => never});
+        {ok, once} ->
+            %% net_kernel has no function for the nodes that it has lost.
+            case is_in(Node, [Lost || [Lost] <- ets:match(sys_dist, {barred_connection, '$1'})]) of
+                true -> pang(auto_connect, #{own => once});
+                false -> ok
+            end;
+        _ ->
+            ok
     end.
 
 check_own_allow_list(Node) ->
@@ -288,7 +303,7 @@ check_cuts(Node, Port) ->
 
 %% The orders that cut this node from another, in either direction.
 cuts(Node) ->
-    Peers = or_none(epmesh_session:request(peers, ?ASK_MS)),
+    Peers = ask_peer(peers),
     [Ours, Theirs] = [{Each, hosts(Each, Peers)} || Each <- [atom_to_binary(node(), utf8), Node]],
     [
         Order
@@ -312,12 +327,16 @@ hosts(Node, Peers) ->
         undefined -> []
     end.
 
-%% The other steps need no peer, and without one there is no relay to cut anything.
 cables() ->
-    or_none(epmesh_session:request(cables, ?ASK_MS)).
+    ask_peer(cables).
 
-or_none({ok, List}) -> List;
-or_none({error, _}) -> [].
+%% The other steps need no peer, and without one this host has no relay that could cut anything.
+ask_peer(Request) ->
+    case epmesh_session:request(Request, ?ASK_MS) of
+        {ok, List} -> List;
+        {error, None} when None =:= no_peer; None =:= plain_epmd -> [];
+        {error, Reason} -> unknown(cuts_unknown, #{reason => Reason})
+    end.
 
 entry(Node) ->
     case epmesh:lookup(Node) of

@@ -13,6 +13,7 @@
 
 -define(CONNECT_MS, 3000).
 -define(ANSWER_MS, 3000).
+-define(LINGER_MS, 200).
 %% The flags that OTP 25 to 29 require. Without PUBLISHED (1) this is a hidden node.
 -define(FLAGS, 16#407070f94).
 -define(TLS_ALERT, 21).
@@ -81,11 +82,19 @@ prove_cookie({Module, Socket, Bits} = Link, Node, Theirs) ->
     Expected = digest(Node, Ours),
     _ = send(Link, <<$r, Ours:32, (digest(Node, Theirs))/binary>>),
     case Module:recv(Socket, Bits div 8 + 17, ?ANSWER_MS) of
-        {ok, <<17:Bits, $a, Expected:16/binary>>} -> accepted;
+        {ok, <<17:Bits, $a, Expected:16/binary>>} -> linger(Link);
         {ok, _} -> wrong_cookie;
         {error, timeout} -> no_answer;
         {error, _Closed} -> wrong_cookie
     end.
+
+%% After its last message a node asks the socket for its address. With TLS, OTP 25 and older log a
+%% crash if the caller has left by then.
+linger({gen_tcp, _Socket, _Bits}) ->
+    accepted;
+linger({Ssl, Socket, _Bits}) ->
+    _ = Ssl:recv(Socket, 0, ?LINGER_MS),
+    accepted.
 
 digest(Node, Challenge) ->
     erlang:md5([atom_to_list(cookie(Node)), integer_to_list(Challenge)]).

@@ -25,6 +25,10 @@ all() ->
         tlsAgainstClearText,
         cookie,
         allowList,
+        autoConnectNever,
+        autoConnectOnce,
+        tls_logsNothing,
+        silentPeer_isNotOk,
         notBeam_getsNoConnection,
         askNodesOff_getsNoConnection,
         via,
@@ -179,6 +183,38 @@ allowList(Config) ->
     pang(B, plain@localhost, not_allowed, "is not on this node's allow list"),
     ?assertMatch({unknown, #{cause := allow_list}}, diagnose(Client, picky@localhost)),
     ?assertEqual(pong, call(Client, {net_adm, ping, [picky@localhost]})).
+
+autoConnectNever(Config) ->
+    A = start(Config, never, #{args => ["-kernel", "dist_auto_connect", "never"]}),
+    pang(A, plain@localhost, auto_connect, "dist_auto_connect never"),
+    true = call(A, {net_kernel, connect_node, [plain@localhost]}),
+    ?assertEqual(ok, diagnose(A, plain@localhost)).
+
+%% The ping would wait for the other node to connect.
+autoConnectOnce(Config) ->
+    A = start(Config, once, #{args => ["-kernel", "dist_auto_connect", "once"]}),
+    B = start(Config, lost, #{}),
+    ?assertEqual(ok, diagnose(A, lost@localhost)),
+    pong = call(A, {net_adm, ping, [lost@localhost]}),
+    true = call(B, {erlang, disconnect_node, [once@localhost]}),
+    until(fun() -> call(A, {erlang, nodes, []}) =:= [] end),
+    ?assertMatch({pang, #{cause := auto_connect, own := once}}, diagnose(A, lost@localhost)).
+
+%% Up to OTP 25 a node with TLS logs a crash if its caller leaves right after the handshake.
+tls_logsNothing(Config) ->
+    Tls = #{args => ["-proto_dist", "inet_tls" | epmesh_world:tls(?config(priv_dir, Config))]},
+    [A, B] = [start(Config, Name, Tls) || Name <- [quiet1, quiet2]],
+    [?assertEqual(ok, diagnose(A, quiet2@localhost)) || _ <- lists:seq(1, 30)],
+    ?assertEqual(<<>>, log(B)).
+
+%% Only the peer knows whether an open connection is cut.
+silentPeer_isNotOk(Shared) ->
+    Port = epmesh_world:free_port(),
+    #{pid := Peer} = epmesh_world:peer(?config(priv_dir, Shared), Port),
+    [A, _] = [start([{port, Port} | Shared], Name, #{}) || Name <- [near, far]],
+    pong = call(A, {net_adm, ping, [far@localhost]}),
+    "" = os:cmd("kill -STOP " ++ integer_to_list(Peer)),
+    ?assertMatch({unknown, #{cause := cuts_unknown}}, diagnose(A, far@localhost)).
 
 notBeam_getsNoConnection(Config) ->
     Listener = register_listener(?config(port, Config), $h),
