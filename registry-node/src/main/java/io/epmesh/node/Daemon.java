@@ -69,6 +69,7 @@ public final class Daemon {
     private final Optional<CertificateKeeper> certificates;
     private final DistributionHandshake handshake;
     private final LocalNodes nodes;
+    private final NameLearner learner;
     private final PeerNetwork network;
     private final Replication replication;
     private final RestartRecovery adoption;
@@ -155,6 +156,7 @@ public final class Daemon {
 
         // The registry.
         nodes = new LocalNodes(PeerNetwork.description(configuration));
+        learner = new NameLearner(handshake, scheduler, nodes, epmd::mayAsk);
         network =
                 new PeerNetwork(
                         configuration,
@@ -188,7 +190,10 @@ public final class Daemon {
         // Cables and cuts.
         sources =
                 new ConnectionSources(
-                        nodes::all, configuration.relay().meshAddresses(), replication::table);
+                        nodes::all,
+                        learner::hurry,
+                        configuration.relay().meshAddresses(),
+                        replication::table);
         relay = new PeerRelay(configuration, key, resolver, replication::table, sources);
         cuts =
                 new MeshCuts(
@@ -236,6 +241,7 @@ public final class Daemon {
                         replication::table,
                         relay::open,
                         nodes,
+                        learner::hurry,
                         adoption.recorder(),
                         lifetime::killRequested);
         epmdStarter =
@@ -251,8 +257,6 @@ public final class Daemon {
 
     /// Subscribes the parts to the changes of those that were built before them.
     private void addListeners() {
-        NameLearner learner =
-                new NameLearner(handshake, scheduler, nodes, configuration.epmd()::mayAsk);
         BoundAddresses bound = new BoundAddresses(scheduler, nodes, learner);
         nodes.setListener(new LocalNodesListener(replication, learner, bound, adoption, relay));
         network.onBound(relay::moveTo);

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Connects the EPMD server to this peer: lookups go to the [Resolver], registrations to
@@ -27,12 +28,15 @@ import java.util.function.Supplier;
 ///
 /// @param table supplies the current name table
 /// @param relay opens a listener at an address, and returns its port
+/// @param learnName completes when the full name of a local node is as well known as it will soon
+///   be
 /// @param onStop run when an epmd client stops this peer
 record EpmdDirectory(
         Resolver resolver,
         Supplier<NameTable> table,
         BiFunction<Resolution.ViaRelay, InetAddress, CompletionStage<Optional<Integer>>> relay,
         LocalNodes nodes,
+        Function<String, CompletionStage<Void>> learnName,
         RegistrationListener listener,
         Runnable onStop)
         implements Directory {
@@ -72,6 +76,10 @@ record EpmdDirectory(
             InetAddress local) {
         Question question =
                 new Question.Epmd(name, registered.map(Registration::info), remote, local);
+        return learnName.apply(name.value()).thenCompose(_ -> detour(question, local));
+    }
+
+    private CompletionStage<Optional<PortInfo>> detour(Question question, InetAddress local) {
         Resolution resolution = resolver.resolve(question, table.get());
         return resolution instanceof Resolution.ViaRelay via
                 ? relay.apply(via, local).thenApply(port -> port.map(via.info()::withPort))

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -183,6 +184,7 @@ class EpmdDirectoryTest {
                     throw new AssertionError("there is no relay");
                 },
                 nodes,
+                _ -> CompletableFuture.completedStage(null),
                 listener,
                 () -> heard.add("stop"));
     }

@@ -32,6 +32,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -239,6 +240,7 @@ class RelayedLookupTest {
                         () -> mesh.table(1),
                         relay::open,
                         nodes,
+                        _ -> CompletableFuture.completedStage(null),
                         new FakeRegistrationListener(),
                         () -> {});
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -31,6 +32,7 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
     private static final int MAX_QUEUED = 64;
 
     private final Supplier<Collection<LocalNode>> nodes;
+    private final Function<String, CompletionStage<Void>> learnName;
     private final Map<InetAddress, List<String>> meshNames;
     private final Supplier<NameTable> table;
     private final ThreadPoolExecutor executor =
@@ -45,11 +47,14 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
     /// @param nodes this host's registered nodes
     /// @param meshNames names of the mesh host, by the address of this host that stands for them
     /// @param table has the addresses of the other peers
+    /// @param learnName asks a node for its full name, if that is still to come
     public ConnectionSources(
             Supplier<Collection<LocalNode>> nodes,
+            Function<String, CompletionStage<Void>> learnName,
             Map<InetAddress, List<String>> meshNames,
             Supplier<NameTable> table) {
         this.nodes = nodes;
+        this.learnName = learnName;
         this.meshNames = meshNames;
         this.table = table;
     }
@@ -92,8 +97,21 @@ public final class ConnectionSources implements SourceFinder, AutoCloseable {
         List<LocalNode> listening =
                 here.stream().filter(node -> ports.contains(node.port())).toList();
         return listening.size() == 1
-                ? Optional.of(name(listening.getFirst(), server.getAddress()))
+                ? Optional.of(name(asked(listening.getFirst()), server.getAddress()))
                 : Optional.empty();
+    }
+
+    /// A node may connect before it was asked for its name. This blocks for a second at most.
+    private LocalNode asked(LocalNode node) {
+        if (!node.assumed()) {
+            return node;
+        }
+        String name = node.node().name();
+        learnName.apply(name).toCompletableFuture().join();
+        return nodes.get().stream()
+                .filter(it -> it.node().name().equals(name) && it.port() == node.port())
+                .findFirst()
+                .orElse(node);
     }
 
     /// A node that connects to the mesh host, and whose own host part is only assumed, counts as

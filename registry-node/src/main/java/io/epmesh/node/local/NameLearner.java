@@ -11,7 +11,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +37,9 @@ public final class NameLearner {
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(60));
 
+    /// How long [#hurry] waits for a node's answer.
+    private static final long HURRY_MILLIS = 1_000;
+
     private static final int MAX_IN_FLIGHT = 32;
     private static final int MAX_QUEUED = 65_536;
 
@@ -43,7 +50,17 @@ public final class NameLearner {
     private final Deque<Attempt> waiting = new ArrayDeque<>();
     private int inFlight;
 
-    private record Attempt(Registration registration, InetAddress address, int number) {}
+    /// First attempts that have no result yet, by the node's name. Any thread may use it.
+    private final Map<String, Attempt> first = new ConcurrentHashMap<>();
+
+    /// @param due completes when the attempt may begin
+    /// @param done completes when it has ended, however
+    private record Attempt(
+            Registration registration,
+            InetAddress address,
+            int number,
+            CompletableFuture<Void> due,
+            CompletableFuture<Void> done) {}
 
     /// @param mayAsk whether this peer may connect to a node; the others keep their assumed names
     public NameLearner(
@@ -59,19 +76,54 @@ public final class NameLearner {
 
     /// Asks a node for its full name. Any thread.
     public void learn(Registration registration) {
-        learnAt(registration, registration.source());
+        if (mayAsk.test(registration.info())) {
+            String name = registration.name().value();
+            Attempt attempt = attempt(registration, registration.source(), 0, BOOT_TIME);
+            first.put(name, attempt);
+            var _ = attempt.done().thenRun(() -> first.remove(name, attempt));
+        }
+    }
+
+    /// Asks a node at once if it still has time to boot. A cable needs the true names of its ends,
+    /// and its connection reaches the node anyway. Any thread.
+    ///
+    /// @return completes when the node has answered, within a second; at once if it was asked
+    ///   before
+    public CompletionStage<Void> hurry(String name) {
+        Attempt attempt = first.get(name);
+        if (attempt == null) {
+            return CompletableFuture.completedStage(null);
+        }
+        attempt.due().complete(null);
+        return attempt.done().copy().completeOnTimeout(null, HURRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /// Asks at an address to which the node may be bound. Any thread.
     void learnAt(Registration registration, InetAddress address) {
         if (mayAsk.test(registration.info())) {
-            schedule(() -> enqueue(new Attempt(registration, address, 0)), BOOT_TIME.toMillis());
+            var _ = attempt(registration, address, 0, BOOT_TIME);
         }
+    }
+
+    private Attempt attempt(
+            Registration registration, InetAddress address, int number, Duration delay) {
+        Attempt attempt =
+                new Attempt(
+                        registration,
+                        address,
+                        number,
+                        new CompletableFuture<>(),
+                        new CompletableFuture<>());
+        var _ = attempt.due().thenRun(() -> execute(() -> enqueue(attempt)));
+        schedule(() -> attempt.due().complete(null), delay.toMillis());
+        return attempt;
     }
 
     private void enqueue(Attempt attempt) {
         if (waiting.size() < MAX_QUEUED) {
             waiting.add(attempt);
+        } else {
+            attempt.done().complete(null);
         }
         next();
     }
@@ -81,7 +133,9 @@ public final class NameLearner {
             Attempt attempt = waiting.remove();
             Registration registration = attempt.registration();
             if (!nodes.holds(registration) || nodes.hasDeclined(registration)) {
-                continue; // the port of a node that has ended may belong to another one by now
+                // The port of a node that has ended may belong to another one by now.
+                attempt.done().complete(null);
+                continue;
             }
             inFlight++;
             handshake
@@ -110,6 +164,7 @@ public final class NameLearner {
         } else {
             retryOrGiveUp(attempt, result);
         }
+        attempt.done().complete(null);
         next();
     }
 
@@ -118,9 +173,8 @@ public final class NameLearner {
         if (result.filter(HandshakeResult::isLogged).isPresent()) {
             nodes.declined(registration);
         } else if (attempt.number() < RETRIES.size() && nodes.isUnasked(registration)) {
-            long millis = RETRIES.get(attempt.number()).toMillis();
-            Attempt again = new Attempt(registration, attempt.address(), attempt.number() + 1);
-            schedule(() -> enqueue(again), millis);
+            Duration pause = RETRIES.get(attempt.number());
+            var _ = attempt(registration, attempt.address(), attempt.number() + 1, pause);
         }
     }
 

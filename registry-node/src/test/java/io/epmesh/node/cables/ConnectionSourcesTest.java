@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -76,7 +77,8 @@ class ConnectionSourcesTest {
 
     private static ConnectionSources sources(
             List<LocalNode> nodes, Map<InetAddress, List<String>> meshNames, NameTable table) {
-        return new ConnectionSources(() -> nodes, meshNames, () -> table);
+        return new ConnectionSources(
+                () -> nodes, _ -> CompletableFuture.completedStage(null), meshNames, () -> table);
     }
 
     private static LocalNode assumed(String name, int port) {
