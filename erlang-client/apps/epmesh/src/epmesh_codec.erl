@@ -359,7 +359,7 @@ node_info(Record) ->
         may_ask => may_ask(R14, Type)
     }.
 
-may_ask(<<Flag, _/binary>>, _Type) -> Flag =/= 0;
+may_ask(<<Flag, _/bits>>, _Type) -> Flag =/= 0;
 may_ask(<<>>, Type) -> Type =:= ?NORMAL.
 
 %% The handshake version to start with: nodes before OTP 23 only speak 5.
