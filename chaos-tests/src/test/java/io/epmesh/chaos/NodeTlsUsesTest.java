@@ -17,10 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// `epmesh env --tls` with each kind of name, with releases and their tools, and during a change of
-/// the mesh's key.
+/// `epmesh env --tls` with each kind of name, with a remote shell, and during a change of the
+/// mesh's key. [ApplicationsTest] has releases and brokers.
 @EnabledIfSystemProperty(
         named = "epmesh.tls.long",
         matches = "true",
@@ -160,10 +159,10 @@ final class NodeTlsUsesTest {
     }
 
     @Test
-    void mixRelease_answersRpcAndRemote_andDoctorFindsOneWithoutSsl() throws Exception {
+    void doctor_findsAMixReleaseWithoutSsl() throws Exception {
         try (TlsMesh mesh = new TlsMesh(1)) {
             mesh.start(1);
-            String build = NEWEST.select + "cd shop && MIX_ENV=prod mix release --overwrite";
+            String build = NEWEST.select + "cd shop && MIX_ENV=prod mix release";
             // The release's copy of crypto.so would find the system's OpenSSL, which is too old.
             String shop =
                     "LD_PRELOAD=%s/lib/libcrypto.so.3 shop/_build/prod/rel/shop/bin/shop "
@@ -177,82 +176,6 @@ final class NodeTlsUsesTest {
             mesh.run(1, shop + "stop").orFail();
             Await.within(
                     SETTLED, () -> Mesh.checkLookup(mesh.host(1), "shop@h1", OptionalInt.empty()));
-
-            Path project = mesh.host(1).directory().resolve("shop");
-            Files.writeString(
-                    Files.createDirectory(project.resolve("rel")).resolve("env.sh.eex"),
-                    ENV + "\n");
-            mesh.run(1, "sed -i 's/\\[:logger/[:ssl, :logger/' shop/mix.exs; " + build).orFail();
-            mesh.run(1, shop + "daemon").orFail();
-            mesh.awaitVerified("shop@h1");
-            assertThat(
-                            mesh.run(1, shop + "rpc 'IO.inspect(:init.get_argument(:proto_dist))'")
-                                    .orFail()
-                                    .out())
-                    .contains("inet_tls");
-            assertThat(mesh.host(1).epmesh("doctor").out()).doesNotContain("lacks", "clear text");
-            Process remote = terminal(mesh, NEWEST, shop + "remote");
-            type(remote, "System.halt()");
-            Await.within(
-                    SETTLED, () -> Mesh.checkLookup(mesh.host(1), "shop@h1", OptionalInt.empty()));
-        }
-    }
-
-    @Test
-    void rebar3Release_answersItsScript() throws Exception {
-        try (TlsMesh mesh = new TlsMesh(1)) {
-            mesh.start(1);
-            mesh.run(
-                            1,
-                            "rebar3 new release shop && cd shop && sed -i 's/stdlib/stdlib, ssl/'"
-                                    + " apps/shop/src/shop.app.src && rebar3 as prod release")
-                    .orFail();
-            String shop = ENV + "; shop/_build/prod/rel/shop/bin/shop ";
-            mesh.run(1, shop + "daemon").orFail();
-            mesh.awaitVerified("shop@h1");
-            assertThat(mesh.run(1, shop + "ping").orFail().out()).contains("pong");
-            assertThat(mesh.run(1, shop + "eval 'init:get_argument(proto_dist).'").orFail().out())
-                    .contains("inet_tls");
-            mesh.run(1, shop + "stop").orFail();
-            Await.within(
-                    SETTLED, () -> Mesh.checkLookup(mesh.host(1), "shop@h1", OptionalInt.empty()));
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void rabbitMq_formsAClusterWithRabbitmqctl(int version) throws Exception {
-        RabbitMq.assumeThere();
-        try (TlsMesh mesh = new TlsMesh(2)) {
-            mesh.start(2);
-            for (Host host : mesh.hosts().all()) {
-                if (version == 3) {
-                    RabbitMq.install(host);
-                } else {
-                    RabbitMq.installVersion4(host);
-                }
-                Files.writeString(host.directory().resolve("rabbitmq.conf"), "");
-                Files.writeString(host.directory().resolve("rabbitmq-env.conf"), ENV + "\n");
-                Process _ =
-                        Workplace.of(host).shell("exec rabbitmq-server >rabbitmq.log 2>&1").start();
-            }
-            for (int host = 1; host <= 2; host++) {
-                int number = host;
-                String await = "rabbitmqctl await_startup || ! tail -n 30 rabbitmq.log";
-                Await.within(START, () -> mesh.run(number, await).orFail());
-            }
-            mesh.run(
-                            2,
-                            "rabbitmqctl stop_app && rabbitmqctl join_cluster rabbit@h1 && rabbitmqctl start_app")
-                    .orFail();
-            assertThat(
-                            mesh.run(
-                                            1,
-                                            "rabbitmqctl eval 'net_kernel:node_info(rabbit@h2, address).'")
-                                    .orFail()
-                                    .out())
-                    .contains("tls");
-            mesh.awaitVerified("rabbit@h1", "rabbit@h2");
         }
     }
 

@@ -1,17 +1,13 @@
 package io.epmesh.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.ScriptedNameServer.Behaviour;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -125,49 +121,15 @@ final class PagesTest {
 
     @Test
     void fromEpmdless() throws Exception {
-        compileClient();
+        Workplace.of(hosts.host(1)).compileClient();
         startPeers("");
         follow("docs/migrating.md", "From epmdless");
     }
 
     @Test
     void fromEpmdpxy() throws Exception {
-        compileClient();
+        Workplace.of(hosts.host(1)).compileClient();
         follow("docs/migrating.md", "From epmdpxy");
-    }
-
-    @Test
-    void rabbitMq() throws Exception {
-        RabbitMq.assumeThere();
-        for (Host host : hosts.all()) {
-            RabbitMq.install(host);
-        }
-        startPeers("");
-        follow("docs/applications.md", "RabbitMQ");
-        follow(
-                """
-                ```
-                h1$ ^C
-                h1$ epmesh start --key-file mesh.pem
-                h1$ epmesh lookup rabbit@h1
-                NODE…
-                rabbit@h1…up…
-                h2$ rabbitmqctl cluster_status
-                Running Nodes
-                rabbit@h1
-                rabbit@h2
-                ```
-                """);
-    }
-
-    @Test
-    void ejabberd() throws Exception {
-        Ejabberd.assumeThere();
-        for (Host host : hosts.all()) {
-            Ejabberd.install(host);
-        }
-        startPeers("");
-        follow("docs/applications.md", "ejabberd");
     }
 
     @Test
@@ -178,16 +140,6 @@ final class PagesTest {
         }
         startPeers("");
         follow("docs/applications.md", "CouchDB");
-    }
-
-    @Test
-    void phoenix() throws Exception {
-        assumeTrue(
-                Commands.run("sh", "-c", "command -v mix").exit() == 0,
-                "Elixir is not installed (Debian: elixir)");
-        compileClient();
-        startPeers("");
-        follow("docs/applications.md", "Phoenix and other Elixir releases");
     }
 
     /// None of the nodes has a cable, so each order answers "no", exit code 1, but still stands.
@@ -275,24 +227,5 @@ final class PagesTest {
     private void follow(Recipe recipe) throws Exception {
         assertThat(recipe.steps()).isNotEmpty();
         run.follow(recipe);
-    }
-
-    /// Compiles the applications to where each host's `ERL_LIBS` points.
-    private void compileClient() throws IOException {
-        Path lib = hosts.host(1).directory().resolveSibling("lib");
-        List<String> command = new ArrayList<>(List.of("erlc", "-o"));
-        for (String name : List.of("epmesh", "epmdless")) {
-            Path source = Peer.ROOT.resolve("erlang-client/apps").resolve(name).resolve("src");
-            Path ebin = Files.createDirectories(lib.resolve(name).resolve("ebin"));
-            Files.copy(source.resolve(name + ".app.src"), ebin.resolve(name + ".app"));
-            try (Stream<Path> files = Files.list(source)) {
-                List<String> modules =
-                        files.map(Path::toString).filter(it -> it.endsWith(".erl")).toList();
-                List<String> compile = new ArrayList<>(command);
-                compile.add(ebin.toString());
-                compile.addAll(modules);
-                Commands.run(compile.toArray(String[]::new)).orFail();
-            }
-        }
     }
 }

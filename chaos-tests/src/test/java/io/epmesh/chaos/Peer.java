@@ -25,6 +25,12 @@ final class Peer implements AutoCloseable {
 
     static final Path NEXT = Path.of(System.getProperty("epmesh.next", "" + APP));
 
+    /// `bin/epmesh` of the source tree, or of a package.
+    static final String LAUNCHER = System.getProperty("epmesh.launcher", ROOT + "/bin/epmesh");
+
+    /// A package has its own jars.
+    static final boolean IS_PACKAGE = System.getProperty("epmesh.launcher") != null;
+
     private static final Duration START = Duration.ofSeconds(30);
 
     private final Host host;
@@ -120,11 +126,9 @@ final class Peer implements AutoCloseable {
                 .start();
     }
 
-    /// `bin/epmesh` of the source tree, or of a package, with these arguments.
+    /// [#LAUNCHER] with these arguments.
     static String[] commandLine(String... arguments) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(System.getProperty("epmesh.launcher", ROOT + "/bin/epmesh")));
+        List<String> command = new ArrayList<>(List.of(LAUNCHER));
         command.addAll(List.of(arguments));
         return command.toArray(String[]::new);
     }
@@ -134,7 +138,7 @@ final class Peer implements AutoCloseable {
     /// @throws AssertionError if this build has not packaged it
     static ProcessBuilder withApp(ProcessBuilder builder) {
         checkPackaged();
-        if (System.getProperty("epmesh.launcher") == null) { // a package has its own jars
+        if (!IS_PACKAGE) {
             builder.environment().put("EPMESH_APP", APP.toString());
         }
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));

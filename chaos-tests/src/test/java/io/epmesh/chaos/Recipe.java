@@ -1,5 +1,7 @@
 package io.epmesh.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +61,14 @@ record Recipe(List<Step> steps) {
                         .findFirst()
                         .orElseThrow(() -> new AssertionError(page + " has no ## " + heading));
         return parse(section);
+    }
+
+    /// Returns `text`, after checking that a page has it.
+    ///
+    /// @param page path below the root of the source tree
+    static String quote(String page, String text) {
+        assertThat(Peer.ROOT.resolve(page)).content().contains(text);
+        return text;
     }
 
     /// Reads text as it could stand on a page.

@@ -35,8 +35,8 @@ final class TlsMesh implements AutoCloseable {
         }
     }
 
-    /// Sets up the hosts, and a key `first.pem`.
-    TlsMesh(int count) throws IOException {
+    /// Skips the calling test, with the reason, if this machine lacks hosts or a release with TLS.
+    static void assumePossible() {
         assumeTrue(
                 Files.exists(NEWEST_PREFIX.resolve("fetched")),
                 "the newest OTP: fetched by bin/verify, with micromamba");
@@ -44,6 +44,11 @@ final class TlsMesh implements AutoCloseable {
         assumeTrue(
                 Commands.run("erl", "-noshell", "-eval", "ssl:module_info(), halt().").exit() == 0,
                 "erlang-ssl is not installed");
+    }
+
+    /// Sets up the hosts, and a key `first.pem`.
+    TlsMesh(int count) throws IOException {
+        assumePossible();
         hosts = Hosts.start(count);
         try {
             useKeys(newKey("first.pem"));

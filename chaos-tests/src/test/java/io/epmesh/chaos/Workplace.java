@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 
 /// The directory on a host in which the commands of a page are run. Its `bin` has the programs that
@@ -24,12 +25,13 @@ record Workplace(Host host) {
     }
 
     private static String epmesh() {
+        String app = Peer.IS_PACKAGE ? "" : "EPMESH_APP='%s'".formatted(Peer.APP);
         return """
         #!/bin/sh
-        export EPMESH_APP='%s' JAVA_HOME='%s'
-        exec '%s/bin/epmesh' "$@"
+        export %s JAVA_HOME='%s'
+        exec '%s' "$@"
         """
-                .formatted(Peer.APP, System.getProperty("java.home"), Peer.ROOT);
+                .formatted(app, System.getProperty("java.home"), Peer.LAUNCHER);
     }
 
     private static String scp(Path hosts) {
@@ -46,6 +48,22 @@ record Workplace(Host host) {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
+    /// The directory of Erlang applications that all hosts share. `ERL_LIBS` names it.
+    Path libraries() {
+        return host.directory().resolveSibling("lib");
+    }
+
+    /// Compiles the applications of the Erlang client into [#libraries].
+    void compileClient() throws IOException {
+        for (String name : List.of("epmesh", "epmdless")) {
+            Path source = Peer.ROOT.resolve("erlang-client/apps").resolve(name).resolve("src");
+            Path ebin = Files.createDirectories(libraries().resolve(name).resolve("ebin"));
+            Files.copy(source.resolve(name + ".app.src"), ebin.resolve(name + ".app"));
+            Commands.run("sh", "-c", "erlc -o \"$0\" \"$1\"/*.erl", "" + ebin, "" + source)
+                    .orFail();
+        }
+    }
+
     /// Prepares a command for a shell on the host.
     ProcessBuilder shell(String command) {
         ProcessBuilder builder = host.process("bash", "-c", command);
@@ -57,7 +75,7 @@ record Workplace(Host host) {
                                 "HOME", "" + directory,
                                 "LC_ALL", "C.UTF-8",
                                 "PATH", directory.resolve("bin") + ":" + System.getenv("PATH"),
-                                "ERL_LIBS", "" + directory.resolveSibling("lib"),
+                                "ERL_LIBS", "" + libraries(),
                                 "EPMESH_DATA_DIR", "" + directory.resolve("data")));
         return builder;
     }

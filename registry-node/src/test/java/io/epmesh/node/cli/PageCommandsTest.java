@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks that tests run every command in the pages' code blocks. `PagesTest` and `RecipesTest` run
-/// those after a prompt as they stand; `commands-run-elsewhere.txt` names the tests of the others.
+/// Checks that tests run every command in the pages' code blocks. `PagesTest`, `RecipesTest` and
+/// `ApplicationsTest` run those after a prompt as they stand; `commands-run-elsewhere.txt` names
+/// the tests of the others.
 final class PageCommandsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path LIST =
@@ -37,7 +38,9 @@ final class PageCommandsTest {
     void everyPageWithPrompts_isFollowed() throws IOException {
         String tests =
                 Files.readString(CHAOS.resolve("PagesTest.java"))
-                        + Files.readString(CHAOS.resolve("RecipesTest.java"));
+                        + Files.readString(CHAOS.resolve("RecipesTest.java"))
+                        + Files.readString(CHAOS.resolve("Application.java"))
+                        + Files.readString(CHAOS.resolve("Applications.java"));
         List<String> missing = new ArrayList<>();
         for (Path page : pages()) {
             String name = ROOT.relativize(page).toString();
