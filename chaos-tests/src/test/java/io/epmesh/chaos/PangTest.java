@@ -52,7 +52,7 @@ final class PangTest {
     void unknownName() throws Exception {
         assertThat(wrong(doctor("nobody@h2", "chaos")))
                 .contains("no peer knows nobody@h2", "node 'nobody' is not running on h2")
-                .contains("WRONG cookie: not checked");
+                .contains("?     cookie: not checked");
     }
 
     @Test
@@ -79,7 +79,7 @@ final class PangTest {
         hosts.here().epmesh("add-node", "old@h2", "" + plain.port()).orFail();
         assertThat(wrong(doctor("old@h2", "chaos")))
                 .contains("the node on port %d is b@h2".formatted(plain.port()))
-                .contains("WRONG cookie: not checked");
+                .contains("?     cookie: not checked");
     }
 
     @Test

@@ -110,6 +110,9 @@ final class DoctorCommand implements Command {
     }
 
     private static String label(Finding finding) {
+        if (!finding.isChecked()) {
+            return "?";
+        }
         if (!finding.isOk()) {
             return "WRONG";
         }

@@ -26,6 +26,8 @@ record CablePorts(Configuration configuration, Inspector inspector, Findings fin
                         InetAddress.ofLiteral("127.0.0.1"), configuration.epmd().port());
         if (inspector.names(epmd) instanceof EpmdResult.Listed(int _, List<NamedPort> nodes)) {
             check(range, nodes);
+        } else {
+            findings.failed(STEP, "not checked: the peer did not list its nodes", "try again");
         }
     }
 

@@ -22,12 +22,17 @@ final class DiscoveryCheck {
     }
 
     List<Finding> run() {
+        findings.attempt("dns", this::check);
+        return findings.all();
+    }
+
+    private void check() {
         if (!(inspector.atPort(epmdPort) instanceof PortOccupant.Peer peer)) {
             findings.wrong(
                     "mesh",
                     "no peer answers on port %d of this host".formatted(epmdPort),
                     "'epmesh doctor' says why");
-            return findings.all();
+            return;
         }
         Optional<Readiness> notJoined = inspector.readiness(epmdPort).filter(it -> !it.joined());
         if (peer.dns().isEmpty()) {
@@ -43,7 +48,6 @@ final class DiscoveryCheck {
         } else {
             answer(peer.dns().get());
         }
-        return findings.all();
     }
 
     private void answer(InetSocketAddress server) {

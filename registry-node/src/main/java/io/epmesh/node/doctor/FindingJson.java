@@ -13,8 +13,8 @@ public final class FindingJson {
 
     private FindingJson() {}
 
-    /// Writes `{"findings":[{"step","well","text","advice"}]}` and leaves the stream open. `advice`
-    /// is absent if there is nothing to do.
+    /// Writes `{"findings":[{"step","well","checked","text","advice"}]}` and leaves the stream
+    /// open. `advice` is absent if there is nothing to do.
     public static void write(OutputStream out, List<Finding> findings) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
             json.writeStartObject();
@@ -23,6 +23,7 @@ public final class FindingJson {
                 json.writeStartObject();
                 json.writeStringField("step", finding.step());
                 json.writeBooleanField("well", finding.isOk());
+                json.writeBooleanField("checked", finding.isChecked());
                 json.writeStringField("text", finding.text());
                 if (!finding.advice().isEmpty()) {
                     json.writeStringField("advice", finding.advice());

@@ -20,6 +20,28 @@ final class Findings {
         found.add(new Finding(step, true, text, advice));
     }
 
+    /// Records a step that cannot be checked from here, which is no mistake.
+    void skipped(String step, String text, String advice) {
+        found.add(new Finding(step, true, false, text, advice));
+    }
+
+    /// Records a check that should have been possible.
+    void failed(String step, String text, String advice) {
+        found.add(new Finding(step, false, false, text, advice));
+    }
+
+    /// Runs a check up to its first question that gets no answer.
+    void attempt(String step, Runnable check) {
+        try {
+            check.run();
+        } catch (QueryException e) {
+            failed(
+                    step,
+                    "not checked: " + e.getMessage(),
+                    "try again; if that fails too, check the peer's log");
+        }
+    }
+
     List<Finding> all() {
         return List.copyOf(found);
     }

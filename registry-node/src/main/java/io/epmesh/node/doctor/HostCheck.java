@@ -8,7 +8,6 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /// Checks this host: its peer's configuration, whether the peer runs, and whether it reaches the
@@ -37,12 +36,12 @@ final class HostCheck {
         gossipPort();
         if (occupant instanceof PortOccupant.Peer peer) {
             exposure(peer);
-            new TlsCheck(configuration, inspector, findings).run();
+            findings.attempt("node-tls", new TlsCheck(configuration, inspector, findings)::run);
             new CablePorts(configuration, inspector, findings).run();
-            relay();
+            findings.attempt("relay", this::relay);
             peerCheck.run(peer);
-            hostsFile();
-            namespaces();
+            findings.attempt("hosts file", this::hostsFile);
+            findings.attempt("networks", this::namespaces);
         }
         return findings.all();
     }
@@ -77,14 +76,19 @@ final class HostCheck {
         int port = configuration.epmd().port();
         switch (occupant) {
             case PortOccupant.Peer _ -> ok(step, "a peer answers on port " + port);
-            case PortOccupant.Epmd(int names) ->
+            case PortOccupant.Epmd(int _, var program) when program.isPresent() ->
+                    wrong(
+                            step,
+                            "%s is using port %d with its own epmd".formatted(program.get(), port),
+                            "a peer cannot take that over: stop the program, start the peer, and start the program again without its epmd");
+            case PortOccupant.Epmd(int names, _) ->
                     wrong(
                             step,
                             "a C epmd is using port %d, with %d registered".formatted(port, names),
                             "start the peer with 'epmesh takeover', which keeps the names; if"
                                     + " systemd has an epmd.socket, stop that first");
             case PortOccupant.Unidentified(String reason) ->
-                    wrong(
+                    findings.failed(
                             step,
                             "port %d answers EPMD requests, but no others: %s"
                                     .formatted(port, reason),
@@ -115,6 +119,13 @@ final class HostCheck {
                     "host name",
                     "'%s' does not resolve, but nodes on a single host do not need it"
                             .formatted(host));
+        } else if (addresses.isEmpty()
+                && occupant instanceof PortOccupant.Peer peer
+                && peer.dns().isPresent()) {
+            findings.note(
+                    "host name",
+                    "the system does not resolve '%s', so only the mesh knows it".formatted(host),
+                    "ordinary nodes on other hosts need 'epmesh env', or a line in DNS or their hosts file");
         } else if (addresses.isEmpty()) {
             wrong(
                     "host name",
@@ -188,16 +199,15 @@ final class HostCheck {
 
     /// Mapped hosts without an epmd are reached through the peer even if the relay is off.
     private void relay() {
-        OptionalLong cables =
+        long cables =
                 inspector.cables(
                         configuration.epmd().port(), configuration.host().names().getFirst());
-        if (!configuration.relay().isOn() && cables.orElse(0) == 0) {
+        if (!configuration.relay().isOn() && cables == 0) {
             return;
         }
         findings.note(
                 "relay",
-                "connections between nodes that end if this peer stops: "
-                        + (cables.isPresent() ? cables.getAsLong() : "it did not say how many"),
+                "connections between nodes that end if this peer stops: " + cables,
                 "Mnesia, RabbitMQ and ejabberd take that for a partition: stop this host's nodes"
                         + " before you restart or upgrade the peer");
     }

@@ -95,7 +95,8 @@ final class HostFiles {
                 }
             }
         } catch (IOException e) {
-            wrong("data-dir", "cannot check the modes of its files: " + e, "check the disk");
+            findings.failed(
+                    "data-dir", "the modes of its files were not checked: " + e, "check the disk");
         }
     }
 
@@ -176,7 +177,7 @@ final class HostFiles {
     }
 
     private void notChecked(String step, Path file) {
-        findings.ok(step, "not checked: this user cannot read %s".formatted(file));
+        findings.skipped(step, "not checked: this user cannot read " + file, "");
     }
 
     private void wrong(String step, String text, String advice) {

@@ -60,8 +60,16 @@ record HostLookup(String host, Inspector inspector, Findings findings) {
     }
 
     private Optional<InetAddress> resolveInMesh(Optional<InetSocketAddress> dns) {
-        Optional<InetAddress> found =
-                dns.flatMap(server -> inspector.resolveAt(server, host).stream().findFirst());
+        Optional<InetAddress> found;
+        try {
+            found = dns.flatMap(server -> inspector.resolveAt(server, host).stream().findFirst());
+        } catch (QueryException e) {
+            findings.failed(
+                    STEP,
+                    "the system does not resolve '%s', and %s".formatted(host, e.getMessage()),
+                    "try again, and check the name servers in /etc/resolv.conf");
+            return Optional.empty();
+        }
         if (found.isEmpty()) {
             return unknown(
                     "nodes with 'epmesh env' resolve it once it has a peer or a mapping"

@@ -13,10 +13,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /// The checks' access to the network and the system, which tests replace. Each call takes a few
-/// seconds at most. Failure reasons are the system's messages, without the address.
+/// seconds at most. Failure reasons are the system's messages, without the address. Questions to
+/// the peer throw [QueryException] if they get no answer.
 interface Inspector {
     /// Identifies the program at a port of this host.
     PortOccupant atPort(int port);
@@ -24,13 +24,13 @@ interface Inspector {
     /// Asks the peer at a port of this host for a node.
     Optional<NodeEntry> lookup(int port, String node);
 
-    /// Asks the peer at a port of this host whether it has joined; empty if it does not say.
+    /// Asks the peer at a port of this host whether it has joined; empty if it is too old to say.
     Optional<Readiness> readiness(int port);
 
     /// Resolves a host name or an address literal; empty if it is not known.
     List<InetAddress> resolve(String host);
 
-    /// Asks a peer's name server for a host; empty if it does not know it, or does not answer.
+    /// Asks a peer's name server for a host; empty if it does not know it.
     List<InetAddress> resolveAt(InetSocketAddress server, String host);
 
     /// Asks the peer at a port of this host for the cuts in force.
@@ -50,7 +50,7 @@ interface Inspector {
     List<InetAddress> bound(int port);
 
     /// Asks the peer at a port of this host how many cables the relay of a host has.
-    OptionalLong cables(int port, String host);
+    long cables(int port, String host);
 
     /// Attempts a TLS handshake with a peer's gossip port, with the mesh key if one is given.
     KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile);

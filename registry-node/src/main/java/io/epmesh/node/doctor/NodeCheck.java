@@ -33,6 +33,7 @@ final class NodeCheck {
     private final Findings findings = new Findings();
     private final PortCheck ports;
 
+    private boolean hasPeer;
     private boolean isRegisteredHere;
 
     /// The node's entry is a mapping, not a registration.
@@ -56,8 +57,13 @@ final class NodeCheck {
     }
 
     List<Finding> run() {
-        checkRoutes();
-        ports.checkRequirements(inspector.nodes(epmdPort, Scope.LOCAL));
+        findings.attempt(
+                "mesh",
+                () -> {
+                    checkRoutes();
+                    ports.checkRequirements(
+                            hasPeer ? inspector.nodes(epmdPort, Scope.LOCAL) : List.of());
+                });
         return findings.all();
     }
 
@@ -116,6 +122,7 @@ final class NodeCheck {
                     "'epmesh doctor' says why");
             return Optional.empty();
         }
+        hasPeer = true;
         Optional<NodeEntry> found = inspector.lookup(epmdPort, node.toString());
         isRegisteredHere = found.filter(it -> isRegisteredWith(peer, it)).isPresent();
         isMapped = found.filter(it -> it.source() == NodeEntry.Source.MAPPING).isPresent();
@@ -302,10 +309,12 @@ final class NodeCheck {
     }
 
     private String otherNodes(InetSocketAddress epmd) {
-        return inspector.names(epmd) instanceof EpmdResult.Listed(int _, List<NamedPort> names)
-                        && !names.isEmpty()
-                ? names.stream().map(each -> each.name().value()).collect(Collectors.joining(", "))
-                : "none";
+        if (!(inspector.names(epmd) instanceof EpmdResult.Listed(int _, List<NamedPort> names))) {
+            return "it does not say";
+        }
+        return names.isEmpty()
+                ? "none"
+                : names.stream().map(each -> each.name().value()).collect(Collectors.joining(", "));
     }
 
     private String relayAdvice() {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /// Checks whether this host's peer can join, reach and agree with the others. Not thread-safe.
 final class PeerCheck {
@@ -57,7 +58,12 @@ final class PeerCheck {
         InetSocketAddress gossip = new InetSocketAddress(addresses.getFirst(), port);
         KeyResult answer = inspector.checkKey(gossip, key);
         if (key.isEmpty() && answer != KeyResult.UNREACHABLE) {
-            if (answer == KeyResult.SILENT) {
+            if (configuration.gossip().keyFile().isPresent()) {
+                findings.skipped(
+                        step,
+                        "is reachable; its key was not checked, since this user cannot read key-file",
+                        "");
+            } else if (answer == KeyResult.SILENT) {
                 ok(step, "is reachable");
             } else {
                 wrong(
@@ -101,7 +107,19 @@ final class PeerCheck {
                         .filter(each -> !each.self() && each.state() != PeerEntry.State.LEFT)
                         .toList();
         joinProblems(peer.status());
-        others.forEach(this::checkReachable);
+        // All at once, since each peer behind a firewall takes seconds.
+        List<CompletableFuture<Optional<String>>> failures =
+                others.stream()
+                        .map(it ->
+                                CompletableFuture.supplyAsync(
+                                        () ->
+                                                literal(it.gossipAddress())
+                                                        .flatMap(inspector::connect),
+                                        Thread::startVirtualThread))
+                        .toList();
+        for (int i = 0; i < others.size(); i++) {
+            checkReachable(others.get(i), failures.get(i).join());
+        }
         DuplicateHostNames.check(peer.peers(), findings);
         peer.peers().stream()
                 .filter(PeerEntry::self)
@@ -133,7 +151,8 @@ final class PeerCheck {
         }
     }
 
-    private void checkReachable(PeerEntry other) {
+    /// @param failure why its gossip port cannot be reached
+    private void checkReachable(PeerEntry other, Optional<String> failure) {
         String host = other.hosts().isEmpty() ? other.id() : other.hosts().getFirst();
         String step = "peer " + host;
         if (other.state() == PeerEntry.State.QUARANTINED) {
@@ -143,9 +162,7 @@ final class PeerCheck {
                     "see 'A peer is quarantined' in docs/troubleshooting.md");
             return;
         }
-        Optional<InetSocketAddress> gossip = literal(other.gossipAddress());
-        Optional<String> failure = gossip.flatMap(inspector::connect);
-        if (gossip.isEmpty()) {
+        if (literal(other.gossipAddress()).isEmpty()) {
             wrong(step, "advertises no usable address", "correct gossip-advertise there");
         } else if (failure.isPresent() && other.state() == PeerEntry.State.UP) {
             findings.note(

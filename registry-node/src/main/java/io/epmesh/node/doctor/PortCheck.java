@@ -57,7 +57,7 @@ final class PortCheck {
     void identify(String step, InetSocketAddress at, String refusedAdvice) {
         int port = at.getPort();
         if (leftAlone.isPresent()) {
-            findings.note(
+            findings.skipped(
                     step,
                     "port %d was not checked, since %s".formatted(port, leftAlone.get()),
                     "doctor does not connect to such a node: try it from one of your own nodes");
@@ -101,7 +101,7 @@ final class PortCheck {
                             "the node there is suspended or overloaded, or another program is using"
                                     + " the port ('ss -ltnp sport = :%d' there)".formatted(port));
             case HandshakeResult.OutOfSockets(String reason) ->
-                    findings.wrong(
+                    findings.failed(
                             step,
                             "port %d was not checked: %s".formatted(port, reason),
                             "raise the limit of open files, for example with ulimit -n");
@@ -233,14 +233,14 @@ final class PortCheck {
                             "give all nodes the same one; -setcookie and RELEASE_COOKIE take"
                                     + " precedence over ~/.erlang.cookie");
             case WITHHELD ->
-                    findings.wrong(
+                    findings.failed(
                             COOKIE,
                             "not checked, since %s uses clear text and the environment asks for TLS"
                                     .formatted(node),
                             "start the node with TLS, or remove the flags for TLS from ERL_AFLAGS,"
                                     + " ERL_FLAGS and ERL_ZFLAGS");
             case UNKNOWN ->
-                    findings.wrong(
+                    findings.failed(
                             COOKIE,
                             "not checked, since " + obstacle,
                             "correct that, or run epmesh:diagnose/1 on the node that cannot"

@@ -37,7 +37,10 @@ sealed interface PortOccupant {
     }
 
     /// An epmd that is not a peer: the C program, or another one.
-    record Epmd(int names) implements PortOccupant {}
+    ///
+    /// @param builtInto the program that has the port, if it is known to be neither epmd nor
+    ///   systemd
+    record Epmd(int names, Optional<String> builtInto) implements PortOccupant {}
 
     /// Answers EPMD requests but no session, so it may be an overloaded peer.
     ///

@@ -32,7 +32,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -90,7 +89,15 @@ final class SystemInspector implements Inspector, AutoCloseable {
             return switch (names(epmd)) {
                 case EpmdResult.Listed(int _, var names)
                         when e instanceof MeshClientException.NotEpmesh ->
-                        new PortOccupant.Epmd(names.size());
+                        new PortOccupant.Epmd(
+                                names.size(),
+                                SocketHolders.listeningAt(port).stream()
+                                        .filter(it ->
+                                                !it.isEpmd()
+                                                        && !it.program().isEmpty()
+                                                        && it.pid() != 1)
+                                        .map(SocketHolders.Holder::toString)
+                                        .findFirst());
                 case EpmdResult.Listed _ ->
                         new PortOccupant.Unidentified(String.valueOf(e.getMessage()));
                 case EpmdResult.Ignored() -> new PortOccupant.OtherProgram();
@@ -104,25 +111,23 @@ final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public Optional<NodeEntry> lookup(int port, String node) {
-        return query(port, TIMEOUT, client -> client.lookup(node), Optional.empty());
+        return query(port, client -> client.lookup(node));
     }
 
     @Override
     public Optional<Readiness> readiness(int port) {
-        return query(port, TIMEOUT, client -> client.readiness(Optional.empty()), Optional.empty());
+        return query(port, client -> client.readiness(Optional.empty()));
     }
 
     @Override
     public boolean isKnown(int port, String name) {
         return query(
                 port,
-                MeshClient.TIMEOUT,
                 client ->
                         name.contains("@")
                                 ? client.lookup(name).isPresent()
                                 : client.names(Scope.MESH, Optional.empty()).stream()
-                                        .anyMatch(entry -> entry.node().name().equals(name)),
-                false);
+                                        .anyMatch(entry -> entry.node().name().equals(name)));
     }
 
     @Override
@@ -144,13 +149,13 @@ final class SystemInspector implements Inspector, AutoCloseable {
         try {
             return new DnsClient(server).resolve(host);
         } catch (IOException e) {
-            return List.of(); // nodes would get no address either
+            throw new QueryException("the peer's name server did not answer: " + e.getMessage());
         }
     }
 
     @Override
     public List<CutEntry> cuts(int port) {
-        return query(port, MeshClient.TIMEOUT, client -> client.cables().cuts(), List.of());
+        return query(port, client -> client.cables().cuts());
     }
 
     @Override
@@ -186,16 +191,13 @@ final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
-    public OptionalLong cables(int port, String host) {
+    public long cables(int port, String host) {
         return query(
                 port,
-                MeshClient.TIMEOUT,
                 client ->
-                        OptionalLong.of(
-                                client.cables().cables().stream()
-                                        .filter(it -> it.peer().equals(host))
-                                        .count()),
-                OptionalLong.empty());
+                        client.cables().cables().stream()
+                                .filter(it -> it.peer().equals(host))
+                                .count());
     }
 
     @Override
@@ -218,11 +220,7 @@ final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public List<NodeEntry> nodes(int port, Scope scope) {
-        return query(
-                port,
-                MeshClient.TIMEOUT,
-                client -> client.names(scope, Optional.empty()),
-                List.of());
+        return query(port, client -> client.names(scope, Optional.empty()));
     }
 
     @Override
@@ -312,12 +310,12 @@ final class SystemInspector implements Inspector, AutoCloseable {
         };
     }
 
-    /// Returns `fallback` if the peer has stopped in the meantime, or rejects the request.
-    private static <T> T query(int port, Duration timeout, Query<T> query, T fallback) {
-        try (MeshClient client = MeshClient.connect(LOOPBACK.getHostAddress(), port, timeout)) {
+    private static <T> T query(int port, Query<T> query) {
+        try (MeshClient client =
+                MeshClient.connect(LOOPBACK.getHostAddress(), port, MeshClient.TIMEOUT)) {
             return query.run(client);
         } catch (MeshClientException e) {
-            return fallback;
+            throw new QueryException(String.valueOf(e.getMessage()));
         }
     }
 

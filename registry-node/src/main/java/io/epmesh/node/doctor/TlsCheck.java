@@ -63,16 +63,18 @@ record TlsCheck(Configuration configuration, Inspector inspector, Findings findi
     private List<Probed> probe(List<NodeEntry> all, String where) {
         List<NodeEntry> nodes = all.stream().filter(NodeEntry::mayAsk).toList();
         if (nodes.size() < all.size()) {
-            findings.ok(
+            findings.skipped(
                     "node-tls",
                     "not checked %s, since they are not the BEAM or ask-nodes is false: %s"
                             .formatted(
-                                    where, list(all.stream().filter(it -> !it.mayAsk()).toList())));
+                                    where, list(all.stream().filter(it -> !it.mayAsk()).toList())),
+                    "");
         }
         if (nodes.size() > MAX_NODES) {
-            findings.ok(
+            findings.skipped(
                     "node-tls",
-                    "checked only %d of %d nodes %s".formatted(MAX_NODES, nodes.size(), where));
+                    "checked only %d of %d nodes %s".formatted(MAX_NODES, nodes.size(), where),
+                    "");
         }
         List<CompletableFuture<Probed>> probes =
                 nodes.stream()
@@ -82,7 +84,16 @@ record TlsCheck(Configuration configuration, Inspector inspector, Findings findi
                                         () -> new Probed(node, transport(node)),
                                         Thread::startVirtualThread))
                         .toList();
-        return probes.stream().map(CompletableFuture::join).toList();
+        List<Probed> probed = probes.stream().map(CompletableFuture::join).toList();
+        List<NodeEntry> silent = with(Transport.UNKNOWN, probed);
+        if (!silent.isEmpty()) {
+            findings.skipped(
+                    "node-tls",
+                    "not checked %s, since they do not answer here: %s"
+                            .formatted(where, list(silent)),
+                    "");
+        }
+        return probed;
     }
 
     private Transport transport(NodeEntry node) {
@@ -164,7 +175,8 @@ record TlsCheck(Configuration configuration, Inspector inspector, Findings findi
     private void certificate(List<NodeEntry> nodes) {
         TlsFiles files = new TlsFiles(configuration.dataDir());
         if (!Files.isReadable(files.node()) && !Files.notExists(files.node())) {
-            findings.ok("certificate", "not checked: this user cannot read " + files.node());
+            findings.skipped(
+                    "certificate", "not checked: this user cannot read " + files.node(), "");
             return;
         }
         try {

@@ -19,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 
 /// Inspector that a test sets up. All else is unknown and cannot be reached.
@@ -43,6 +42,7 @@ final class FakeInspector implements Inspector {
     final Set<Integer> withoutSsl = new HashSet<>();
     CookieResult cookieResult = CookieResult.UNKNOWN;
     boolean hasNodeCertificate;
+    boolean isSlow;
     Optional<String> withoutNativeTls = Optional.empty();
     Optional<Readiness> readiness = Optional.empty();
 
@@ -57,7 +57,7 @@ final class FakeInspector implements Inspector {
 
     @Override
     public Optional<NodeEntry> lookup(int port, String node) {
-        return Optional.ofNullable(nodes.get(node));
+        return answer(Optional.ofNullable(nodes.get(node)));
     }
 
     @Override
@@ -88,7 +88,7 @@ final class FakeInspector implements Inspector {
 
     @Override
     public List<CutEntry> cuts(int port) {
-        return cuts;
+        return answer(cuts);
     }
 
     @Override
@@ -114,7 +114,14 @@ final class FakeInspector implements Inspector {
 
     @Override
     public List<NodeEntry> nodes(int port, Scope scope) {
-        return listed.getOrDefault(scope, List.of());
+        return answer(listed.getOrDefault(scope, List.of()));
+    }
+
+    private <T> T answer(T value) {
+        if (isSlow) {
+            throw new QueryException("no answer in time");
+        }
+        return value;
     }
 
     @Override
@@ -166,7 +173,7 @@ final class FakeInspector implements Inspector {
     }
 
     @Override
-    public OptionalLong cables(int port, String host) {
-        return OptionalLong.of(0);
+    public long cables(int port, String host) {
+        return 0;
     }
 }

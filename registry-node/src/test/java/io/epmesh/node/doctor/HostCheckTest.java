@@ -87,7 +87,7 @@ class HostCheckTest {
 
     @Test
     void run_cEpmdHasThePort_advisesTakeover() throws Exception {
-        inspector.atPort = new PortOccupant.Epmd(3);
+        inspector.atPort = new PortOccupant.Epmd(3, Optional.empty());
         assertThat(wrong())
                 .singleElement()
                 .satisfies(it -> {

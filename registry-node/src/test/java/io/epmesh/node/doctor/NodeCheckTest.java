@@ -1,6 +1,7 @@
 package io.epmesh.node.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
@@ -60,6 +61,14 @@ class NodeCheckTest {
     }
 
     @Test
+    void run_peerDoesNotAnswerTheLookup_isNotChecked() {
+        inspector.isSlow = true;
+        assertThat(findings())
+                .extracting(Finding::isOk, Finding::isChecked, Finding::text)
+                .containsExactly(tuple(false, false, "not checked: no answer in time"));
+    }
+
+    @Test
     void run_noPeerHere_goesOnByEpmd() {
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
         assertThat(wrong()).containsExactly("mesh: no peer answers on port 4369 of this host");
@@ -77,6 +86,8 @@ class NodeCheckTest {
                         "mesh: no peer knows b@h2",
                         "epmd: node 'b' is not running on h2; other nodes there: rabbit");
         inspector.names.clear();
+        assertThat(wrong()).last().asString().endsWith("other nodes there: it does not say");
+        inspector.names.put(EPMD, List.of());
         assertThat(wrong()).last().asString().endsWith("other nodes there: none");
     }
 

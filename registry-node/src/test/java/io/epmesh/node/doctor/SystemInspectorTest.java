@@ -1,6 +1,7 @@
 package io.epmesh.node.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.epmd.AliveConnection;
 import io.epmesh.epmd.EpmdResult;
@@ -79,8 +80,8 @@ class SystemInspectorTest {
         assertThat(inspector.connect(address))
                 .hasValueSatisfying(it -> assertThat(it).isNotBlank());
         assertThat(inspector.identify(address)).isInstanceOf(HandshakeResult.Refused.class);
-        assertThat(inspector.lookup(port, "a@h1")).isEmpty();
-        assertThat(inspector.isKnown(port, "a")).isFalse();
+        assertThatThrownBy(() -> inspector.lookup(port, "a@h1")).isInstanceOf(QueryException.class);
+        assertThatThrownBy(() -> inspector.isKnown(port, "a")).isInstanceOf(QueryException.class);
     }
 
     @Test

@@ -62,7 +62,10 @@ class TlsCheckTest {
     void run_tlsHereAndClearTextElsewhere_isAMixture() throws Exception {
         node("a@h1", HERE, "0.0.0.0", Transport.TLS);
         node("silent@h2", THERE, "0.0.0.0", Transport.UNKNOWN);
-        assertThat(texts()).containsExactly("nodes of this host with TLS: a@h1");
+        assertThat(texts())
+                .containsExactly(
+                        "nodes of this host with TLS: a@h1",
+                        "not checked on other hosts, since they do not answer here: silent@h2");
         node("b@h2", THERE, "0.0.0.0", Transport.CLEAR_TEXT);
         assertThat(texts())
                 .contains("nodes with TLS (a@h1) and without (b@h2) cannot connect to each other");
