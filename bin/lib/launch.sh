@@ -43,10 +43,16 @@ launch_program() {
     set -- ${EPMESH_JAVA_OPTIONS:-} -jar "$launch_jar" "$@"
     unset EPMESH_JAVA_OPTIONS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
 
-    # In the C locale, or one that is not installed, Java cannot open a path with an accent.
+    # Only the character set comes from the user's locale: Java reports some errors of the system
+    # just by libc's message, so that must not be translated. In the C locale, or one that is not
+    # installed, Java cannot open a path with an accent.
     case $(locale charmap 2>&1) in
-    *ANSI_X3* | *locale:*) export LC_ALL=C.UTF-8 ;;
+    *ANSI_X3* | *locale:*) launch_ctype=C.UTF-8 ;;
+    *) launch_ctype=${LC_ALL:-${LC_CTYPE:-${LANG:-}}} ;;
     esac
+    unset LANGUAGE LC_ALL LC_ADDRESS LC_COLLATE LC_IDENTIFICATION LC_MEASUREMENT LC_MESSAGES \
+        LC_MONETARY LC_NAME LC_NUMERIC LC_PAPER LC_TELEPHONE LC_TIME
+    export LANG=C LC_CTYPE="$launch_ctype"
 
     # Netty unpacks native libraries that the runtime lacks, and /tmp may be mounted noexec.
     [ ! -w "${launch_jar%/*}" ] || set -- "-Dio.netty.native.workdir=${launch_jar%/*}" "$@"

@@ -76,6 +76,22 @@ class LauncherTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"LC_ALL", "LANG", "LC_MESSAGES", "LANGUAGE"})
+    void locale_neverTranslatesTheMessagesOfTheSystem(String variable) throws Exception {
+        Files.writeString(directory.resolve("jdk/bin/java"), "#!/bin/sh\nlocale\n");
+        ProcessBuilder launcher = new ProcessBuilder("../bin/epmesh", "version");
+        launcher.environment().keySet().removeIf(it -> it.matches("LC_.*|LANG.*"));
+        launcher.environment().putAll(own);
+        launcher.environment().put(variable, "de_DE.UTF-8");
+
+        try (BufferedReader output = launcher.start().inputReader()) {
+            assertThat(output.lines())
+                    .contains("LC_MESSAGES=\"C\"")
+                    .noneMatch(it -> it.matches("LANGUAGE=.+"));
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "--epmd-port=PORT",
