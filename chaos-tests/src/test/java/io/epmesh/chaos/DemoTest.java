@@ -26,6 +26,8 @@ final class DemoTest {
 
             assertThat(demo.out().lines().map(String::strip).filter(it -> it.matches("p[ao]ng")))
                     .containsExactly("pang", "pong", "pong", "pong", "pang", "pong");
+            assertThat(demo.out()).containsSubsequence("epmesh cut", "pang", "doctor", "WRONG cut");
+            assertThat(demo.out()).containsOnlyOnce("WRONG");
             assertThat(demo.err()).isEmpty();
             assertThat(host.epmdOf("127.0.0.1").names()).isEmpty();
             checkNothingLeft(directory);
@@ -102,6 +104,15 @@ final class DemoTest {
                 Await.within(PATIENCE, () -> checkNothingLeft(own));
                 assertThat(out).content().doesNotContain("failed");
             }
+        }
+    }
+
+    @Test
+    void readerOfItsOutputEnds_leavesNothing(@TempDir Path directory) throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            Commands.run(demo(hosts.host(1), directory, "", "| head -n 1"));
+
+            checkNothingLeft(directory);
         }
     }
 

@@ -41,7 +41,7 @@ public final class Demo implements AutoCloseable {
     }
 
     /// Prints how to use the mesh, then blocks until a signal ends the program.
-    public void keepRunning() throws InterruptedException {
+    public void keepRunning() throws DemoException, InterruptedException {
         String onH3 = "sh " + Host.quoted(network.host(3).script());
         transcript.heading("The mesh is yours. Ctrl-C ends it and removes its files.");
         transcript.line("   dashboard   " + network.dashboard(network.host(3)));
@@ -52,6 +52,7 @@ public final class Demo implements AutoCloseable {
         if (erl.isPresent()) {
             transcript.line("   your node   " + onH3 + " erl -sname me@h3");
         }
+        transcript.checkRead();
         new CountDownLatch(1).await();
     }
 

@@ -71,6 +71,7 @@ final class Tour {
         expectPong(a, b);
         showCommand(h3, "epmesh cut a@h1 b@h2 --reset");
         expectPang(a, b);
+        showDiagnosis(h1, "epmesh doctor b@h2", "WRONG cut");
         showCommand(h3, "epmesh fix a@h1 b@h2");
         expectPong(a, b);
     }
@@ -131,6 +132,19 @@ final class Tour {
             throws IOException, InterruptedException, DemoException {
         transcript.command(host.name() + "$", line);
         transcript.output(runChecked(host, line));
+    }
+
+    /// Shows a command that fails, and checks that it names the reason.
+    private void showDiagnosis(Host host, String line, String reason)
+            throws IOException, InterruptedException, DemoException {
+        transcript.command(host.name() + "$", line);
+        String output = sandbox.run(line, host.process(sandbox, line)).output();
+        checkPeers();
+        if (!output.contains(reason)) {
+            throw new DemoException(
+                    "'%s' on %s has no line '%s'".formatted(line, host.name(), reason), output);
+        }
+        transcript.output(output);
     }
 
     /// Repeats a command until its output matches all patterns, then shows that output.
@@ -194,6 +208,7 @@ final class Tour {
     /// Runs a command, checks its exit code, and returns its output.
     private String runChecked(Host host, String line)
             throws IOException, InterruptedException, DemoException {
+        transcript.checkRead();
         Sandbox.Finished finished = sandbox.run(line, host.process(sandbox, line));
         checkPeers();
         if (finished.exit() != 0) {

@@ -26,6 +26,13 @@ record Transcript(PrintStream out, boolean styled) {
         return System.console() != null && System.console().isTerminal();
     }
 
+    /// Java ignores the signal that ends other programs when their pipe is closed.
+    void checkRead() throws DemoException {
+        if (out.checkError()) {
+            throw new DemoException("its output was closed");
+        }
+    }
+
     void line(String text) {
         out.println(text);
     }
