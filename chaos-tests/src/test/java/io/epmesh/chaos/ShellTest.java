@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `epmesh shell` in a terminal, with nodes of another host.
 @SuppressWarnings("NullAway.Init")
@@ -104,6 +107,36 @@ final class ShellTest {
         assertThat(shell.exit()).isEqualTo(1);
         assertThat(shell.out()).isEmpty();
         assertThat(shell.err()).startsWith("epmesh: b@h2 has another cookie.");
+    }
+
+    @Test
+    void anotherCookieInTheHomeDirectory_endsWithAReason() throws Exception {
+        String command = "(umask 277; echo other >~/.erlang.cookie); " + SHELL + "b@h2";
+        assertThat(open(command, Map.of(), "b@h2 refuses this shell").end("")).isEqualTo(1);
+    }
+
+    /// Up to OTP 25, erl would open a local shell instead.
+    @ParameterizedTest
+    @ValueSource(strings = {"no-such-terminal", "dumb"})
+    void unknownTerminal_isOnTheNodeOrEndsWithAReason(String type) throws Exception {
+        String command = "TERM=" + type + " " + SHELL + "b@h2" + WITH_COOKIE;
+        Terminal terminal = open(command, Map.of(), "");
+        Await.within(
+                SETTLED,
+                () -> assertThat(terminal.screen).content().containsAnyOf("1>", "TERM=xterm"));
+        assertThat(terminal.screen).content().containsAnyOf("(b@h2)1>", "TERM=xterm");
+        terminal.process.destroyForcibly();
+    }
+
+    @Test
+    void nodeWithAShortTickTime_keepsAnIdleShell() throws Exception {
+        ErlangNode node = hosts.node("hasty@h2", "-kernel", "net_ticktime", "2");
+        withCookie(node);
+        Terminal terminal = open(SHELL + "hasty@h2" + WITH_COOKIE, Map.of(), "(hasty@h2)1>");
+        Await.throughout(
+                Duration.ofSeconds(6),
+                () -> assertThat(node.eval("nodes(hidden).")).contains("epmesh-shell"));
+        terminal.checkAndLeave();
     }
 
     /// At the end of its input a remote shell may stop its node.

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 /// Not thread-safe.
 ///
 /// `erl` takes a cookie only from its arguments, which all users can read, or from the home
-/// directory. And `-remsh` connects before any `-eval` runs. So if there is something to set first,
-/// `-nouser` holds the terminal back, and an `-eval` starts it afterwards, as the kernel would
-/// have. That Erlang code has no spaces, because `iex` splits its `--erl` at them.
+/// directory. And `-remsh` connects before any `-eval` runs. So `-nouser` holds the terminal back,
+/// and an `-eval` prepares and checks the connection before it starts the terminal, as the kernel
+/// would have. That Erlang code has no spaces, because `iex` splits its `--erl` at them.
 final class RemoteShell {
     /// Names that can be neither a flag for `erl` nor Erlang code. Any client can register a name.
     private static final Pattern SAFE_NAME =
@@ -31,6 +31,19 @@ final class RemoteShell {
             "{ok,C}=file:read_file(os:getenv(\"COOKIE_FILE\")),"
                     + "[L|_]=binary:split(C,[<<10>>,<<13>>]),"
                     + "erlang:set_cookie(node(),binary_to_atom(L))";
+
+    /// Up to OTP 25, `erl` ignores `-remsh` and opens a local shell if its terminal driver fails.
+    private static final String HAS_TERMINAL =
+            "erlang:system_info(otp_release)>\"25\""
+                    + "orelse(catch(port_close(open_port({spawn_driver,\"tty_sl\"},[]))))==true";
+
+    /// A node drops a connection that is silent for its own `net_ticktime`, which the two sides may
+    /// not share. Traffic in both directions keeps it open.
+    private static final String KEEP_ALIVE =
+            "spawn(fun()->timer:apply_interval(250,erlang,apply,"
+                    + "[fun()->[net_adm:ping(N)||N<-nodes(hidden)]end,[]]),"
+                    + "timer:sleep(infinity)end)";
+
     private static final String START_ERL = "user_drv:start()";
 
     /// The module differs between the releases of Elixir.
@@ -122,10 +135,22 @@ final class RemoteShell {
 
     private List<String> flags(String startTerminal) {
         List<String> all = new ArrayList<>(flags);
-        if (!setUp.isEmpty()) {
-            all.addAll(List.of("-nouser", "-eval", String.join(",", setUp) + "," + startTerminal));
-        }
+        List<String> steps = new ArrayList<>(setUp);
+        steps.add(require(HAS_TERMINAL, "erl cannot use this terminal. Try again with TERM=xterm"));
+        steps.add(
+                require(
+                        "net_kernel:connect_node('%s')==true".formatted(node),
+                        node
+                                + " refuses this shell. Name its cookie with --cookie-file, and check its allow list"));
+        steps.addAll(List.of(KEEP_ALIVE, startTerminal));
+        all.addAll(List.of("-nouser", "-eval", String.join(",", steps)));
         return all;
+    }
+
+    /// Erlang code that exits with a message unless a condition holds.
+    private static String require(String condition, String message) {
+        return "(%s)orelse([io:put_chars(standard_error,\"epmesh:\\s%s\\n\"),halt(1)])"
+                .formatted(condition, message.replace(" ", "\\s"));
     }
 
     /// With `env` the line also works after `exec`.
