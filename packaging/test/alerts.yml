@@ -1,4 +1,4 @@
-# For promtool: which alert a silent peer b causes on the peer a.
+# For promtool: which alert a silent peer b causes on the peer a, and which a full disk causes.
 rule_files: [../prometheus/epmesh.rules.yml]
 tests:
   - name: b was scaled away
@@ -37,3 +37,16 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m
         exp_samples: [{labels: '{alertname="EpmeshPartitioned"}', value: 1}]
+
+  - name: the disk of a is full for five minutes
+    interval: 1m
+    input_series:
+      - {series: 'epmesh_file_unwritten{instance="a", kind="certificates"}', values: 1x5 0x4}
+      - {series: 'epmesh_file_unwritten{instance="a", kind="hosts"}', values: 0x10}
+    promql_expr_test:
+      - expr: count by (alertname, kind) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="EpmeshFileUnwritten", kind="certificates"}', value: 1}]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []

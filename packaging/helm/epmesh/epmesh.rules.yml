@@ -74,6 +74,14 @@ groups:
           summary: Mappings take {{ $value }} s to reach the disk on {{ $labels.instance }}.
           description: The disk with the data directory is slow.
 
+      - alert: EpmeshFileUnwritten
+        expr: epmesh_file_unwritten > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The peer on {{ $labels.instance }} cannot write a file ({{ $labels.kind }}), which is now out of date.
+          description: Make room on the disk with the data directory, or let the peer's user write there. Run epmesh doctor to see the reason and the effect.
+
       - alert: EpmeshGossipDropped
         expr: increase(epmesh_gossip_queue_dropped_total[10m]) > 0
         labels: {severity: warning}

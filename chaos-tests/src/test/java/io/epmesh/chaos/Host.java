@@ -64,6 +64,11 @@ record Host(Entry entry, String name, String address, Path directory) {
 
     /// The JSON with which the peer of this host answers GET `/api/v1/` + `path`.
     Json api(String path) {
+        return Json.parse(get("/api/v1/" + path));
+    }
+
+    /// The body with which the peer of this host answers a GET, which must succeed.
+    String get(String path) {
         String answer =
                 call(() -> {
                     try (Socket socket = new Socket()) {
@@ -73,7 +78,7 @@ record Host(Entry entry, String name, String address, Path directory) {
                         socket.setSoTimeout(API_MILLIS);
                         socket.getOutputStream()
                                 .write(
-                                        "GET /api/v1/%s HTTP/1.0\r\nHost: 127.0.0.1:4371\r\n\r\n"
+                                        "GET %s HTTP/1.0\r\nHost: 127.0.0.1:4371\r\n\r\n"
                                                 .formatted(path)
                                                 .getBytes(StandardCharsets.US_ASCII));
                         return new String(
@@ -84,7 +89,7 @@ record Host(Entry entry, String name, String address, Path directory) {
         if (!answer.matches("(?s)HTTP/1\\.[01] 200 .*") || body < 0) {
             throw new AssertionError("GET " + path + " on " + name + ": " + answer);
         }
-        return Json.parse(answer.substring(body + 4));
+        return answer.substring(body + 4);
     }
 
     /// Runs `inside` in the network of this host, and returns its result.

@@ -10,6 +10,7 @@ import io.epmesh.node.cables.TunnelKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.SoftwareVersion;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.dns.PeerDns;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.http.Health;
@@ -44,6 +45,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.security.Security;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -342,7 +344,16 @@ public final class Daemon {
                 replication.hasJoined(),
                 network.joinProblems(),
                 dns.isPending(host),
-                dns.omittedHosts());
+                dns.omittedHosts(),
+                unwritten());
+    }
+
+    private List<UnwrittenFile> unwritten() {
+        List<UnwrittenFile> files = new ArrayList<>(dns.unwritten());
+        certificates.flatMap(it -> it.unwritten()).ifPresent(files::add);
+        replication.unwritten().ifPresent(files::add);
+        adoption.unwritten().ifPresent(files::add);
+        return files;
     }
 
     private int failed(IOException cannotListen, List<AutoCloseable> servers) {

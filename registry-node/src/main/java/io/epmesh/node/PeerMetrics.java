@@ -7,6 +7,7 @@ import io.epmesh.gossip.runtime.GossipStatistics;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.cuts.CableEntry;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.dns.DnsStatistics;
 import io.epmesh.node.log.DaemonLog;
 import io.epmesh.node.mesh.Mesh;
@@ -67,6 +68,7 @@ final class PeerMetrics {
                             names(out, sources.mesh().names(Scope.MESH));
                             peers(out, sources.mesh().peers());
                             status(out, status);
+                            unwritten(out, sources.mesh().readiness(Optional.empty()).unwritten());
                             gossip(out, sources.gossip().get());
                             sources.network().get().ifPresent(network -> network(out, network));
                             cables(out, cables);
@@ -189,6 +191,16 @@ final class PeerMetrics {
                         MetricType.GAUGE,
                         "Live neighbours that did not answer this scrape in time.")
                 .sample(status.silent().size());
+    }
+
+    private static void unwritten(Exposition out, List<UnwrittenFile> files) {
+        out.metric(
+                "epmesh_file_unwritten",
+                MetricType.GAUGE,
+                "1 while the peer cannot write this file, otherwise 0.");
+        for (UnwrittenFile.Kind kind : UnwrittenFile.Kind.values()) {
+            out.sample(files.stream().anyMatch(it -> it.is(kind)) ? 1 : 0, "kind", kind.label());
+        }
     }
 
     private static void gossip(Exposition out, GossipStatistics gossip) {

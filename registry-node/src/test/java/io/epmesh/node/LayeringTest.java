@@ -50,17 +50,19 @@ class LayeringTest {
     void packages_knowOnlyThoseBelow() {
         mayKnow("tasks");
         mayKnow("kernel");
+        mayKnow("disk");
         mayKnow("config", "kernel", "naming");
         mayKnow("handshake");
-        mayKnow("tls", "config", "kernel", "tasks");
+        mayKnow("tls", "config", "disk", "kernel", "tasks");
         mayKnow("metrics", "kernel");
         mayKnow("local", "config", "handshake", "kernel", "naming");
         mayKnow("lookup", "config", "kernel", "local", "naming");
-        mayKnow("dns", "config", "kernel", "local", "lookup", "naming", "tasks");
+        mayKnow("dns", "config", "disk", "kernel", "local", "lookup", "naming", "tasks");
         mayKnow("cables", "config", "cuts", "kernel", "local", "lookup", "mesh", "naming", "tasks");
         mayKnow(
                 "mesh",
                 "config",
+                "disk",
                 "dns",
                 "handshake",
                 "kernel",
@@ -71,6 +73,7 @@ class LayeringTest {
         mayKnow(
                 "adoption",
                 "config",
+                "disk",
                 "handshake",
                 "kernel",
                 "local",
@@ -78,14 +81,15 @@ class LayeringTest {
                 "session",
                 "tasks",
                 "tls");
-        mayKnow("session", "cables", "config", "cuts", "mesh", "naming");
-        mayKnow("http", "config", "cuts", "mesh", "metrics", "naming", "session");
+        mayKnow("session", "cables", "config", "cuts", "disk", "mesh", "naming");
+        mayKnow("http", "config", "cuts", "disk", "mesh", "metrics", "naming", "session");
         mayKnow("demo", "dns", "local");
         mayKnow("log", "config", "http", "naming");
         mayKnow(
                 "doctor",
                 "config",
                 "cuts",
+                "disk",
                 "dns",
                 "local",
                 "handshake",

@@ -441,6 +441,11 @@ public final class Gossip implements AutoCloseable {
         }
     }
 
+    /// {@return why the last write of the journal failed; empty once it is complete again}
+    public Optional<IOException> journalFailure() {
+        return journal.flatMap(JournalWriter::failure);
+    }
+
     /// Counts since the start.
     public GossipStatistics statistics() {
         return new GossipStatistics(

@@ -12,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -79,9 +80,9 @@ final class JournalWriter {
     /// the gossip thread.
     private boolean dropping;
 
-    /// A write has failed, and no rewrite has succeeded since. Owned by the journal's thread, like
-    /// all fields below.
-    private boolean recordMissing;
+    /// Why a write has failed, until a rewrite succeeds. Any thread may read it. The journal's
+    /// thread owns it, and all fields below.
+    private volatile Optional<IOException> failure = Optional.empty();
 
     /// A sync has failed, so appended records may never reach the disk, even if later syncs
     /// succeed: the kernel may have dropped the pages. Cleared when the records are replaced.
@@ -111,6 +112,10 @@ final class JournalWriter {
 
     Histogram syncs() {
         return syncs;
+    }
+
+    Optional<IOException> failure() {
+        return failure;
     }
 
     Progress progress() {
@@ -208,7 +213,7 @@ final class JournalWriter {
                         dirty = true;
                     }
                     case Task.Remote remote -> {
-                        if (!recordMissing) {
+                        if (failure.isEmpty()) {
                             journal.append(remote.record().unsafeArray());
                             dirty = true;
                         }
@@ -233,7 +238,7 @@ final class JournalWriter {
         } catch (IOException e) {
             LOG.log(Level.ERROR, "journal: write failed: {0}", e.toString());
             rewriteNotBefore = nanoTime.getAsLong() + RETRY_NANOS;
-            recordMissing = true;
+            failure = Optional.of(e);
             needsRewrite = true;
             for (long batch : batches) {
                 String reason = "cannot write the journal: " + e;
@@ -267,7 +272,7 @@ final class JournalWriter {
         journal.rewrite(
                 StateBatches.of(mappings.states()).stream().map(JournalCodec::states).toList());
         rewrittenSize = journal.size();
-        recordMissing = false;
+        failure = Optional.empty();
         syncFailed = false;
         dirty = false;
     }

@@ -2,6 +2,7 @@ package io.epmesh.node.adoption;
 
 import io.epmesh.epmd.NodeName;
 import io.epmesh.gossip.journal.Journal;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.kernel.KernelBoot;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// This host's registrations on disk. The file is never synced: a power failure causes a reboot,
 /// which voids them anyway, and if only the process is killed, the kernel has the data. For one
-/// thread at a time.
+/// thread at a time, except for [#unwritten].
 public final class RegistrationLog implements AutoCloseable {
     private static final Logger LOG = System.getLogger(RegistrationLog.class.getName());
 
@@ -30,7 +31,7 @@ public final class RegistrationLog implements AutoCloseable {
     /// Null until the file could be opened.
     private @Nullable Journal journal;
 
-    /// Invariant: what a reader of the file finds, unless `broken`. Oldest registration first.
+    /// Invariant: what a reader of the file finds, unless a write has failed. Oldest first.
     private final Map<NodeName, RecordedNode> nodes = new LinkedHashMap<>();
 
     /// The EPMD port of the registrations; 0 if the log does not say.
@@ -39,12 +40,11 @@ public final class RegistrationLog implements AutoCloseable {
     private long floor;
     private long compactAt = COMPACT_BYTES;
 
-    /// Whether a write failed, and the file must be rewritten.
-    private boolean broken;
+    /// Why a write failed, until the file is rewritten.
+    private volatile Optional<IOException> failure = Optional.empty();
 
     private RegistrationLog(Path file, @Nullable Journal journal, String boot) {
         this.file = file;
-        this.broken = journal == null;
         this.journal = journal;
         this.boot = boot;
     }
@@ -70,8 +70,15 @@ public final class RegistrationLog implements AutoCloseable {
     }
 
     /// An empty log for a file that cannot be opened now. It replaces the file as soon as it can.
-    static RegistrationLog unopened(Path file, String boot) {
-        return new RegistrationLog(file, null, boot);
+    static RegistrationLog unopened(Path file, String boot, IOException failure) {
+        RegistrationLog log = new RegistrationLog(file, null, boot);
+        log.failure = Optional.of(failure);
+        return log;
+    }
+
+    /// The file, if it lacks changes.
+    Optional<UnwrittenFile> unwritten() {
+        return failure.map(it -> UnwrittenFile.Kind.REGISTRATIONS.failed(file, it));
     }
 
     /// Binds the log to an EPMD port, and drops registrations that were made at another. Their
@@ -98,7 +105,7 @@ public final class RegistrationLog implements AutoCloseable {
 
     /// Writes the file again if a write has failed.
     void repair() {
-        if (broken) {
+        if (failure.isPresent()) {
             rewrite();
         }
     }
@@ -171,7 +178,7 @@ public final class RegistrationLog implements AutoCloseable {
 
     private void change(LogRecord entry) {
         apply(entry);
-        if (broken || journal == null || journal.size() > compactAt) {
+        if (failure.isPresent() || journal == null || journal.size() > compactAt) {
             rewrite();
         } else {
             append(entry);
@@ -206,18 +213,18 @@ public final class RegistrationLog implements AutoCloseable {
                 journal = Journal.open(file).journal();
             }
             write.to(journal);
-            if (broken) {
+            if (failure.isPresent()) {
                 LOG.log(Level.INFO, "registrations: saved again, names: {0}", nodes.size());
             }
-            broken = false;
+            failure = Optional.empty();
         } catch (IOException e) {
-            if (!broken) {
+            if (failure.isEmpty()) {
                 LOG.log(
                         Level.ERROR,
                         "registrations: cannot be saved ({0}): a restart would lose some",
                         e.toString());
             }
-            broken = true;
+            failure = Optional.of(e);
         }
     }
 

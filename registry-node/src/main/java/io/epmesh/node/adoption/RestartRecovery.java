@@ -5,6 +5,7 @@ import io.epmesh.epmd.EpmdServer;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.Registration;
 import io.epmesh.node.config.Configuration;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.kernel.KernelBoot;
 import io.epmesh.node.kernel.ListeningSockets;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +49,7 @@ public final class RestartRecovery implements AutoCloseable {
     private final Prover prover;
     private final List<RecordedNode> remembered;
     private final long creationFloor;
+    private final RegistrationLog log;
     private final Recorder recorder;
     private final AtomicBoolean verifying = new AtomicBoolean();
 
@@ -74,7 +77,7 @@ public final class RestartRecovery implements AutoCloseable {
                         ListeningSockets::read,
                         OwnAddresses::contains,
                         configuration.epmd()::mayAsk);
-        RegistrationLog log = open(configuration);
+        this.log = open(configuration);
         this.remembered = log.nodes();
         this.creationFloor = log.creationFloor();
         this.recorder =
@@ -96,7 +99,7 @@ public final class RestartRecovery implements AutoCloseable {
                     Level.ERROR,
                     "registrations: cannot be saved ({0}): a restart would lose them",
                     e.toString());
-            return RegistrationLog.unopened(file(configuration), KernelBoot.id());
+            return RegistrationLog.unopened(file(configuration), KernelBoot.id(), e);
         }
     }
 
@@ -110,6 +113,11 @@ public final class RestartRecovery implements AutoCloseable {
 
     private static Path file(Configuration configuration) {
         return configuration.dataDir().resolve(FILE);
+    }
+
+    /// {@return the registration log, if it cannot be written}
+    public Optional<UnwrittenFile> unwritten() {
+        return log.unwritten();
     }
 
     /// An upper bound of all creations handed out.

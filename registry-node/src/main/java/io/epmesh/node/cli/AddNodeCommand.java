@@ -1,5 +1,6 @@
 package io.epmesh.node.cli;
 
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.naming.FullName;
 import io.epmesh.node.naming.MappingRequest;
@@ -45,8 +46,14 @@ final class AddNodeCommand implements Command {
         try {
             do {
                 client.extendDeadline();
-                if (client.readiness(Optional.of(host)).filter(Readiness::hostsPending).isEmpty()) {
+                Optional<Readiness> pending =
+                        client.readiness(Optional.of(host)).filter(Readiness::hostsPending);
+                if (pending.isEmpty()) {
                     return "";
+                }
+                Optional<UnwrittenFile> unwritten = pending.get().unwrittenHosts();
+                if (unwritten.isPresent()) {
+                    return "\nnote: " + Table.printable(unwritten.get().sentence());
                 }
             } while (polling.pause());
         } catch (MeshClientException e) {

@@ -1,5 +1,6 @@
 package io.epmesh.node.cli;
 
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.http.StatusJson;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Readiness;
@@ -30,17 +31,22 @@ final class StatusCommand implements Command {
     public int run() throws IOException {
         return peer.query(client -> {
             Status status = client.status();
-            boolean joined = client.readiness(Optional.empty()).map(Readiness::joined).orElse(true);
+            Optional<Readiness> own = client.readiness(Optional.empty());
+            boolean joined = own.map(Readiness::joined).orElse(true);
+            List<UnwrittenFile> unwritten = own.map(Readiness::unwritten).orElse(List.of());
             List<PeerRef> orphaned = Status.orphaned(client.peers().iterator());
             switch (peer.format) {
-                case TABLE -> print(status, joined, orphaned);
-                case JSON -> peer.json(out -> StatusJson.write(out, status, joined, orphaned));
+                case TABLE -> print(status, joined, orphaned, unwritten);
+                case JSON ->
+                        peer.json(
+                                out -> StatusJson.write(out, status, joined, orphaned, unwritten));
             }
             return status.converged() ? ExitCode.OK : ExitCode.NO;
         });
     }
 
-    private void print(Status status, boolean joined, List<PeerRef> orphaned) {
+    private void print(
+            Status status, boolean joined, List<PeerRef> orphaned, List<UnwrittenFile> unwritten) {
         Table groups = new Table("DIGEST", "PEERS");
         status.groups().forEach(group -> groups.row(group.digest(), names(group.peers())));
         if (!status.silent().isEmpty()) {
@@ -61,6 +67,7 @@ final class StatusCommand implements Command {
             each.lags().forEach(lag -> printLine(each.name() + " " + text(lag)));
         }
         status.joinProblems().forEach(problem -> printLine(problem.sentence()));
+        unwritten.forEach(file -> printLine(file.sentence()));
         printLine(
                 joined ? summary(status, orphaned) : "not joined: no other peer has answered yet");
     }

@@ -17,7 +17,7 @@ final class WaitCommand implements Command {
     private final PeerOptions peer;
     private String timeout = "60s";
 
-    /// Why the last attempt failed; empty if the peer has joined.
+    /// Why the last attempt failed; empty if the peer has joined, and can write its hosts file.
     private Optional<String> failure = Optional.empty();
 
     WaitCommand(Terminal terminal) {
@@ -43,10 +43,7 @@ final class WaitCommand implements Command {
             return ExitCode.USAGE;
         }
         if (failure.isPresent()) {
-            peer.terminal()
-                    .error(
-                            Table.printable(
-                                    "not joined after %s: %s".formatted(timeout, failure.get())));
+            peer.terminal().error(Table.printable(failure.get()));
             return ExitCode.NO;
         }
         peer.done("joined");
@@ -68,12 +65,19 @@ final class WaitCommand implements Command {
     private boolean isReady(Duration remaining) throws ConfigurationException {
         try (MeshClient client = peer.connect(remaining)) {
             Readiness readiness = readiness(client);
-            failure = readiness.joined() ? Optional.empty() : Optional.of(readiness.reason());
+            failure =
+                    readiness.joined()
+                            ? readiness.unwrittenHosts().map(it -> "joined, but " + it.sentence())
+                            : notJoined(readiness.reason());
             return readiness.joined() && !readiness.hostsPending();
         } catch (MeshClientException e) {
-            failure = Optional.of(String.valueOf(e.getMessage()));
+            failure = notJoined(String.valueOf(e.getMessage()));
             return false;
         }
+    }
+
+    private Optional<String> notJoined(String reason) {
+        return Optional.of("not joined after %s: %s".formatted(timeout, reason));
     }
 
     /// An older peer does not report whether it has joined, so this is inferred from its peers.

@@ -3,6 +3,7 @@ package io.epmesh.node.dns;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.naming.NameHistory;
@@ -109,10 +110,18 @@ public final class PeerDns implements AutoCloseable {
     ///
     /// @param host empty: the host of any peer or registered node
     public boolean isPending(Optional<String> host) {
-        return running.map(it ->
-                        it.server().isPresent()
-                                && it.hosts().state().isPending(host, mesh.history().table()))
-                .orElse(true);
+        return running.map(it -> it.server().isPresent() && isPending(it, host)).orElse(true);
+    }
+
+    /// The state is read first, because a failed write is recorded before its state is published.
+    private boolean isPending(Running now, Optional<String> host) {
+        return now.hosts().state().isPending(host, mesh.history().table())
+                || unwritten().stream().anyMatch(it -> it.is(UnwrittenFile.Kind.HOSTS));
+    }
+
+    /// {@return the resolver files that cannot be written}
+    public List<UnwrittenFile> unwritten() {
+        return running.map(it -> it.files().unwritten()).orElse(List.of());
     }
 
     /// {@return how many hosts the file has no room for}

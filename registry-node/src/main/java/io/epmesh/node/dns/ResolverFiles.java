@@ -1,15 +1,17 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.node.disk.UnwrittenFile;
+import io.epmesh.node.disk.UnwrittenFile.Kind;
 import io.epmesh.node.tasks.TaskThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -33,10 +35,12 @@ final class ResolverFiles implements AutoCloseable {
     private final TaskThread thread;
     private final HostsKeeper hosts;
 
-    /// The texts that could not be written.
-    private final Map<ResolverFile, String> unwritten = new HashMap<>();
+    /// The writes to repeat. Any thread may read it.
+    private final Map<Kind, FailedWrite> failed = new ConcurrentSkipListMap<>();
 
     private List<Object> systemVersion = List.of();
+
+    private record FailedWrite(ResolverFile file, String text, UnwrittenFile report) {}
 
     ResolverFiles(Path dataDir, PeerDns.View mesh, MappedHosts mapped, Consumer<Throwable> onBug) {
         directory = dataDir;
@@ -53,6 +57,11 @@ final class ResolverFiles implements AutoCloseable {
         return hosts;
     }
 
+    /// The files whose last write has failed. Any thread.
+    List<UnwrittenFile> unwritten() {
+        return failed.values().stream().map(FailedWrite::report).toList();
+    }
+
     /// Starts to maintain the files. Call it before the first [HostsKeeper#changed].
     ///
     /// @param server the peer's DNS port. Without one the files are empty, so nodes that name them
@@ -60,7 +69,7 @@ final class ResolverFiles implements AutoCloseable {
     void start(Optional<InetSocketAddress> server) {
         Runnable refresh =
                 () -> {
-                    Map.copyOf(unwritten).forEach(this::write);
+                    failed.forEach((kind, it) -> write(kind, it.file(), it.text()));
                     server.ifPresent(this::refresh);
                 };
         thread.execute(server.isPresent() ? this::restore : this::clear);
@@ -83,8 +92,8 @@ final class ResolverFiles implements AutoCloseable {
     }
 
     private void clear() {
-        write(inetrc, Inetrc.MARK);
-        write(hostsFile, HostsFile.EMPTY.text());
+        write(Kind.INETRC, inetrc, Inetrc.MARK);
+        write(Kind.HOSTS, hostsFile, HostsFile.EMPTY.text());
     }
 
     private void refresh(InetSocketAddress server) {
@@ -96,23 +105,24 @@ final class ResolverFiles implements AutoCloseable {
         systemVersion = version;
         SystemResolver system = SystemResolver.read();
         hosts.systemChanged(system);
-        write(inetrc, new Inetrc(server, directory, system).after(""));
+        write(Kind.INETRC, inetrc, new Inetrc(server, directory, system).after(""));
     }
 
     private void write(HostsSelection.Result selection) {
-        write(hostsFile, selection.file().text());
+        write(Kind.HOSTS, hostsFile, selection.file().text());
         if (!selection.resolved().equals(hosts.state().selection().resolved())) {
-            write(resolvedFile, selection.resolved().text(RESOLVED_HEADER));
+            write(Kind.HOSTS_SYSTEM, resolvedFile, selection.resolved().text(RESOLVED_HEADER));
         }
     }
 
-    private void write(ResolverFile file, String text) {
+    private void write(Kind kind, ResolverFile file, String text) {
         try {
             file.publish(text);
-            unwritten.remove(file);
+            failed.remove(kind);
         } catch (IOException e) {
+            FailedWrite write = new FailedWrite(file, text, kind.failed(file.path(), e));
             LOG.log(
-                    unwritten.put(file, text) == null ? Level.WARNING : Level.DEBUG,
+                    failed.put(kind, write) == null ? Level.WARNING : Level.DEBUG,
                     "dns: cannot write {0}, and will keep trying: {1}",
                     file.path(),
                     e.toString());

@@ -41,6 +41,9 @@ final class HostCheck {
             findings.attempt("relay", this::relay);
             peerCheck.run(peer);
             findings.attempt("hosts file", this::hostsFile);
+            findings.attempt(
+                    "files",
+                    new UnwrittenFiles(configuration.epmd().port(), inspector, findings)::run);
             findings.attempt("networks", this::namespaces);
         }
         return findings.all();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.mesh.Mesh;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.metrics.Exposition;
 import io.epmesh.node.naming.Glob;
@@ -174,9 +175,10 @@ final class Api {
     }
 
     private Reply status(Status status) {
-        boolean joined = mesh.readiness(Optional.empty()).joined();
+        Readiness own = mesh.readiness(Optional.empty());
         List<Status.PeerRef> orphaned = Status.orphaned(mesh.peers());
-        return Reply.ok(out -> StatusJson.write(out, status, joined, orphaned));
+        return Reply.ok(
+                out -> StatusJson.write(out, status, own.joined(), orphaned, own.unwritten()));
     }
 
     private Reply names(Map<String, List<String>> query) {

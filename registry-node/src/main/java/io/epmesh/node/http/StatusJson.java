@@ -2,6 +2,7 @@ package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Status;
 import java.io.IOException;
@@ -19,8 +20,13 @@ public final class StatusJson {
     ///
     /// @param joined whether the queried peer has joined its mesh
     /// @param orphaned see [Status#orphaned]
+    /// @param unwritten left out if empty, since an older peer does not say whether it has any
     public static void write(
-            OutputStream out, Status status, boolean joined, List<Status.PeerRef> orphaned)
+            OutputStream out,
+            Status status,
+            boolean joined,
+            List<Status.PeerRef> orphaned,
+            List<UnwrittenFile> unwritten)
             throws IOException {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
@@ -32,8 +38,20 @@ public final class StatusJson {
             MeshJson.array(json, "orphaned", orphaned, StatusJson::peerRef);
             json.writeBooleanField("joined", joined);
             MeshJson.array(json, "joinProblems", status.joinProblems(), StatusJson::problem);
+            if (!unwritten.isEmpty()) {
+                MeshJson.array(json, "unwritten", unwritten, StatusJson::file);
+            }
             json.writeEndObject();
         }
+    }
+
+    private static void file(JsonGenerator json, UnwrittenFile file) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("kind", file.kind());
+        json.writeStringField("path", file.path());
+        json.writeStringField("reason", file.reason());
+        json.writeStringField("effect", file.effect());
+        json.writeEndObject();
     }
 
     private static void problem(JsonGenerator json, JoinProblem problem) throws IOException {

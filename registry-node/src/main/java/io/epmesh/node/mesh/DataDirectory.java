@@ -20,8 +20,12 @@ import java.util.Optional;
 /// @param identity of this run
 /// @param journal open; empty if the directory cannot be written, and then mappings are refused
 /// @param lock held until [#close]
+/// @param failure why there is no journal
 public record DataDirectory(
-        Identity identity, Optional<Journal.Opened> journal, Optional<FileChannel> lock)
+        Identity identity,
+        Optional<Journal.Opened> journal,
+        Optional<FileChannel> lock,
+        Optional<IOException> failure)
         implements AutoCloseable {
     private static final Logger LOG = System.getLogger(DataDirectory.class.getName());
 
@@ -53,7 +57,7 @@ public record DataDirectory(
             throws InUseException, Journal.NewerFormatException {
         DataDirectory next = open(directory, mesh, lock, Level.DEBUG);
         if (next.journal.isEmpty()) {
-            return new DataDirectory(identity, journal, next.lock);
+            return new DataDirectory(identity, journal, next.lock, next.failure);
         }
         LOG.log(
                 Level.INFO,
@@ -71,7 +75,8 @@ public record DataDirectory(
             Files.createDirectories(directory);
             lock = held.isPresent() ? held : Optional.of(lock(directory));
             MeshFiles.select(directory, mesh);
-            return new DataDirectory(identity(directory), Optional.of(journal(directory)), lock);
+            return new DataDirectory(
+                    identity(directory), Optional.of(journal(directory)), lock, Optional.empty());
         } catch (Journal.NewerFormatException e) {
             lock.ifPresent(DataDirectory::close);
             throw e;
@@ -82,7 +87,7 @@ public record DataDirectory(
                             + " refuses changes to mappings until the directory can be written",
                     directory,
                     e.toString());
-            return none(lock);
+            return none(lock, e);
         }
     }
 
@@ -100,14 +105,17 @@ public record DataDirectory(
         }
     }
 
-    /// Runs without a directory, under a temporary identity.
+    /// Runs without a directory while the disk hangs, under a temporary identity.
     static DataDirectory none() {
-        return none(Optional.empty());
+        return none(Optional.empty(), new IOException("the disk does not answer"));
     }
 
-    private static DataDirectory none(Optional<FileChannel> lock) {
+    private static DataDirectory none(Optional<FileChannel> lock, IOException failure) {
         return new DataDirectory(
-                Identity.ephemeral(new SecureRandom(), micros()), Optional.empty(), lock);
+                Identity.ephemeral(new SecureRandom(), micros()),
+                Optional.empty(),
+                lock,
+                Optional.of(failure));
     }
 
     /// Takes a new identity, because another peer uses this one.

@@ -1,7 +1,9 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.node.disk.UnwrittenFile;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Whether a peer knows enough of the mesh for nodes to rely on its answers.
@@ -10,10 +12,29 @@ import java.util.stream.Collectors;
 /// @param problems what keeps it from finding others
 /// @param hostsPending whether the hosts file may still lack the hosts that were requested
 /// @param hostsOmitted how many hosts the file has no room for
+/// @param unwritten the files that it cannot write; older peers name none
 public record Readiness(
-        boolean joined, List<JoinProblem> problems, boolean hostsPending, int hostsOmitted) {
+        boolean joined,
+        List<JoinProblem> problems,
+        boolean hostsPending,
+        int hostsOmitted,
+        List<UnwrittenFile> unwritten) {
     public Readiness {
         problems = List.copyOf(problems);
+        unwritten = List.copyOf(unwritten);
+    }
+
+    /// The readiness of a peer that names no unwritten file.
+    public Readiness(
+            boolean joined, List<JoinProblem> problems, boolean hostsPending, int hostsOmitted) {
+        this(joined, problems, hostsPending, hostsOmitted, List.of());
+    }
+
+    /// {@return the hosts file, if it is pending because it cannot be written}
+    public Optional<UnwrittenFile> unwrittenHosts() {
+        return unwritten.stream()
+                .filter(it -> hostsPending && it.is(UnwrittenFile.Kind.HOSTS))
+                .findFirst();
     }
 
     /// {@return why the peer has not joined, and what to do, in one line}

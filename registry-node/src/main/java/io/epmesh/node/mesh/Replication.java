@@ -10,6 +10,7 @@ import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.runtime.Gossip;
 import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.dns.PeerDns;
 import io.epmesh.node.kernel.ProcessFacts;
 import io.epmesh.node.local.LocalNodes;
@@ -25,6 +26,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -197,6 +199,15 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
 
     public Gossip running() {
         return Objects.requireNonNull(gossip, "nothing was published yet");
+    }
+
+    /// {@return the journal of mappings, if it cannot be opened or written}
+    public Optional<UnwrittenFile> unwritten() {
+        return data.failure()
+                .or(() -> Optional.ofNullable(gossip).flatMap(Gossip::journalFailure))
+                .map(it ->
+                        UnwrittenFile.Kind.MAPPINGS.failed(
+                                directory.resolve(MeshFiles.JOURNAL), it));
     }
 
     public Identity identity() {

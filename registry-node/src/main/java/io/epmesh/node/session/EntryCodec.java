@@ -2,6 +2,7 @@ package io.epmesh.node.session;
 
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.node.config.Setting;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
@@ -216,7 +217,8 @@ final class EntryCodec {
         out.bool(readiness.joined())
                 .list(readiness.problems(), EntryCodec::problem)
                 .bool(readiness.hostsPending())
-                .u32(readiness.hostsOmitted());
+                .u32(readiness.hostsOmitted())
+                .list(readiness.unwritten(), EntryCodec::unwritten);
     }
 
     static Readiness readiness(FieldReader in) {
@@ -224,7 +226,28 @@ final class EntryCodec {
                 in.bool("joined"),
                 in.list("problems", EntryCodec::problem),
                 in.bool("hostsPending"),
-                (int) in.u32("hostsOmitted"));
+                (int) in.u32("hostsOmitted"),
+                in.hasMore() ? in.list("unwritten", EntryCodec::unwritten) : List.of());
+    }
+
+    private static void unwritten(FieldWriter out, UnwrittenFile file) {
+        out.record(f ->
+                f.string(file.kind())
+                        .string(file.path())
+                        .string(file.reason())
+                        .string(file.effect()));
+    }
+
+    private static UnwrittenFile unwritten(FieldReader in) {
+        return entry(
+                in,
+                "unwritten",
+                f ->
+                        new UnwrittenFile(
+                                f.string("kind"),
+                                f.string("path"),
+                                f.string("reason"),
+                                f.string("effect")));
     }
 
     private static void problem(FieldWriter out, JoinProblem problem) {

@@ -2,6 +2,7 @@ package io.epmesh.node.tls;
 
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Configuration;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.tasks.TaskThread;
 import io.netty.handler.ssl.SslContext;
@@ -32,8 +33,8 @@ public final class CertificateKeeper implements AutoCloseable {
 
     private Optional<Issued> issued = Optional.empty();
 
-    /// Whether the last attempt failed. It is repeated, but logged only once.
-    private boolean failing;
+    /// Why the last attempt failed. It is repeated, but logged only once.
+    private volatile Optional<Exception> failure = Optional.empty();
 
     private record Issued(MeshKey key, CertifiedHosts hosts, NodeCertificate certificate) {}
 
@@ -94,20 +95,25 @@ public final class CertificateKeeper implements AutoCloseable {
         return client;
     }
 
+    /// {@return the files, if the last check could not write them} Any thread.
+    public Optional<UnwrittenFile> unwritten() {
+        return failure.map(it -> UnwrittenFile.Kind.CERTIFICATES.failed(files.directory(), it));
+    }
+
     /// A failure does not stop the peer, since all nodes of the host need its lookups.
     void check() {
         try {
             update();
-            failing = false;
+            failure = Optional.empty();
         } catch (IOException | GeneralSecurityException e) {
-            if (!failing && !thread.isShutdown()) {
+            if (failure.isEmpty() && !thread.isShutdown()) {
                 LOG.log(
                         Level.WARNING,
                         "node-tls: cannot write {0}, so nodes keep the last certificate, if any: {1}",
                         files.node(),
                         e.toString());
             }
-            failing = true;
+            failure = Optional.of(e);
         }
     }
 
@@ -117,7 +123,7 @@ public final class CertificateKeeper implements AutoCloseable {
         Optional<NodeCertificate> current =
                 issued.filter(it -> it.key().equals(keyNow) && it.hosts().equals(hostsNow))
                         .map(Issued::certificate);
-        if (current.isPresent() && !failing) {
+        if (current.isPresent() && failure.isEmpty()) {
             files.write(current.get()); // mends a file that is gone, changed or open to others
             return;
         }

@@ -82,6 +82,10 @@ public final class TlsFiles {
         return directory.resolve("node.pem");
     }
 
+    Path directory() {
+        return directory;
+    }
+
     Path authorities() {
         return directory.resolve("authorities.pem");
     }

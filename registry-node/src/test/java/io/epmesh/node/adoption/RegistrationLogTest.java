@@ -57,7 +57,7 @@ class RegistrationLogTest {
     @Test
     void repair_fileCouldNotBeCreated_savesWhatCameMeanwhile() throws IOException {
         Path obstacle = Files.createDirectory(file);
-        try (RegistrationLog log = RegistrationLog.unopened(file, BOOT)) {
+        try (RegistrationLog log = RegistrationLog.unopened(file, BOOT, new IOException("full"))) {
             log.put(node("a", 6));
             Files.delete(obstacle);
             log.repair();

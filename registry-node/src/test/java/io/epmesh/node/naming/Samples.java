@@ -7,6 +7,7 @@ import io.epmesh.node.cuts.CutEntry;
 import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.cuts.Effect;
 import io.epmesh.node.cuts.NodePair;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
@@ -183,10 +184,14 @@ public final class Samples {
                             Optional.of(Duration.ofMillis(1_200)),
                             Optional.of(Duration.ofMillis(2_500))));
 
-    /// A peer that cannot reach its seed.
+    /// A peer that cannot reach its seed, or write a file.
     public static final Readiness NOT_JOINED =
             new Readiness(
-                    false, List.of(new JoinProblem("h1", "is down", "start it")), true, 0x0102);
+                    false,
+                    List.of(new JoinProblem("h1", "is down", "start it")),
+                    true,
+                    0x0102,
+                    List.of(new UnwrittenFile("inetrc", "/i", "full", "old")));
 
     private Samples() {}
 }

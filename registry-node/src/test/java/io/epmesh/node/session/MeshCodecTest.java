@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.naming.EventHistory;
 import io.epmesh.node.naming.EventId;
@@ -32,6 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class MeshCodecTest {
+    private static final int UNWRITTEN_BYTES = 31;
+
     /// The bytes at the end of a status that version 0.1 does not send.
     private static final int SPELLS_BYTES = 9 + 4 + 9 + 9 + 4;
 
@@ -294,6 +297,17 @@ class MeshCodecTest {
                 continue; // a whole status of version 0.1
             }
             Frame cut = new Frame(whole.type(), 1, whole.body().duplicate().limit(length).slice());
+            if (name.equals("readiness") && missing == UNWRITTEN_BYTES) { // as older peers send it
+                assertThat(MeshCodec.decodeAnswer(cut))
+                        .isEqualTo(
+                                new Answer.ReadinessIs(
+                                        new Readiness(
+                                                false,
+                                                Samples.NOT_JOINED.problems(),
+                                                true,
+                                                0x0102)));
+                continue;
+            }
             assertThatExceptionOfType(MalformedException.class)
                     .isThrownBy(() -> MeshCodec.decodeAnswer(cut));
         }

@@ -1,0 +1,75 @@
+package io.epmesh.node.disk;
+
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Objects;
+
+/// A file of the peer that is out of date, because the last write failed. The class that keeps the
+/// file reports this, and tries again, until a write succeeds.
+///
+/// @param kind a [Kind#label]; a newer peer may send one that this version does not know
+/// @param path of the file, or of the directory if there are several
+/// @param reason as the system gave it, possibly translated
+/// @param effect what goes wrong meanwhile
+public record UnwrittenFile(String kind, String path, String reason, String effect) {
+    /// The same for all files.
+    public static final String ADVICE =
+            "make room on that disk, or let the peer's user write there; the peer tries again"
+                    + " every few seconds";
+
+    /// The files that the peer keeps up to date.
+    public enum Kind {
+        HOSTS("nodes may not find new or moved hosts"),
+        HOSTS_SYSTEM("a restart during an outage of DNS may move a host name"),
+        INETRC("nodes may start with old resolver settings, or none"),
+        CERTIFICATES("nodes keep their last certificate, if any, and may trust a retired key"),
+        MAPPINGS("this peer may refuse changes to mappings, and does not save those of others"),
+        REGISTRATIONS("a restart of the peer would lose registrations");
+
+        private final String effect;
+
+        Kind(String effect) {
+            this.effect = effect;
+        }
+
+        /// {@return its name in JSON and in the metrics}
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        /// {@return a file of this kind whose write has failed}
+        public UnwrittenFile failed(Path path, Exception cause) {
+            return new UnwrittenFile(label(), path.toString(), reasonOf(cause), effect);
+        }
+    }
+
+    /// Java drops the system's text for some errors, and names only the file.
+    private static String reasonOf(Exception cause) {
+        String text =
+                switch (cause) {
+                    case AccessDeniedException _ -> "Permission denied";
+                    case NoSuchFileException _ -> "No such file or directory";
+                    case FileSystemException e -> e.getReason();
+                    default -> cause.getMessage();
+                };
+        return Objects.requireNonNullElse(text, cause.toString());
+    }
+
+    /// {@return whether it is of this kind}
+    public boolean is(Kind other) {
+        return kind.equals(other.label());
+    }
+
+    /// {@return the file, the reason and the effect}
+    public String text() {
+        return "the peer cannot write %s (%s), so %s".formatted(path, reason, effect);
+    }
+
+    /// {@return the text and the advice, in one line}
+    public String sentence() {
+        return text() + ": " + ADVICE;
+    }
+}
