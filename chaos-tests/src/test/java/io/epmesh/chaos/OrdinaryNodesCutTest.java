@@ -72,7 +72,7 @@ final class OrdinaryNodesCutTest {
             assertThat(a1.reaches(other)).isTrue();
             assertThat(b1.reaches(other)).isTrue();
         }
-        Await.within(SETTLED, () -> checkCables(hosts.host(1), "a@h1 a@h2", "b@h1 a@h2"));
+        Await.within(SETTLED, () -> checkCables("a@h1 a@h2", "b@h1 a@h2"));
 
         hosts.host(2).epmesh("cut", "a@h1", "a@h2", "--for", "20s").orFail();
 
@@ -93,7 +93,7 @@ final class OrdinaryNodesCutTest {
         peer.restart();
         peer.awaitEpmd();
         Await.within(SETTLED, () -> assertThat(b1.reaches("b@h2")).isTrue());
-        Await.within(SETTLED, () -> checkCables(hosts.host(1), "b@h1 b@h2"));
+        Await.within(SETTLED, () -> checkCables("b@h1 b@h2"));
     }
 
     @Test
@@ -146,8 +146,6 @@ final class OrdinaryNodesCutTest {
             String call = "rpc:call('%s', erlang, whereis, [no_such_name], 1000).".formatted(other);
             assertThat(node.eval(call)).isEqualTo("undefined");
 
-            // A peer learns a node's full name a second after it has registered.
-            Await.within(SETTLED, () -> checkCables(hosts.host(2), one + " " + other));
             hosts.host(2).epmesh("cut", one, other, "--for", "1m").orFail();
             assertThat(node.eval(call)).isEqualTo("{badrpc,timeout}");
 
@@ -156,8 +154,8 @@ final class OrdinaryNodesCutTest {
         }
     }
 
-    private static void checkCables(Host host, String... expected) {
-        assertThat(host.api("cables").having("source"))
+    private static void checkCables(String... expected) {
+        assertThat(hosts.host(1).api("cables").having("source"))
                 .extracting(cable -> cable.text("source") + " " + cable.text("target"))
                 .contains(expected);
     }

@@ -260,7 +260,7 @@ public final class Daemon {
     /// Subscribes the parts to the changes of those that were built before them.
     private void addListeners() {
         BoundAddresses bound = new BoundAddresses(scheduler, nodes, learner);
-        nodes.setListener(new LocalNodesListener(replication, learner, bound, adoption, relay));
+        nodes.setListener(new LocalNodesListener(replication, learner, bound, adoption));
         network.onBound(relay::moveTo);
         replication.onPublished(cuts::published);
         replication.onPublished((_, _) -> dns.changed());

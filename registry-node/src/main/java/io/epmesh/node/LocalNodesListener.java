@@ -2,21 +2,18 @@ package io.epmesh.node;
 
 import io.epmesh.epmd.Registration;
 import io.epmesh.node.adoption.RestartRecovery;
-import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.local.BoundAddresses;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameLearner;
 import io.epmesh.node.mesh.Replication;
-import io.epmesh.node.naming.FullName;
 
-/// Forwards changes of this host's nodes to gossip, adoption, the relay, and the learning of names
-/// and addresses.
+/// Forwards changes of this host's nodes to gossip, adoption and the learning of names and
+/// addresses.
 record LocalNodesListener(
         Replication replication,
         NameLearner learner,
         BoundAddresses bound,
-        RestartRecovery adoption,
-        PeerRelay relay)
+        RestartRecovery adoption)
         implements LocalNodes.Listener {
     @Override
     public void changed() {
@@ -31,11 +28,6 @@ record LocalNodesListener(
     @Override
     public void unidentified(Registration registration) {
         learner.learn(registration);
-    }
-
-    @Override
-    public void renamed(FullName assumed, FullName verified) {
-        relay.rename(assumed, verified);
     }
 
     @Override

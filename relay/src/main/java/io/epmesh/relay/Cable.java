@@ -39,8 +39,8 @@ final class Cable {
     private static final Logger LOG = System.getLogger(Cable.class.getName());
 
     private final long id;
-    private String source;
-    private String target;
+    private final String source;
+    private final String target;
     private final Policy.Span span;
     private final long since = System.nanoTime();
     private final Consumer<Cable> seek;
@@ -90,11 +90,6 @@ final class Cable {
 
     String target() {
         return target;
-    }
-
-    void rename(String from, String to) {
-        source = source.equals(from) ? to : source;
-        target = target.equals(from) ? to : target;
     }
 
     Policy.Span span() {

@@ -89,11 +89,6 @@ final class Cables implements Cable.Owner {
         }
     }
 
-    void rename(String from, String to) {
-        cables.values().forEach(cable -> cable.rename(from, to));
-        govern(policy);
-    }
-
     void resetTunnels(Set<InetAddress> hosts) {
         for (Cable cable : List.copyOf(cables.values())) {
             if (cable.span() == Policy.Span.HALF && cable.hasEndAt(hosts)) {

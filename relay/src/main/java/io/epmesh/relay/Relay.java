@@ -185,14 +185,6 @@ public final class Relay implements AutoCloseable {
         return done;
     }
 
-    /// Changes a node's name in the open cables, and applies the policy to them again. A name that
-    /// is too long for a cable is ignored.
-    public void rename(String from, String to) {
-        if (TunnelCodec.isName(to)) {
-            loop.run(() -> cables.rename(from, to), () -> {});
-        }
-    }
-
     /// Resets the cables that lead through a tunnel to or from one of these hosts.
     public void resetTunnels(Set<InetAddress> hosts) {
         loop.run(() -> cables.resetTunnels(hosts), () -> {});

@@ -232,16 +232,6 @@ class RelayTest {
     }
 
     @Test
-    void rename_ofATarget_appliesThePolicyForItsNewName() throws Exception {
-        Pair pair = join("a@h1", "b@h1");
-        get(relay.govern((_, name, _) -> name.equals("b@true") ? CUT : Treatment.OPEN));
-        relay.rename("b@h1", "b@true");
-        assertThat(cables()).extracting(CableView::target).containsExactly("b@true");
-        send(pair.source(), "no");
-        assertSilent(pair.target());
-    }
-
-    @Test
     void delay_ofOneWay_keepsOrderAndTakesItsTime() throws Exception {
         Pair pair = join();
         govern(

@@ -271,12 +271,6 @@ public final class PeerRelay implements AutoCloseable {
         }
     }
 
-    /// Gives a node's true name to the cables that were made before it was known, so that cuts find
-    /// them.
-    public void rename(FullName assumed, FullName verified) {
-        started().ifPresent(relay -> relay.rename(assumed.toString(), verified.toString()));
-    }
-
     /// Resets the cables that lead through a tunnel to or from one of these hosts.
     public void resetTunnels(Set<InetAddress> hosts) {
         started().ifPresent(relay -> relay.resetTunnels(hosts));

@@ -54,9 +54,6 @@ public final class LocalNodes {
         /// A node has registered whose full name is not verified yet.
         void unidentified(Registration registration);
 
-        /// A node has given another full name than the assumed one.
-        default void renamed(FullName assumed, FullName verified) {}
-
         /// A node has given its full name, or has declined to.
         void identified();
     }
@@ -226,11 +223,8 @@ public final class LocalNodes {
     /// registered.
     public boolean verified(
             Registration registration, String verifiedHost, Optional<Long> creation) {
-        Optional<FullName> before = find(name(registration)).map(LocalNode::node);
         boolean registered = update(registration, node -> node.verified(verifiedHost, creation));
         if (registered) {
-            before.filter(it -> !it.host().equals(verifiedHost))
-                    .ifPresent(it -> listener.renamed(it, new FullName(it.name(), verifiedHost)));
             listener.changed();
             listener.identified();
         }
