@@ -28,6 +28,7 @@ import io.epmesh.node.naming.Verifier;
 import io.epmesh.node.tasks.TaskThread;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -50,6 +51,9 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     private static final long TICK_MILLIS = 1_000;
     private static final int SWEEP_TICKS = 30;
     private static final int MAX_PENDING_ORDERS = 256;
+
+    /// A second until a new node is asked for its name, and as long for the answer to spread.
+    private static final long NAME_MILLIS = 2_000;
 
     /// An arbitrary id that elects the sweeping peer: the one that [Verifier] chooses for it.
     private static final PeerId SWEEP_ELECTION_ID = new PeerId(0, 0);
@@ -219,9 +223,31 @@ public final class MeshCuts implements Cuts, AutoCloseable {
                     "%d orders are already in progress. Try again later"
                             .formatted(MAX_PENDING_ORDERS));
         }
-        return query.get()
-                .thenCompose(cables -> decided(cables, decide))
+        boolean expectsNames = expectsNames();
+        Supplier<CompletionStage<CutResult>> attempt =
+                () -> query.get().thenCompose(cables -> decided(cables, decide));
+        return attempt.get()
+                .thenCompose(result ->
+                        expectsNames && result.outcome() instanceof WriteOutcome.Refused
+                                ? afterNames().thenCompose(_ -> attempt.get())
+                                : CompletableFuture.completedFuture(result))
                 .whenComplete((_, _) -> orderPermits.release());
+    }
+
+    /// Whether a node has only just registered, so that its true name is still to come. Tests start
+    /// nodes and cut them at once.
+    private boolean expectsNames() {
+        Instant recently = Instant.ofEpochMilli(clock.get().wallMillis() - NAME_MILLIS);
+        return names.get().entries().stream()
+                .anyMatch(it ->
+                        it.hostIs() == NodeEntry.HostIs.ASSUMED
+                                && it.mayAsk()
+                                && it.since().isAfter(recently));
+    }
+
+    private static CompletionStage<Boolean> afterNames() {
+        return new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, NAME_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private CompletionStage<CutResult> decided(
