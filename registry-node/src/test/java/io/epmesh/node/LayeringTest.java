@@ -53,7 +53,7 @@ class LayeringTest {
         mayKnow("disk");
         mayKnow("config", "kernel", "naming");
         mayKnow("handshake");
-        mayKnow("tls", "config", "disk", "kernel", "tasks");
+        mayKnow("tls", "config", "handshake", "disk", "kernel", "tasks");
         mayKnow("metrics", "kernel");
         mayKnow("local", "config", "handshake", "kernel", "naming");
         mayKnow("lookup", "config", "kernel", "local", "naming");
