@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.epmesh.node.handshake.HandshakeResult.Identified;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +66,11 @@ final class CookieTest {
     }
 
     private CookieResult check(FakeNode node, String name) throws Exception {
+        // The fake first expects the attempt with TLS that precedes a check.
+        try (Socket first = new Socket()) {
+            first.connect(node.address());
+            first.getOutputStream().write(new byte[ClientHello.BYTES]);
+        }
         try (DistributionHandshake handshake = new DistributionHandshake(Duration.ofMinutes(1))) {
             Identified expected = new Identified(name, OptionalLong.empty());
             return handshake
