@@ -10,15 +10,22 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The whole handshake on one connection, which it closes at once afterwards. Owned by the event
-/// loop. Receives whole messages without their length.
+/// The whole handshake on one connection, which it closes afterwards. Owned by the event loop.
+/// Receives whole messages without their length.
 final class CookieHandler extends SimpleChannelInboundHandler<ByteBuf> {
+    /// After its last message a node asks the socket for its address. With TLS, OTP 25 and older
+    /// log a crash if the caller has left by then.
+    private static final int LINGER_MILLIS = 200;
+
     private enum Expecting {
         STATUS,
         CHALLENGE,
-        ACK
+        ACK,
+        NOTHING
     }
 
     private final String ownName;
@@ -65,10 +72,25 @@ final class CookieHandler extends SimpleChannelInboundHandler<ByteBuf> {
             case CHALLENGE -> reply(context, HandshakeCodec.readChallenge(message));
             case ACK -> {
                 byte[] digest = HandshakeCodec.readAck(message);
-                boolean isSame = MessageDigest.isEqual(digest, cookie.digest(ownChallenge));
-                finish(context, isSame ? CookieResult.ACCEPTED : CookieResult.REJECTED);
+                if (MessageDigest.isEqual(digest, cookie.digest(ownChallenge))) {
+                    linger(context);
+                } else {
+                    finish(context, CookieResult.REJECTED);
+                }
             }
+            case NOTHING -> {}
         }
+    }
+
+    private void linger(ChannelHandlerContext context) {
+        expecting = Expecting.NOTHING;
+        result = CookieResult.ACCEPTED;
+        Future<?> _ =
+                context.executor()
+                        .schedule(
+                                () -> finish(context, result),
+                                node.usesTls() ? LINGER_MILLIS : 0,
+                                TimeUnit.MILLISECONDS);
     }
 
     private void reply(ChannelHandlerContext context, Optional<Challenge> challenge) {
@@ -93,7 +115,7 @@ final class CookieHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        finish(context, expecting == Expecting.ACK ? CookieResult.REJECTED : CookieResult.UNKNOWN);
+        finish(context, expecting == Expecting.ACK ? CookieResult.REJECTED : result);
     }
 
     // An oversized message, a reset or a TLS error: the other side has ended the handshake.

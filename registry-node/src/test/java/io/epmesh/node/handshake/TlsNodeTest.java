@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.node.tls.MeshKeys;
 import io.epmesh.node.tls.NodeCertificate;
 import io.epmesh.node.tls.TlsFiles;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -94,6 +97,37 @@ final class TlsNodeTest {
         try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(ask(node, Duration.ofSeconds(1))).isEqualTo(new HandshakeResult.Accepts());
         }
+    }
+
+    /// OTP 25 and older log a crash if the caller has left when they ask for its address.
+    @Test
+    void checkCookie_accepted_staysForAMoment() throws Exception {
+        Cookie cookie = Cookie.read(Files.writeString(directory.resolve("cookie"), "s3cret"));
+        var node =
+                new HandshakeResult.Identified(
+                        "a@h1", OptionalLong.of(7), Optional.of(own.certificate()));
+        CompletableFuture<HandshakeResult> end = new CompletableFuture<>();
+        CookieHandler handler = new CookieHandler("me@probe", node, cookie, end);
+        EmbeddedChannel channel = new EmbeddedChannel(handler);
+        channel.freezeTime();
+        channel.releaseOutbound();
+        channel.writeInbound(Unpooled.copiedBuffer("sok", US_ASCII));
+        ByteBuf challenge = Unpooled.buffer().writeByte('N').writeZero(8 + 4).writeInt(7);
+        channel.writeInbound(challenge.writeShort(4).writeBytes("a@h1".getBytes(US_ASCII)));
+        ByteBuf reply = channel.readOutbound();
+        byte[] digest = cookie.digest(reply.getInt(HandshakeCodec.TLS_LENGTH_BYTES + 1));
+        reply.release();
+
+        channel.writeInbound(Unpooled.buffer().writeByte('a').writeBytes(digest));
+        channel.writeInbound(Unpooled.EMPTY_BUFFER); // a tick
+        assertThat(channel.isOpen()).isTrue();
+        assertThat(end).isNotDone();
+
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        channel.runScheduledPendingTasks();
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(end).isDone();
+        assertThat(handler.result()).isEqualTo(CookieResult.ACCEPTED);
     }
 
     private NodeCertificate certificate(String mesh) throws Exception {
