@@ -85,7 +85,7 @@ final class PortCheck {
                         "port %d speaks TLS: only nodes with -proto_dist inet_tls can connect"
                                 .formatted(port));
             }
-            case HandshakeResult.NotAllowed() -> {
+            case HandshakeResult.NotAllowed _ -> {
                 obstacle = "the node has an allow list";
                 findings.ok(
                         step,
@@ -210,6 +210,13 @@ final class PortCheck {
                                 .formatted(node),
                         "start all nodes of a cluster with 'epmesh env --tls', or none");
             }
+        } else if (node.host().endsWith(".")) {
+            // The node refuses such a server name. This check has sent none.
+            findings.wrong(
+                    "tls",
+                    "the host '%s' ends in a dot, which Erlang's TLS rejects"
+                            .formatted(node.host()),
+                    "name the node without that dot");
         } else if (NodeCertificate.covers(identity.certificate().get(), node.host())) {
             findings.ok("tls", "it uses TLS: only nodes with 'epmesh env --tls' can connect");
         } else {

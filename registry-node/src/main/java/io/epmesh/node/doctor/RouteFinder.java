@@ -105,8 +105,8 @@ final class RouteFinder {
             case HandshakeResult.Encrypted() ->
                     Optional.of(new NodeRoute.Found(at, isOrdinary, Encryption.OTHER_TLS));
             // Its allow list may have this host.
-            case HandshakeResult.NotAllowed() ->
-                    Optional.of(new NodeRoute.Found(at, isOrdinary, Encryption.NONE));
+            case HandshakeResult.NotAllowed(boolean usesTls) ->
+                    Optional.of(new NodeRoute.Found(at, isOrdinary, encryption(usesTls)));
             case HandshakeResult.Accepts _,
                     HandshakeResult.Refused _,
                     HandshakeResult.OutOfSockets _ ->
@@ -120,8 +120,11 @@ final class RouteFinder {
                 && inspector.checkCookie(at, found, cookie.get()) == CookieResult.REJECTED) {
             return new NodeRoute.Missing("%s has another cookie".formatted(node));
         }
-        return new NodeRoute.Found(
-                at, isOrdinary, found.usesTls() ? Encryption.MESH_TLS : Encryption.NONE);
+        return new NodeRoute.Found(at, isOrdinary, encryption(found.usesTls()));
+    }
+
+    private static Encryption encryption(boolean usesTls) {
+        return usesTls ? Encryption.MESH_TLS : Encryption.NONE;
     }
 
     private NodeRoute missing(Optional<NodeEntry> entry) {

@@ -33,7 +33,7 @@ final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         ByteBuf sendName = context.alloc().buffer();
-        if (context.pipeline().get(SslHandler.class) != null) {
+        if (usesTls(context)) {
             sendName.writeZero(HandshakeCodec.TLS_LENGTH_BYTES - HandshakeCodec.LENGTH_BYTES);
         }
         HandshakeCodec.writeName(sendName, ownName, highestVersion);
@@ -56,9 +56,13 @@ final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
         }
         switch (HandshakeCodec.readStatus(message)) {
             case "ok", "ok_simultaneous" -> statusOk = true;
-            case "not_allowed" -> finish(context, new NotAllowed());
+            case "not_allowed" -> finish(context, new NotAllowed(usesTls(context)));
             default -> finish(context, new Accepts());
         }
+    }
+
+    private static boolean usesTls(ChannelHandlerContext context) {
+        return context.pipeline().get(SslHandler.class) != null;
     }
 
     private static Optional<X509Certificate> certificate(ChannelHandlerContext context)

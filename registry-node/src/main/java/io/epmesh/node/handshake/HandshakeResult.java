@@ -38,7 +38,9 @@ public sealed interface HandshakeResult {
     record Encrypted() implements HandshakeResult {}
 
     /// The node has an allow list, usually from `net_kernel:allow/1`.
-    record NotAllowed() implements HandshakeResult {}
+    ///
+    /// @param usesTls whether it said so over TLS, after it had accepted this host's certificate
+    record NotAllowed(boolean usesTls) implements HandshakeResult {}
 
     /// Something accepted the connection but sent no plain challenge before the deadline: a
     /// suspended node, or another program.

@@ -172,7 +172,7 @@ class NodeCheckTest {
 
     @Test
     void run_nodeWithAnAllowList_isOk() {
-        inspector.handshakes.put(PORT, new HandshakeResult.NotAllowed());
+        inspector.handshakes.put(PORT, new HandshakeResult.NotAllowed(false));
         assertThat(findings()).allMatch(Finding::isOk);
         assertThat(findings()).last().asString().contains("net_kernel:allow/1");
     }

@@ -40,7 +40,7 @@ final class PortCheckTest {
     @Test
     void cookie_cannotBeChecked_isNotOk() throws IOException {
         inspector.cookieResult = CookieResult.ACCEPTED;
-        inspector.handshakes.put(PORT, new HandshakeResult.NotAllowed());
+        inspector.handshakes.put(PORT, new HandshakeResult.NotAllowed(false));
         assertThat(wrong()).containsExactly("not checked, since the node has an allow list");
         inspector.handshakes.put(PORT, new HandshakeResult.Encrypted());
         assertThat(wrong()).singleElement().asString().contains("no certificate");

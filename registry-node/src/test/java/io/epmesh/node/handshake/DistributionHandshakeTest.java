@@ -110,7 +110,7 @@ final class DistributionHandshakeTest {
     @Test
     void ask_nodeWithAnAllowList_isNotAllowed() throws Exception {
         try (FakeNode node = new FakeNode(hex("000c73"), ascii("not_allowed"))) {
-            assertThat(result(handshake, node, 6)).isEqualTo(new NotAllowed());
+            assertThat(result(handshake, node, 6)).isEqualTo(new NotAllowed(false));
         }
     }
 

@@ -59,7 +59,7 @@ class OrphanVerificationTest {
                 Arguments.of(VERIFIED, new Accepts(), Probe.ACCEPTS),
                 Arguments.of(ASSUMED, new Accepts(), Probe.ACCEPTS),
                 Arguments.of(VERIFIED, new Encrypted(), Probe.ACCEPTS),
-                Arguments.of(VERIFIED, new NotAllowed(), Probe.ACCEPTS),
+                Arguments.of(VERIFIED, new NotAllowed(false), Probe.ACCEPTS),
                 Arguments.of(VERIFIED, new Refused("Connection refused"), Probe.REFUSED),
                 Arguments.of(ASSUMED, new Refused("No route to host"), Probe.UNREACHABLE));
     }
