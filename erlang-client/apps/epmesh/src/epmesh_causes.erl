@@ -115,6 +115,10 @@ text(tls_mismatch, Node, #{own := tcp}) ->
     {"~ts uses TLS, and this node clear text. Start both with the same -proto_dist.", [Node]};
 text(tls_mismatch, Node, #{own := tls}) ->
     {"~ts uses clear text, and this node TLS. Start both with the same -proto_dist.", [Node]};
+text(tls_failed, Node, #{reason := unrecognized_name}) when
+    binary_part(Node, byte_size(Node), -1) =:= <<".">>
+->
+    {"The host of ~ts ends in a dot, which Erlang's TLS rejects. Rename the node.", [Node]};
 text(tls_failed, Node, #{reason := Reason}) ->
     {
         "TLS with ~ts fails (~0p). Each node must trust the authority of the other's certificate,"

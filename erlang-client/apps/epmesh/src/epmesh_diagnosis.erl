@@ -57,13 +57,16 @@ check_connecting(Node) ->
     check_own_allow_list(Node),
     check_name_kind(Host),
     {Family, Transport} = protocol(Host),
+    check_ipv6_address(Host, Family),
     {_, Port} = Endpoint = find(Node, Name, Host, Family),
     check_cuts(Node, Port),
     check_may_ask(Node),
     check_via(Node),
     case epmesh_handshake:check(Node, Endpoint, Transport) of
         accepted -> check_auto_connect(Node);
-        Failure -> explain(Failure, Node, Endpoint, Transport)
+        %% With EPMESH_VIA an endpoint serves only one connection, so this needs a new one.
+        no_answer when Transport =/= tcp -> try_clear_text(Node, find(Node, Name, Host, Family));
+        Failure -> explain(Failure, Node, Endpoint)
     end.
 
 %% A ping does not connect by itself if the kernel is told so.
@@ -92,6 +95,14 @@ check_name_kind(Host) ->
     case {own_name_kind(), name_kind(Host)} of
         {Kind, Theirs} when Theirs =:= Kind; Theirs =:= any -> ok;
         {Own, _} -> pang(name_kind, #{own => Own})
+    end.
+
+%% An IPv6 address counts as a long name only for a node with IPv6, even if the mesh or EPMESH_VIA
+%% has a way over IPv4.
+check_ipv6_address(Host, Family) ->
+    case {own_name_kind(), name_kind(Host), Family} of
+        {long, any, inet} -> pang(address_family, #{own => inet});
+        _ -> ok
     end.
 
 own_name_kind() ->
@@ -210,10 +221,36 @@ check_via(Node) ->
         {error, Reason} -> pang(via, #{reason => Reason})
     end.
 
--spec explain(
-    epmesh_handshake:result(), binary(), epmesh_handshake:endpoint(), epmesh_handshake:transport()
-) -> no_return().
-explain(Failure, Node, {Address, Port} = Endpoint, Transport) ->
+%% No node has the empty name, so this stops before the cookie.
+-spec try_clear_text(binary(), epmesh_handshake:endpoint()) -> no_return().
+try_clear_text(Node, {Address, Port} = Endpoint) ->
+    At = #{address => Address, port => Port},
+    case epmesh_handshake:check(<<>>, Endpoint, tcp) of
+        {other_node, _} -> pang(tls_mismatch, At#{own => tls});
+        not_allowed -> pang(tls_mismatch, At#{own => tls});
+        _ -> explain_silence(Node, At)
+    end.
+
+%% This host's relay accepts a connection before it has reached the node.
+-spec explain_silence(binary(), map()) -> no_return().
+explain_silence(Node, #{address := Address, port := Port} = At) ->
+    case is_loopback(Address) andalso not epmesh_via:is_set() andalso entry(Node) of
+        #{address := Far, port := Own} when Own =/= Port, is_tuple(Far) ->
+            case connect({Far, Own}) of
+                {error, Reason} when Reason =/= econnrefused ->
+                    pang(port_filtered, #{address => Far, port => Own, reason => Reason});
+                _ ->
+                    pang(no_answer, At)
+            end;
+        _ ->
+            pang(no_answer, At)
+    end.
+
+is_loopback({127, _, _, _}) -> true;
+is_loopback(Address) -> Address =:= {0, 0, 0, 0, 0, 0, 0, 1}.
+
+-spec explain(epmesh_handshake:result(), binary(), epmesh_handshake:endpoint()) -> no_return().
+explain(Failure, Node, {Address, Port} = Endpoint) ->
     At = #{address => Address, port => Port},
     case Failure of
         wrong_cookie ->
@@ -226,15 +263,8 @@ explain(Failure, Node, {Address, Port} = Endpoint, Transport) ->
             pang(tls_failed, At#{reason => Reason});
         not_allowed ->
             unknown(allow_list, At);
-        no_answer when Transport =:= tcp ->
-            pang(no_answer, At);
         no_answer ->
-            %% No node has the empty name, so this stops before the cookie.
-            case epmesh_handshake:check(<<>>, Endpoint, tcp) of
-                {other_node, _} -> pang(tls_mismatch, At#{own => tls});
-                not_allowed -> pang(tls_mismatch, At#{own => tls});
-                _ -> pang(no_answer, At)
-            end;
+            explain_silence(Node, At);
         {no_connection, econnrefused} ->
             explain_closed(Node, Endpoint, At);
         {no_connection, Reason} ->
@@ -291,14 +321,20 @@ first_cut(Node) ->
 %% The handshake cannot show a cut, since it uses another name. A cut only applies to connections
 %% through a relay, whose port is not the node's own.
 check_cuts(Node, Port) ->
-    case entry(Node) of
-        #{port := Own} when Own =/= Port ->
+    case epmesh:lookup(Node) of
+        {ok, #{port := Port}} ->
+            ok;
+        {ok, _} ->
             case cuts(Node) of
                 [Order | _] -> pang(cut, #{order => Order});
                 [] -> ok
             end;
-        _ ->
-            ok
+        {error, not_found} ->
+            ok;
+        {error, Reason} ->
+            %% With EPMESH_VIA this failure is itself the cause.
+            check_via(Node),
+            check_no_peer(Reason)
     end.
 
 %% The orders that cut this node from another, in either direction.
@@ -330,13 +366,27 @@ hosts(Node, Peers) ->
 cables() ->
     ask_peer(cables).
 
-%% The other steps need no peer, and without one this host has no relay that could cut anything.
 ask_peer(Request) ->
     case epmesh_session:request(Request, ?ASK_MS) of
-        {ok, List} -> List;
-        {error, None} when None =:= no_peer; None =:= plain_epmd -> [];
-        {error, Reason} -> unknown(cuts_unknown, #{reason => Reason})
+        {ok, List} ->
+            List;
+        {error, Reason} ->
+            check_no_peer(Reason),
+            []
     end.
+
+%% The other steps need no peer, and without one this host has no relay that could cut anything.
+%% A peer that accepts a connection and stays silent also gives no_peer.
+check_no_peer(plain_epmd) ->
+    ok;
+check_no_peer(no_peer) ->
+    {Pid, Monitor} = epmesh_connector:start(inet),
+    receive
+        {'DOWN', Monitor, process, Pid, {unreachable, _}} -> ok;
+        {'DOWN', Monitor, process, Pid, _} -> unknown(cuts_unknown, #{reason => timeout})
+    end;
+check_no_peer(Reason) ->
+    unknown(cuts_unknown, #{reason => Reason}).
 
 entry(Node) ->
     case epmesh:lookup(Node) of

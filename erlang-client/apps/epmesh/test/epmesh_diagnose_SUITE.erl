@@ -29,6 +29,7 @@ all() ->
         autoConnectOnce,
         tls_logsNothing,
         silentPeer_isNotOk,
+        silentPeer_beforeConnecting_isNotOk,
         notBeam_getsNoConnection,
         askNodesOff_getsNoConnection,
         via,
@@ -216,6 +217,14 @@ silentPeer_isNotOk(Shared) ->
     "" = os:cmd("kill -STOP " ++ integer_to_list(Peer)),
     ?assertMatch({unknown, #{cause := cuts_unknown}}, diagnose(A, far@localhost)).
 
+%% The other node's epmd answers, but only this node's peer knows whether that port is a relay's.
+silentPeer_beforeConnecting_isNotOk(Config) ->
+    {ok, Silent} = gen_tcp:listen(0, [{ip, {127, 0, 0, 1}}]),
+    {ok, Port} = inet:port(Silent),
+    Env = [{"EPMESH_PEER", "127.0.0.1:" ++ integer_to_list(Port)}],
+    A = start(Config, unsure, (ordinary())#{env => Env}),
+    ?assertMatch({unknown, #{cause := cuts_unknown}}, diagnose(A, plain@localhost)).
+
 notBeam_getsNoConnection(Config) ->
     Listener = register_listener(?config(port, Config), $h),
     [?assertMatch({unknown, #{cause := not_beam}}, diagnose(A, c@localhost)) || A <- both(Config)],
@@ -245,7 +254,9 @@ via(Config) ->
     ?assertEqual(ok, diagnose(Laptop, plain@localhost)),
     pang(Laptop, nobody@localhost, via, "cannot reach nobody@localhost through EPMESH_VIA"),
     true = call(Laptop, {erlang, set_cookie, [plain@localhost, another]}),
-    pang(Laptop, plain@localhost, cookie, "another cookie").
+    pang(Laptop, plain@localhost, cookie, "another cookie"),
+    Lost = start(Config, astray, #{env => [{"EPMESH_VIA", "a:b"}]}),
+    pang(Lost, plain@localhost, via, "not an address").
 
 cut(Shared) ->
     Port = epmesh_world:free_port(),
