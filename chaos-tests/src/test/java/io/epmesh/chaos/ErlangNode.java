@@ -64,7 +64,8 @@ final class ErlangNode implements AutoCloseable {
         return launchWith(List.of("erl"), host, name, port, flags);
     }
 
-    /// Starts a node of another Erlang. It has long names if the node's host part has a dot.
+    /// Starts a node of another Erlang. It has long names if the node's host part has a dot or a
+    /// colon.
     ///
     /// @param erl the command for its `erl`
     static ErlangNode launchWith(
@@ -76,7 +77,7 @@ final class ErlangNode implements AutoCloseable {
                         "-noshell",
                         "-start_epmd",
                         "false",
-                        name.matches(".*@.*\\..*") ? "-name" : "-sname",
+                        name.matches(".*@.*[.:].*") ? "-name" : "-sname",
                         name,
                         "-setcookie",
                         "chaos",

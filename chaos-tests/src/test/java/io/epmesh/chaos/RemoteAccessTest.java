@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -63,7 +62,7 @@ final class RemoteAccessTest {
                                 mesh,
                                 "mesh-host = mesh",
                                 "mesh-read-allow = peers"));
-        compileClient();
+        ErlangClient.compile(files.resolve("ebin"));
         Files.setPosixFilePermissions(files, PosixFilePermissions.fromString("rwx--x--x"));
         forward =
                 SshForward.serve(
@@ -261,15 +260,6 @@ final class RemoteAccessTest {
         ProcessBuilder names = Peer.withApp(host.process(Peer.commandLine("names")));
         names.environment().put("EPMESH_PEER", "h3");
         return Commands.run(names);
-    }
-
-    private static void compileClient() throws IOException {
-        Path ebin = Files.createDirectory(files.resolve("ebin"));
-        List<String> command = new ArrayList<>(List.of("erlc", "-o", ebin.toString()));
-        try (Stream<Path> all = Files.list(Peer.ROOT.resolve("erlang-client/apps/epmesh/src"))) {
-            all.map(Path::toString).filter(it -> it.endsWith(".erl")).forEach(command::add);
-        }
-        Commands.run(command.toArray(String[]::new)).orFail();
     }
 
     private static void awaitKnown(String... nodes) {

@@ -31,20 +31,39 @@ final class TwoHosts implements AutoCloseable {
 
     private void startPeers() throws IOException {
         hosts.forgetNames();
-        String names =
-                "127.0.0.1 localhost\n%s h1\n%s h2\nfd00::2 six\n"
-                        .formatted(here().address(), there().address());
+        StringBuilder names = new StringBuilder("127.0.0.1 localhost\nfd00::2 six\n");
         for (Host host : hosts.all()) {
-            hosts.write(host, "hosts", names);
-            String address = "fd00::%s/64".formatted(host.name().substring(1));
-            host.run("ip", "address", "add", address, "dev", "eth0", "nodad").orFail();
+            names.append("%s %s\n".formatted(host.address(), namesOf(host, "", " ")));
+            names.append("%s %s\n".formatted(ipv6(host), namesOf(host, "-six", " ")));
+        }
+        for (Host host : hosts.all()) {
+            hosts.write(host, "hosts", names.toString());
+            host.run("ip", "address", "add", ipv6(host) + "/64", "dev", "eth0", "nodad").orFail();
         }
         Path key = here().directory().resolve("key");
         here().epmesh("keys", "new", key.toString()).orFail();
-        List.of(
-                        Peer.withKey(here(), key, hosts.all(), "node-tls = true", "relay = all"),
-                        Peer.withKey(there(), key, hosts.all(), "node-tls = true"))
+        List.of(startPeer(here(), key, "all"), startPeer(there(), key, "off"))
                 .forEach(Peer::awaitEpmd);
+    }
+
+    private Peer startPeer(Host host, Path key, String relay) throws IOException {
+        String names = namesOf(host, "", ",") + "," + namesOf(host, "-six", ",");
+        return Peer.withKey(
+                host,
+                key,
+                hosts.all(),
+                "node-tls = true",
+                "relay = " + relay,
+                "host-name = " + names);
+    }
+
+    private static String namesOf(Host host, String suffix, String separator) {
+        String label = host.name() + suffix;
+        return String.join(separator, label, label + ".example", label + ".example.");
+    }
+
+    static String ipv6(Host host) {
+        return "fd00::" + host.name().substring(1);
     }
 
     Host here() {
@@ -65,9 +84,14 @@ final class TwoHosts implements AutoCloseable {
 
     /// The same with the certificate of its host.
     ErlangNode tlsNode(String fullName) throws Exception {
-        Path options = there().directory().resolve("data/tls/ssl_dist.conf");
+        return node(fullName, "-proto_dist", "inet_tls", "-ssl_dist_optfile", tlsOptions(there()));
+    }
+
+    /// Waits for a host's file for `-ssl_dist_optfile`.
+    static String tlsOptions(Host host) {
+        Path options = host.directory().resolve("data/tls/ssl_dist.conf");
         Await.within(SETTLED, () -> assertThat(options).exists());
-        return node(fullName, "-proto_dist", "inet_tls", "-ssl_dist_optfile", options.toString());
+        return options.toString();
     }
 
     /// Writes a file that all users may read, whose name needs quotes.
