@@ -141,7 +141,8 @@ final class RemoteShell {
                 require(
                         "net_kernel:connect_node('%s')==true".formatted(node),
                         node
-                                + " refuses this shell. Name its cookie with --cookie-file, and check its allow list"));
+                                + " refuses this shell. Name its cookie with --cookie-file,"
+                                + " and check its allow list"));
         steps.addAll(List.of(KEEP_ALIVE, startTerminal));
         all.addAll(List.of("-nouser", "-eval", String.join(",", steps)));
         return all;
