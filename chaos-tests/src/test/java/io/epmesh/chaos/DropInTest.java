@@ -84,6 +84,7 @@ final class DropInTest {
         peer(Column.PEER_RETURNS).restart();
         peer(Column.NEVER_ASKED).kill();
         killPeerAndAwaitVerdict(Column.PEER_STAYS_DEAD);
+        runChecksOnMappedOrphan();
         peer(Column.PEER_RETURNS).awaitHttp();
         awaitAsked(Column.PEER_RETURNS);
         Await.throughout(ROUND, () -> assertThat(peer(Column.PEER_RETURNS).isRunning()).isTrue());
@@ -148,6 +149,26 @@ final class DropInTest {
         assertThat(host.epmesh("doctor", "--config", config).out())
                 .containsPattern("not checked.*c_once");
         assertThat(host.epmesh("doctor", node).orFail().out()).contains("was not checked, since");
+    }
+
+    /// A mapping takes the place of an orphan, and has no type.
+    private static void runChecksOnMappedOrphan() throws Exception {
+        String node = node(Kind.C_ONCE, Column.PEER_STAYS_DEAD).fullName();
+        verifier()
+                .epmesh("add-node", node, entry(verifier(), node).text("port"), "--override")
+                .orFail();
+        assertThat(verifier().epmesh("doctor", node).out()).contains("was not checked, since");
+        Workplace workplace = Workplace.of(verifier());
+        workplace.compileClient();
+        try (ErlangNode caller =
+                ErlangNode.shell(
+                        workplace,
+                        "erl -sname caller -start_epmd false -epmd_module epmesh_epmd",
+                        "caller")) {
+            caller.awaitStart();
+            assertThat(caller.eval("epmesh:diagnose(%s).".formatted(node))).contains("not_beam");
+        }
+        verifier().epmesh("remove-node", node).orFail();
     }
 
     /// A node that ends with its peer is withdrawn, which shows that the others were verified too.

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Repeats the steps of connecting to a node, from its name to the handshake at its distribution
 /// port, both through the mesh and through its host's epmd. Not thread-safe.
@@ -69,7 +70,10 @@ final class NodeCheck {
 
     private void checkRoutes() {
         Optional<NodeEntry> entry = mesh();
-        entry.filter(it -> !it.mayAsk())
+        entry.stream()
+                .flatMap(this::withHidden)
+                .filter(it -> !it.mayAsk())
+                .findFirst()
                 .ifPresent(it ->
                         ports.leaveAlone(
                                 it.type() == NodeEntry.Type.NORMAL
@@ -96,6 +100,14 @@ final class NodeCheck {
                     .ifPresent(to -> reportPortMismatch(to.getPort(), byEpmd.get().getPort()));
             ports.identify("port by epmd", byEpmd.get(), refusedAdvice());
         }
+    }
+
+    /// A mapping does not say what kind of node it leads to, but a registration of its name does.
+    private Stream<NodeEntry> withHidden(NodeEntry winner) {
+        return winner.conflicting()
+                ? inspector.nodes(epmdPort, Scope.MESH).stream()
+                        .filter(it -> it.node().equals(winner.node()))
+                : Stream.of(winner);
     }
 
     /// Detects a relay: epmd returned another port than the node registered. Other nodes then
