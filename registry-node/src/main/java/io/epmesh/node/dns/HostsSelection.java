@@ -111,7 +111,7 @@ final class HostsSelection {
                 .sorted(BY_AGE.reversed()) // so that add-node works when the file is full
                 .forEach(newest -> add(newest.node().host()));
         reverseNames.putAll(listed);
-        HostsFile resolved = system.resolved(it -> !seen.contains(it.name()) && isAbsent(it));
+        HostsFile resolved = system.resolved(it -> !seen.contains(it.name()));
         return new Result(new HostsFile(reverseNames), resolved, pending, arePeersPending, omitted);
     }
 

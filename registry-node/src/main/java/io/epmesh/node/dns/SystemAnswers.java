@@ -65,12 +65,14 @@ final class SystemAnswers {
                 : Optional.of(results.stream().allMatch(Optional.of(Result.NO)::equals));
     }
 
-    /// The hosts that the system resolves, with its addresses.
+    /// The hosts that the system resolves, with its addresses. A name may leave the mesh and return
+    /// during an outage, so earlier answers stay as far as there is room.
     ///
     /// @param isKept which hosts of the last selection stay, although this one did not ask for them
     HostsFile resolved(Predicate<Host> isKept) {
         before.hosts().values().stream()
                 .filter(isKept)
+                .limit(Math.max(0, HostsSelection.MAX_HOSTS - resolved.size()))
                 .forEach(host -> resolved.putIfAbsent(host.name(), host));
         return new HostsFile(resolved);
     }

@@ -180,6 +180,18 @@ class HostsSelectionTest {
     }
 
     @Test
+    void outage_nameLeavesTheMeshAndReturns_isNotMoved() {
+        resolve("db.corp.test", "10.9.9.9");
+        mesh.map("m@db.corp.test", "10.0.0.8", 1);
+        assertThat(lines()).noneMatch(it -> it.contains("db"));
+        system.replaceAll((_, _) -> Result.FAILED);
+        mesh.unmap("m@db.corp.test");
+        var _ = lines();
+        mesh.map("m@db.corp.test", "10.0.0.8", 1);
+        assertThat(lines()).noneMatch(it -> it.contains("db"));
+    }
+
+    @Test
     void outage_givesANodeNoNewName_butLeavesItThoseItHas() {
         mesh.register(1, MeshState.verified("p@pod.corp.test", 1));
         List<String> before = lines();
