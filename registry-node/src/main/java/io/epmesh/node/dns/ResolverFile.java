@@ -69,10 +69,19 @@ public record ResolverFile(Path path) {
         }
     }
 
+    /// Whether it exists, and the nodes of all users can read it.
+    boolean isPublished() {
+        try {
+            return Files.getPosixFilePermissions(path).containsAll(PUBLIC);
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
     /// Writes a file of the peer, which the nodes of all users must be able to read.
     void publish(String text) throws IOException {
         write(text);
-        if (!Files.getPosixFilePermissions(path).containsAll(PUBLIC)) {
+        if (!isPublished()) {
             Files.setPosixFilePermissions(path, PUBLIC);
         }
     }

@@ -8,6 +8,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,12 +36,15 @@ final class ResolverFiles implements AutoCloseable {
     private final TaskThread thread;
     private final HostsKeeper hosts;
 
+    /// What each file should hold.
+    private final Map<Kind, Wanted> wanted = new EnumMap<>(Kind.class);
+
     /// The writes to repeat. Any thread may read it.
-    private final Map<Kind, FailedWrite> failed = new ConcurrentSkipListMap<>();
+    private final Map<Kind, UnwrittenFile> failed = new ConcurrentSkipListMap<>();
 
     private List<Object> systemVersion = List.of();
 
-    private record FailedWrite(ResolverFile file, String text, UnwrittenFile report) {}
+    private record Wanted(ResolverFile file, String text) {}
 
     ResolverFiles(Path dataDir, PeerDns.View mesh, MappedHosts mapped, Consumer<Throwable> onBug) {
         directory = dataDir;
@@ -59,7 +63,7 @@ final class ResolverFiles implements AutoCloseable {
 
     /// The files whose last write has failed. Any thread.
     List<UnwrittenFile> unwritten() {
-        return failed.values().stream().map(FailedWrite::report).toList();
+        return List.copyOf(failed.values());
     }
 
     /// Starts to maintain the files. Call it before the first [HostsKeeper#changed].
@@ -69,11 +73,17 @@ final class ResolverFiles implements AutoCloseable {
     void start(Optional<InetSocketAddress> server) {
         Runnable refresh =
                 () -> {
-                    failed.forEach((kind, it) -> write(kind, it.file(), it.text()));
+                    Map.copyOf(wanted).forEach(this::mend);
                     server.ifPresent(this::refresh);
                 };
         thread.execute(server.isPresent() ? this::restore : this::clear);
         var _ = thread.scheduleWithFixedDelay(refresh, 0, REFRESH_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void mend(Kind kind, Wanted it) {
+        if (failed.containsKey(kind) || !it.file().isPublished()) {
+            write(kind, it.file(), it.text());
+        }
     }
 
     private void restore() {
@@ -116,13 +126,15 @@ final class ResolverFiles implements AutoCloseable {
     }
 
     private void write(Kind kind, ResolverFile file, String text) {
+        wanted.put(kind, new Wanted(file, text));
         try {
             file.publish(text);
             failed.remove(kind);
         } catch (IOException e) {
-            FailedWrite write = new FailedWrite(file, text, kind.failed(file.path(), e));
             LOG.log(
-                    failed.put(kind, write) == null ? Level.WARNING : Level.DEBUG,
+                    failed.put(kind, kind.failed(file.path(), e)) == null
+                            ? Level.WARNING
+                            : Level.DEBUG,
                     "dns: cannot write {0}, and will keep trying: {1}",
                     file.path(),
                     e.toString());

@@ -51,6 +51,23 @@ class PeerDnsTest {
         assertThat(Files.getPosixFilePermissions(directory.resolve("hosts"))).contains(OTHERS_READ);
     }
 
+    @Test
+    void fileThatIsDeletedOrClosed_isRestored(@TempDir Path directory) throws Exception {
+        Path inetrc = directory.resolve("inetrc");
+        Path hosts = directory.resolve("hosts");
+        try (PeerDns _ = start(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0"))) {
+            Await.until("both are written", () -> Files.exists(inetrc) && Files.exists(hosts));
+            Files.delete(inetrc);
+            Files.setPosixFilePermissions(hosts, PosixFilePermissions.fromString("rw-------"));
+
+            Await.until(
+                    "both are back",
+                    () ->
+                            Files.exists(inetrc)
+                                    && Files.getPosixFilePermissions(hosts).contains(OTHERS_READ));
+        }
+    }
+
     private static PeerDns start(Path directory, Map<ConfigurationKey, String> flags)
             throws Exception {
         HostFacts facts = new HostFacts(List.of("here"), List.of(), Map.of(), directory);
