@@ -77,6 +77,7 @@ final class DemoTest {
 
             assertThat(stranger.apply("remove-node c@h4").err()).contains("token");
             assertThat(stranger.apply("config show").out())
+                    .containsPattern("stop-on-kill\\W+false")
                     .containsPattern("remote-access\\W+false");
 
             host.signal("TERM", demo);

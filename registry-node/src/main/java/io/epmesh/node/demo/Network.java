@@ -130,6 +130,7 @@ final class Network implements Closeable {
                 export EPMESH_GOSSIP_ADDRESS=%3$s EPMESH_GOSSIP_PORT=%5$d
                 export EPMESH_DNS=%3$s:%6$d EPMESH_HTTP=%3$s:%7$d EPMESH_RELAY_PORT=0
                 export EPMESH_OPERATOR_FILE="$HOME/%8$s" EPMESH_REMOTE_ACCESS=false
+                export EPMESH_STOP_ON_KILL=false
                 export EPMESH_JAVA_OPTIONS=-Djdk.net.hosts.file=/dev/null
                 """
                         .formatted(
