@@ -39,9 +39,7 @@ final class Arguments {
     static Cookie cookie(Path file, Map<String, String> environment) {
         try {
             Cookie cookie = Cookie.read(file);
-            return ErlFlags.protocols(environment).stream().anyMatch(it -> it.endsWith("_tls"))
-                    ? cookie.onlyOverTls()
-                    : cookie;
+            return ErlFlags.asksForTls(environment) ? cookie.onlyOverTls() : cookie;
         } catch (IOException e) {
             throw new UsageException("--cookie-file: " + e.getMessage());
         }

@@ -244,8 +244,8 @@ final class PortCheck {
                             COOKIE,
                             "not checked, since %s uses clear text and the environment asks for TLS"
                                     .formatted(node),
-                            "start the node with TLS, or remove the flags for TLS from ERL_AFLAGS,"
-                                    + " ERL_FLAGS and ERL_ZFLAGS");
+                            "start the node with TLS, or remove the flags for TLS from ERL_AFLAGS"
+                                    + " and Erlang's other variables");
             case UNKNOWN ->
                     findings.failed(
                             COOKIE,

@@ -130,6 +130,14 @@ public final class ErlFlags {
                 .toList();
     }
 
+    /// Whether some release of Erlang or Elixir would take TLS from the environment.
+    public static boolean asksForTls(Map<String, String> environment) {
+        return environment.entrySet().stream()
+                .filter(it -> it.getKey().matches("ERL_(A|Z|OTP\\d+_)?FLAGS|ELIXIR_ERL_OPTIONS"))
+                .flatMap(it -> protocols(it.getValue(), MAX_NESTED_FILES))
+                .anyMatch(it -> it.endsWith("_tls"));
+    }
+
     /// Also reads the files of `-args_file`, since an application's `vm.args` may name ours.
     private static Stream<String> protocols(String text, int files) {
         String flags = withOwnProtocol(text);

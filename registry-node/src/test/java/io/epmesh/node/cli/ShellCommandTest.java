@@ -89,6 +89,8 @@ final class ShellCommandTest {
         "ERL_AFLAGS, -proto_dist inet_tls, 0",
         "ERL_FLAGS, -args_file /data/tls/vm.args, 0",
         "ERL_AFLAGS, -args_file NESTED, 0",
+        "ERL_OTP25_FLAGS, -proto_dist inet_tls, 0",
+        "ELIXIR_ERL_OPTIONS, -proto_dist inet_tls, 0",
         "ERL_AFLAGS, -hidden, 2"
     })
     void cookie_environmentAsksForTls_isNotSentInClearText(String variable, String flags, int sent)
