@@ -155,6 +155,11 @@ public final class Journal implements AutoCloseable {
         force();
     }
 
+    /// {@return whether the file is gone, so that appended records would be lost}
+    public boolean isDeleted() {
+        return Files.notExists(file);
+    }
+
     /// The size of the file in bytes.
     public long size() {
         return end;

@@ -69,10 +69,11 @@ public record ResolverFile(Path path) {
         }
     }
 
-    /// Whether it exists, and the nodes of all users can read it.
-    boolean isPublished() {
+    /// Whether it exists with the size of this text, and the nodes of all users can read it.
+    boolean isPublished(String text) {
         try {
-            return Files.getPosixFilePermissions(path).containsAll(PUBLIC);
+            return Files.size(path) == text.length()
+                    && Files.getPosixFilePermissions(path).containsAll(PUBLIC);
         } catch (IOException missing) {
             return false;
         }
@@ -81,7 +82,7 @@ public record ResolverFile(Path path) {
     /// Writes a file of the peer, which the nodes of all users must be able to read.
     void publish(String text) throws IOException {
         write(text);
-        if (!isPublished()) {
+        if (!isPublished(text)) {
             Files.setPosixFilePermissions(path, PUBLIC);
         }
     }

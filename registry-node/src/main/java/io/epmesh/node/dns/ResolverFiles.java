@@ -81,7 +81,7 @@ final class ResolverFiles implements AutoCloseable {
     }
 
     private void mend(Kind kind, Wanted it) {
-        if (failed.containsKey(kind) || !it.file().isPublished()) {
+        if (failed.containsKey(kind) || !it.file().isPublished(it.text())) {
             write(kind, it.file(), it.text());
         }
     }

@@ -81,6 +81,19 @@ class ReplicationTest {
     }
 
     @Test
+    void mapping_journalWasDeleted_isStillThereAfterARestart() throws Exception {
+        Replication first = open(temp);
+        first.start();
+        Files.delete(temp.resolve("mappings.journal"));
+        put(first);
+        first.close();
+
+        Replication second = open(temp);
+        second.publish();
+        assertThat(isKnown(second, "d@elsewhere")).isTrue();
+    }
+
+    @Test
     void mapping_withoutDirectory_isRefused() throws Exception {
         Replication replication = open(Files.writeString(temp.resolve("file"), ""));
         replication.start();
