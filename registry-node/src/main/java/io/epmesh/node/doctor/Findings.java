@@ -42,6 +42,12 @@ final class Findings {
         }
     }
 
+    /// Turns the mistake of a step into a note, because a later step has shown that it works.
+    void excuse(String step, String advice) {
+        found.replaceAll(
+                it -> it.step().equals(step) ? new Finding(step, true, it.text(), advice) : it);
+    }
+
     List<Finding> all() {
         return List.copyOf(found);
     }

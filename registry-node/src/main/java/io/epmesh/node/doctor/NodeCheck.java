@@ -37,6 +37,9 @@ final class NodeCheck {
     private boolean hasPeer;
     private boolean isRegisteredHere;
 
+    /// The peer has joined its mesh, and does not know the node.
+    private boolean isUnlisted;
+
     /// The node's entry is a mapping, not a registration.
     private boolean isMapped;
 
@@ -82,7 +85,10 @@ final class NodeCheck {
         HostLookup lookup = new HostLookup(node.host(), inspector, findings);
         Optional<InetAddress> host = usesMeshHost ? lookup.ofMeshHost() : lookup.run(entry, dns);
         Optional<InetSocketAddress> byEpmd = host.flatMap(it -> epmd(it, entry));
-        Optional<InetSocketAddress> byMesh = entry.flatMap(this::distributionAddress);
+        // A node that is named by loopback need not listen at the address that its peer advertises.
+        boolean isLocalOnly = !isMapped && node.hasLoopbackHost() && byEpmd.isPresent();
+        Optional<InetSocketAddress> byMesh =
+                entry.filter(_ -> !isLocalOnly).flatMap(this::distributionAddress);
         if (entry.isPresent() && byEpmd.isPresent() && isRelayed(entry.get(), byEpmd.get())) {
             ports.identify("relay", byEpmd.get(), relayAdvice());
             return;
@@ -99,6 +105,11 @@ final class NodeCheck {
             byMesh.filter(to -> to.getPort() != byEpmd.get().getPort() && !(isMapped && answers))
                     .ifPresent(to -> reportPortMismatch(to.getPort(), byEpmd.get().getPort()));
             ports.identify("port by epmd", byEpmd.get(), refusedAdvice());
+        }
+        if (isUnlisted && ports.hasAnswered()) {
+            findings.excuse(
+                    "mesh",
+                    "it is reached through its host's epmd, but 'epmesh names' and discovery miss it until a peer there joins");
         }
     }
 
@@ -146,6 +157,7 @@ final class NodeCheck {
                     "this peer has not joined its mesh, and does not know %s".formatted(node),
                     notJoined.get().reason());
         } else if (found.isEmpty()) {
+            isUnlisted = true;
             wrong(
                     "mesh",
                     "no peer knows %s".formatted(node),

@@ -43,6 +43,11 @@ final class PortCheck {
         this.findings = findings;
     }
 
+    /// Whether the node has given its name at some port.
+    boolean hasAnswered() {
+        return answer.isPresent();
+    }
+
     /// Keeps [#identify] from connecting.
     ///
     /// @param reason a clause

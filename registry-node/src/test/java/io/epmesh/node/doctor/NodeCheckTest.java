@@ -69,6 +69,34 @@ class NodeCheckTest {
     }
 
     @Test
+    void run_nodeOfAHostWithoutAPeer_isNotWrong() {
+        inspector.nodes.clear();
+        assertThat(wrong()).isEmpty();
+        assertThat(findings().getFirst().text()).isEqualTo("no peer knows b@h2");
+    }
+
+    @Test
+    void run_nodeThatListensOnLoopbackAndIsNamedSo_isNotWrong() {
+        InetSocketAddress epmd = FakeInspector.at("127.0.0.1", 4369);
+        inspector.nodes.put("b@localhost", entry(9100, NodeEntry.State.UP));
+        inspector.hosts.put("localhost", epmd.getAddress());
+        inspector.ports.put(epmd, found(9100));
+        inspector.handshakes.clear();
+        inspector.handshakes.put(
+                FakeInspector.at("127.0.0.1", 9100),
+                new HandshakeResult.Identified("b@localhost", OptionalLong.of(1)));
+
+        assertThat(
+                        new NodeCheck(
+                                        FullName.parse("b@localhost"),
+                                        4369,
+                                        Optional.empty(),
+                                        inspector)
+                                .run())
+                .allMatch(Finding::isOk);
+    }
+
+    @Test
     void run_noPeerHere_goesOnByEpmd() {
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
         assertThat(wrong()).containsExactly("mesh: no peer answers on port 4369 of this host");
