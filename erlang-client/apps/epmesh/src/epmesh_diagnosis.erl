@@ -148,8 +148,16 @@ find(Node, Name, Host, Family) ->
         {error, Reason} -> explain_unresolved(Node, Host, Family, Reason)
     end.
 
-endpoint(_Address, _Port, Version) when Version < 6 -> unknown(old_release, #{});
-endpoint(Address, Port, _Version) -> {Address, Port}.
+%% With a fixed port erl_epmd asks nobody, and reports the lowest version.
+endpoint(Address, Port, Version) ->
+    case Version >= 6 orelse has_fixed_port() of
+        true -> {Address, Port};
+        false -> unknown(old_release, #{})
+    end.
+
+has_fixed_port() ->
+    init:get_argument(erl_epmd_port) =/= error orelse
+        application:get_env(kernel, erl_epmd_node_listen_port, 0) =/= 0.
 
 -spec explain_unresolved(binary(), string(), inet | inet6, term()) -> no_return().
 explain_unresolved(Node, Host, Family, Reason) ->

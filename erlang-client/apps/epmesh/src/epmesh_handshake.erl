@@ -133,7 +133,8 @@ recv({Module, Socket, Bits}) ->
     end.
 
 with_link({Address, Port}, Transport, Use) ->
-    case gen_tcp:connect(Address, Port, [binary, {active, false}], ?CONNECT_MS) of
+    Given = application:get_env(kernel, inet_dist_connect_options, []),
+    case gen_tcp:connect(Address, Port, Given ++ [binary, {active, false}], ?CONNECT_MS) of
         {ok, Socket} ->
             try
                 case Transport of

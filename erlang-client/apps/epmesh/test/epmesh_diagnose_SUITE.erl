@@ -27,6 +27,8 @@ all() ->
         allowList,
         autoConnectNever,
         autoConnectOnce,
+        connectOptions_areThoseOfDistribution,
+        fixedPort_isNoOldRelease,
         tls_logsNothing,
         silentPeer_isNotOk,
         silentPeer_beforeConnecting_isNotOk,
@@ -200,6 +202,19 @@ autoConnectOnce(Config) ->
     true = call(B, {erlang, disconnect_node, [once@localhost]}),
     until(fun() -> call(A, {erlang, nodes, []}) =:= [] end),
     ?assertMatch({pang, #{cause := auto_connect, own := once}}, diagnose(A, lost@localhost)).
+
+%% No host has that address, so no connection can start from it.
+connectOptions_areThoseOfDistribution(Config) ->
+    Options = ["-kernel", "inet_dist_connect_options", "[{ip,{192,0,2,1}}]"],
+    A = start(Config, bound, #{args => Options}),
+    ?assertMatch({pang, #{reason := eaddrnotavail}}, diagnose(A, plain@localhost)),
+    ?assertEqual(pang, call(A, {net_adm, ping, [plain@localhost]})).
+
+fixedPort_isNoOldRelease(Config) ->
+    {ok, #{port := Port}} = call(?config(client, Config), {epmesh, lookup, [plain@localhost]}),
+    Args = ["-dist_listen", "false", "-erl_epmd_port", integer_to_list(Port)],
+    A = start(Config, fixed, maps:put(args, Args, ordinary())),
+    ?assertEqual(ok, diagnose(A, plain@localhost)).
 
 %% Up to OTP 25 a node with TLS logs a crash if its caller leaves right after the handshake.
 tls_logsNothing(Config) ->
