@@ -33,8 +33,8 @@ final class MeshOfThree implements AutoCloseable {
     private static final Pattern GOSSIP =
             Pattern.compile("\"gossipAddress\":\"([^\"]+:[1-9]\\d*)\"");
 
-    /// A byte with which no handshake begins.
-    private static final int FIRST = 0xee;
+    /// A node's answer to [#hello]. A cable carries nothing else before it.
+    private static final byte[] STATUS_OK = {0, 3, 's', 'o', 'k'};
 
     private static final int PATIENCE_MILLIS = 60_000;
 
@@ -128,8 +128,7 @@ final class MeshOfThree implements AutoCloseable {
         Await.until("%s knows %s".formatted(source, target), 30, () -> knows(source, target));
         RegisteringClient client = new RegisteringClient(peerOf(source).epmdPort(), source);
         Socket near = client.connectTo(target);
-        near.getOutputStream().write(FIRST);
-        return new Connection(client::close, near, accept(listener, new byte[] {(byte) FIRST}));
+        return new Connection(client::close, near, shakeHands(source, near, listener));
     }
 
     /// Connects two ordinary nodes. The source asks the EPMD port of the target's host, and gives
@@ -139,9 +138,19 @@ final class MeshOfThree implements AutoCloseable {
         NodeName name = new NodeName(target.substring(0, target.indexOf('@')));
         EpmdResult.Found found = (EpmdResult.Found) peerOf(target).epmd().lookup(name);
         Socket near = new Socket(InetAddress.ofLiteral("127.0.0.1"), found.info().port());
+        return new Connection(() -> {}, near, shakeHands(source, near, listener));
+    }
+
+    /// Returns the target's end of the connection.
+    private static Socket shakeHands(String source, Socket near, ServerSocket target)
+            throws IOException {
         byte[] hello = hello(source);
         near.getOutputStream().write(hello);
-        return new Connection(() -> {}, near, accept(listener, hello));
+        Socket far = accept(target, hello);
+        far.getOutputStream().write(STATUS_OK);
+        near.setSoTimeout(PATIENCE_MILLIS);
+        near.getInputStream().skipNBytes(STATUS_OK.length);
+        return far;
     }
 
     /// The first message of a node of OTP 23 or newer.
