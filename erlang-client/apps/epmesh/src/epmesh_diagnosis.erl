@@ -198,17 +198,11 @@ check_type(Name, Address) ->
     end.
 
 check_may_ask(Node) ->
-    case [Entry || #{may_ask := false} = Entry <- with_hidden(entry(Node))] of
-        [#{type := hidden} | _] -> unknown(not_beam, #{});
-        [_ | _] -> unknown(ask_nodes, #{});
-        [] -> ok
+    case entry(Node) of
+        #{type := hidden} -> unknown(not_beam, #{});
+        #{may_ask := false} -> unknown(ask_nodes, #{});
+        _ -> ok
     end.
-
-%% A mapping does not say what kind of node it leads to, but a registration of its name does.
-with_hidden(#{node := Node, conflicting := true}) ->
-    [epmesh_codec:node_info(Record) || {Name, _, Record} <- ask_peer(names), Name =:= Node];
-with_hidden(Entry) ->
-    [Entry].
 
 %% It may wait forever, and its time limit only covers connecting.
 port_please(Epmd, Name, Address) ->

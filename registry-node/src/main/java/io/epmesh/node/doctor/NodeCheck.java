@@ -17,7 +17,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Repeats the steps of connecting to a node, from its name to the handshake at its distribution
 /// port, both through the mesh and through its host's epmd. Not thread-safe.
@@ -73,10 +72,7 @@ final class NodeCheck {
 
     private void checkRoutes() {
         Optional<NodeEntry> entry = mesh();
-        entry.stream()
-                .flatMap(this::withHidden)
-                .filter(it -> !it.mayAsk())
-                .findFirst()
+        entry.filter(it -> !it.mayAsk())
                 .ifPresent(it ->
                         ports.leaveAlone(
                                 it.type() == NodeEntry.Type.NORMAL
@@ -111,14 +107,6 @@ final class NodeCheck {
                     "mesh",
                     "it is reached through its host's epmd, but 'epmesh names' and discovery miss it until a peer there joins");
         }
-    }
-
-    /// A mapping does not say what kind of node it leads to, but a registration of its name does.
-    private Stream<NodeEntry> withHidden(NodeEntry winner) {
-        return winner.conflicting()
-                ? inspector.nodes(epmdPort, Scope.MESH).stream()
-                        .filter(it -> it.node().equals(winner.node()))
-                : Stream.of(winner);
     }
 
     /// Detects a relay: epmd returned another port than the node registered. Other nodes then

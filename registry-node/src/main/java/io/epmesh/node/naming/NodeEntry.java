@@ -81,6 +81,24 @@ public record NodeEntry(
                         protocol, other, mayAsk);
     }
 
+    /// {@return this entry for another kind of node}
+    NodeEntry withKind(Type otherType, boolean otherMayAsk) {
+        return new NodeEntry(
+                node,
+                hostIs,
+                address,
+                port,
+                otherType,
+                source,
+                state,
+                peer,
+                creation,
+                since,
+                protocol,
+                standing,
+                otherMayAsk);
+    }
+
     /// {@return whether another entry of the same full name exists}
     public boolean conflicting() {
         return standing != Standing.SOLE;

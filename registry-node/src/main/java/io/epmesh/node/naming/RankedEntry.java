@@ -56,6 +56,12 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
     static List<RankedEntry> ranked(List<RankedEntry> held, EntryDecoder view) {
         List<RankedEntry> order = new ArrayList<>(held);
         order.sort(WINNER_FIRST);
+        Optional<NodeEntry> leftAlone =
+                order.stream()
+                        .filter(one -> one.ref().owner().isPresent() && !one.entry().mayAsk())
+                        .map(RankedEntry::entry)
+                        .findFirst();
+        order.replaceAll(one -> one.ref().owner().isPresent() ? one : one.withKindOf(leftAlone));
         if (order.getFirst().ref().owner().filter(view.self()::equals).isEmpty()) {
             order.sort(Comparator.comparing(one -> !one.override()));
         }
@@ -78,6 +84,13 @@ record RankedEntry(Ref ref, NodeEntry entry, boolean override, boolean shadowed)
 
     private RankedEntry as(Standing standing) {
         return new RankedEntry(ref, entry.as(standing), override, false);
+    }
+
+    /// A mapping does not say what kind of node it leads to. If a registration of its name must be
+    /// left alone, so must the mapping, for as long as that registration exists.
+    private RankedEntry withKindOf(Optional<NodeEntry> leftAlone) {
+        NodeEntry.Type type = leftAlone.map(NodeEntry::type).orElse(NodeEntry.Type.NORMAL);
+        return new RankedEntry(ref, entry.withKind(type, leftAlone.isEmpty()), override, shadowed);
     }
 
     /// Whether this is a mapping of the node that has a registration: it overrides the

@@ -13,6 +13,7 @@ import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.node.naming.NodeEntry.Source;
 import io.epmesh.node.naming.NodeEntry.Standing;
 import io.epmesh.node.naming.NodeEntry.State;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,25 @@ class NameTableTest {
         mesh.phase(3, Phase.ORPHANED);
 
         assertRanking("a@x", 1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.2", "10.9.9.9"})
+    void mapping_ofARegisteredCNode_isLeftAloneUntilThatUnregisters(String address) {
+        mesh.map("c@h2", address, 9002);
+        mesh.register(2, cNode("c", "h2", 9002));
+        mesh.phase(2, Phase.ORPHANED);
+        NameTable table = mesh.publish(NameTable.empty(id(1)), 1);
+        NodeEntry during = table.lookup(FullName.parse("c@h2")).orElseThrow();
+        mesh.unregister(2, "c");
+        NodeEntry after = mesh.publish(table, 1).lookup(FullName.parse("c@h2")).orElseThrow();
+
+        assertThat(during)
+                .extracting(NodeEntry::source, NodeEntry::type, NodeEntry::mayAsk)
+                .containsExactly(Source.MAPPING, NodeEntry.Type.HIDDEN, false);
+        assertThat(after)
+                .extracting(NodeEntry::source, NodeEntry::type, NodeEntry::mayAsk)
+                .containsExactly(Source.MAPPING, NodeEntry.Type.NORMAL, true);
     }
 
     @Test
@@ -307,6 +327,21 @@ class NameTableTest {
 
         assertThat(before.lookup(FullName.parse("a@h5"))).isEmpty();
         assertThat(mesh.publish(before, 1).lookup(FullName.parse("a@h5"))).isPresent();
+    }
+
+    private static NodeRegistration cNode(String name, String host, int port) {
+        return new NodeRegistration(
+                name,
+                host,
+                NodeEntry.HostIs.ASSUMED,
+                Optional.empty(),
+                port,
+                'H',
+                NodeEntry.Protocol.MODERN,
+                1,
+                false,
+                Instant.EPOCH,
+                Bytes.EMPTY);
     }
 
     private Optional<NodeEntry> lookup(int self, String full) {
