@@ -47,7 +47,7 @@ alerts_are_quiet() {
 # Checks that the queries of all panels and variables of the Grafana dashboard return data.
 dashboard_has_data() {
     local queries query
-    queries=$(jq -r '.panels[].targets[].expr,
+    queries=$(jq -r '(.panels[] | select(.type != "row") | .targets[].expr),
             (.templating.list[].query | capture("^label_values\\((?<of>.*), (?<label>\\w+)\\)$")
                 | "count by (\(.label)) (\(.of))")
         | gsub("\\$job"; "epmesh") | gsub("\\$instance"; ".*") | gsub("\\$__rate_interval"; "1m")' \
