@@ -42,11 +42,11 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - if: inputs.results != ''
-        uses: actions/download-artifact@v5
+        uses: actions/download-artifact@v8
         with:
           pattern: ${{ inputs.results }}
           merge-multiple: true
@@ -54,7 +54,7 @@ jobs:
           COMMAND: ${{ inputs.command }}
         run: bash -e -o pipefail -c "$COMMAND"
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ inputs.name }}
           retention-days: 7

@@ -42,7 +42,7 @@ jobs:
         run: helm package packaging/helm/epmesh --version "$VERSION" --app-version "$VERSION" -d target/package
       - run: sha256sum epmesh* >SHA256SUMS
         working-directory: target/package
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: epmesh-${{ github.ref_name }}
           path: target/package
