@@ -20,10 +20,13 @@
   </licenses>
 
   <modules>
+    <module>base</module>
     <module>gossip</module>
     <module>epmd-frontend</module>
     <module>relay</module>
+    <module>names</module>
     <module>registry-node</module>
+    <module>cli</module>
     <module>simulator</module>
     <module>benchmarks</module>
     <module>chaos-tests</module>
@@ -81,6 +84,11 @@
       </dependency>
       <dependency>
         <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-base</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
         <artifactId>epmesh-gossip</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -93,6 +101,28 @@
         <groupId>io.epmesh</groupId>
         <artifactId>epmesh-relay</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-names</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-names</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-registry-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-registry-node</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>org.jgroups</groupId>

@@ -15,11 +15,11 @@
   <description>Several hosts under faults. Knows the peer by its command line, HTTP and bytes only.</description>
 
   <dependencies>
-    <!-- For the order of the build only: the tests run what registry-node packaged, and must not see
+    <!-- For the order of the build only: the tests run what cli packaged, and must not see
          its classes. -->
     <dependency>
       <groupId>io.epmesh</groupId>
-      <artifactId>epmesh-registry-node</artifactId>
+      <artifactId>epmesh-cli</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

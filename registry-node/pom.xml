@@ -12,7 +12,7 @@
 
   <artifactId>epmesh-registry-node</artifactId>
   <name>epmesh registry-node</name>
-  <description>The peer: naming rules, mesh session, HTTP interface and command line, wired by hand.</description>
+  <description>The peer: registry, mesh session, DNS and HTTP interface, wired by hand.</description>
 
   <dependencies>
     <dependency>
@@ -26,6 +26,10 @@
     <dependency>
       <groupId>io.epmesh</groupId>
       <artifactId>epmesh-relay</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-names</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -47,11 +51,17 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
-    <!-- In target/app, but not on the class path: IssuerLoader says why. -->
+    <!-- Among the program's jars, but not on the class path: IssuerLoader says why. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-names</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
@@ -88,46 +98,17 @@
       </resource>
     </resources>
     <plugins>
-      <!-- target/app holds all that runs: this module's jar and those that it needs. -->
+      <!-- The tests of cli use the fakes and fixtures of this module's tests. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${project.build.directory}/app</outputDirectory>
-          <archive>
-            <manifest>
-              <addClasspath>true</addClasspath>
-              <mainClass>io.epmesh.node.cli.Epmesh</mainClass>
-            </manifest>
-            <manifestEntries>
-              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>app</id>
-            <phase>package</phase>
             <goals>
-              <goal>copy-dependencies</goal>
+              <goal>test-jar</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/app</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
-          <execution>
-            <id>certificates</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeArtifactIds>bcprov-jdk18on</includeArtifactIds>
-              <outputDirectory>${project.build.directory}/app</outputDirectory>
+              <!-- Maven resolves this jar even if it skips the tests. -->
+              <skip>false</skip>
             </configuration>
           </execution>
         </executions>

@@ -27,8 +27,7 @@
     </dependency>
     <dependency>
       <groupId>io.epmesh</groupId>
-      <artifactId>epmesh-registry-node</artifactId>
-      <version>${project.version}</version>
+      <artifactId>epmesh-names</artifactId>
     </dependency>
     <dependency>
       <groupId>org.pcollections</groupId>

@@ -175,7 +175,7 @@ archive_make() {
 archive_build() {
     local jar each
     local java=("$JAVA_HOME/bin/java" "@$root/bin/lib/java.options")
-    jar=$(echo "$1"/epmesh-registry-node-*.jar)
+    jar=$(echo "$1"/epmesh-cli-*.jar)
     [[ -e $1/peer.jsa ]] && return
     archive_train "$1" "${java[@]}" -- "$jar" || return
     for each in commands peer; do

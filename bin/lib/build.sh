@@ -2,13 +2,13 @@
 # Builds the peer if it was never built or a source is newer. Sourced by the scripts in bin after
 # jdk.sh; POSIX sh. Expects $root, the top of the source tree.
 #
-# Each build is copied to its own directory, registry-node/target/run/N, and `current` points to the
+# Each build is copied to its own directory, cli/target/run/N, and `current` points to the
 # newest, so that a running peer keeps its jars during other builds.
 
 : "${root:?}"
 
-build_run=$root/registry-node/target/run
-build_modules="gossip epmd-frontend relay registry-node"
+build_run=$root/cli/target/run
+build_modules="base gossip epmd-frontend relay names registry-node cli"
 
 # How many older builds to keep for peers that still run from them.
 build_kept=4
@@ -32,12 +32,12 @@ build_all() {
     echo "epmesh: building (first run, or a source file has changed) ..." >&2
     build_new=$build_run/$(date +%Y%m%dT%H%M%S).$$
     mkdir "$build_new" && : >"$build_new/stamp" || return 1
-    rm -rf "$root/registry-node/target/app"
+    rm -rf "$root/cli/target/app"
     # The option lets Maven's own libraries run under a JDK 25 without warnings.
     if ! MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
-        mvn -B -q -ntp -f "$root/pom.xml" -pl registry-node -am package \
+        mvn -B -q -ntp -f "$root/pom.xml" -pl cli -am package \
         -Dstyle.color=never -Dmaven.test.skip=true </dev/null >&2 ||
-        ! cp "$root/registry-node/target/app/"*.jar "$build_new/"; then
+        ! cp "$root/cli/target/app/"*.jar "$build_new/"; then
         rm -rf "$build_new"
         echo "epmesh: the build failed, see above." >&2
         return 1

@@ -2,6 +2,7 @@
 module io.epmesh.gossip {
     requires static transitive org.jspecify;
     requires com.github.benmanes.caffeine;
+    requires transitive io.epmesh.base;
     requires transitive io.netty.buffer;
     requires io.netty.codec;
     requires transitive io.netty.common;
@@ -20,6 +21,5 @@ module io.epmesh.gossip {
     exports io.epmesh.gossip.journal;
     exports io.epmesh.gossip.runtime;
     exports io.epmesh.gossip.survey;
-    exports io.epmesh.gossip.text;
     exports io.epmesh.gossip.transport;
 }

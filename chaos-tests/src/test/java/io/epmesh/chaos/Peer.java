@@ -20,8 +20,7 @@ final class Peer implements AutoCloseable {
 
     /// The program, and its next version.
     static final Path APP =
-            Path.of(System.getProperty("epmesh.app", ROOT + "/registry-node/target/app"))
-                    .normalize();
+            Path.of(System.getProperty("epmesh.app", ROOT + "/cli/target/app")).normalize();
 
     static final Path NEXT = Path.of(System.getProperty("epmesh.next", "" + APP));
 
@@ -86,13 +85,13 @@ final class Peer implements AutoCloseable {
     }
 
     private static void checkPackaged() {
-        String jar = "epmesh-registry-node-*.jar";
+        String jar = "epmesh-cli-*.jar";
         boolean packaged = false;
         if (Files.isDirectory(APP)) {
             try (var jars = Files.newDirectoryStream(APP, jar)) {
                 for (Path found : jars) {
                     try (ZipFile classes = new ZipFile(found.toFile())) {
-                        packaged |= classes.getEntry("io/epmesh/node/cli/Epmesh.class") != null;
+                        packaged |= classes.getEntry("io/epmesh/cli/Epmesh.class") != null;
                     }
                 }
             } catch (IOException e) {

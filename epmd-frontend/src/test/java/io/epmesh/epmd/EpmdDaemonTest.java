@@ -39,7 +39,7 @@ class EpmdDaemonTest {
 
     @BeforeEach
     void assumeBuilt() throws IOException {
-        Path app = Path.of("..", "registry-node", "target", "run", "current").toAbsolutePath();
+        Path app = Path.of("..", "cli", "target", "run", "current").toAbsolutePath();
         assumeTrue(
                 Files.isDirectory(app),
                 "skipped: no peer is built (bin/verify builds one, or run bin/epmesh version)");

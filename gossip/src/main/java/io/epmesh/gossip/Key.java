@@ -1,5 +1,6 @@
 package io.epmesh.gossip;
 
+import io.epmesh.base.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// The key of a value. Its kind says what the value's bytes mean; this module replicates all kinds

@@ -1,5 +1,6 @@
 package io.epmesh.gossip;
 
+import io.epmesh.base.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.epmesh.gossip;
 
+import io.epmesh.base.bytes.Bytes;
 import java.util.Collection;
 import java.util.Map;
 import org.pcollections.HashTreePMap;

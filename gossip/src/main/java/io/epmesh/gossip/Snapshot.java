@@ -1,5 +1,6 @@
 package io.epmesh.gossip;
 
+import io.epmesh.base.bytes.Bytes;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.pcollections.PMap;

@@ -18,7 +18,7 @@ class LayeringTest {
     private static final JavaClasses CLASSES =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackages("io.epmesh");
+                    .importPackages("io.epmesh.gossip");
 
     @ParameterizedTest
     @CsvSource({
@@ -29,11 +29,10 @@ class LayeringTest {
         "membership, wire",
         "jgroups, discovery transport",
         "discovery, transport",
-        "transport, text",
+        "transport, ''",
         "wire, survey",
         "journal, ''",
-        "survey, ''",
-        "text, ''"
+        "survey, ''"
     })
     void package_usesOnlyThoseBelowIt(String name, String below) {
         String[] allowed =
@@ -104,15 +103,6 @@ class LayeringTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")
-                .check(CLASSES);
-    }
-
-    @Test
-    void module_ofOtherModules_knowsNone() {
-        noClasses()
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("io.epmesh.node..", "io.epmesh.epmd..", "io.epmesh.relay..")
                 .check(CLASSES);
     }
 

@@ -1,5 +1,8 @@
 package io.epmesh.node;
 
+import io.epmesh.base.system.AddressText;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.threads.TaskThread;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.adoption.RestartRecovery;
@@ -15,8 +18,6 @@ import io.epmesh.node.dns.PeerDns;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.http.Health;
 import io.epmesh.node.http.HttpPorts;
-import io.epmesh.node.kernel.AddressText;
-import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.local.AccessRules;
 import io.epmesh.node.local.BoundAddresses;
 import io.epmesh.node.local.HostAliases;
@@ -34,7 +35,6 @@ import io.epmesh.node.mesh.Replication;
 import io.epmesh.node.session.MeshSessions;
 import io.epmesh.node.session.SessionAccess;
 import io.epmesh.node.session.Welcome;
-import io.epmesh.node.tasks.TaskThread;
 import io.epmesh.node.tls.CertificateKeeper;
 import io.netty.util.internal.PlatformDependent;
 import io.netty.util.internal.logging.InternalLoggerFactory;

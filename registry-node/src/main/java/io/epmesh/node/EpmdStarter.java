@@ -1,5 +1,9 @@
 package io.epmesh.node;
 
+import io.epmesh.base.system.AddressText;
+import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.system.SocketHolders;
 import io.epmesh.epmd.Access;
 import io.epmesh.epmd.Adoptions;
 import io.epmesh.epmd.Directory;
@@ -18,10 +22,6 @@ import io.epmesh.node.adoption.Takeover;
 import io.epmesh.node.adoption.TakeoverCheck;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
-import io.epmesh.node.kernel.AddressText;
-import io.epmesh.node.kernel.ListeningSockets;
-import io.epmesh.node.kernel.OwnAddresses;
-import io.epmesh.node.kernel.SocketHolders;
 import io.epmesh.node.mesh.Replication;
 import io.epmesh.node.session.MeshSessions;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.epmesh.node;
 
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.node.http.Health;
-import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package io.epmesh.node;
 
+import io.epmesh.base.system.AddressText;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.system.ReachableAddress;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Network;
@@ -11,14 +14,11 @@ import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.SoftwareVersion;
-import io.epmesh.node.kernel.AddressText;
-import io.epmesh.node.kernel.OwnAddresses;
-import io.epmesh.node.kernel.ReachableAddress;
 import io.epmesh.node.local.LocalNodes;
-import io.epmesh.node.naming.PeerDescription;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;

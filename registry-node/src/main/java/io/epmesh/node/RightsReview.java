@@ -1,11 +1,11 @@
 package io.epmesh.node;
 
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.node.cables.PeerRelay;
-import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.local.PeerAddresses;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.node.session.MeshSessions;
 import java.net.InetAddress;
 import java.util.Map;

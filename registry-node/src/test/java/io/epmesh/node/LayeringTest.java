@@ -28,76 +28,21 @@ class LayeringTest {
     }
 
     @Test
-    void namesAndCuts_arePure() {
-        noClasses()
-                .that()
-                .resideInAnyPackage("io.epmesh.node.naming..", "io.epmesh.node.cuts..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.netty..",
-                        "org.jgroups..",
-                        "com.fasterxml..",
-                        "java.nio.channels..",
-                        "java.nio.file..",
-                        "java.util.concurrent.locks..")
-                .check(CLASSES);
-        mayKnow("naming");
-        mayKnow("cuts", "naming");
-    }
-
-    @Test
     void packages_knowOnlyThoseBelow() {
-        mayKnow("tasks");
-        mayKnow("kernel");
         mayKnow("disk");
-        mayKnow("config", "kernel", "naming");
+        mayKnow("config");
         mayKnow("handshake");
-        mayKnow("tls", "config", "handshake", "disk", "kernel", "tasks");
-        mayKnow("metrics", "kernel");
-        mayKnow("local", "config", "handshake", "kernel", "naming");
-        mayKnow("lookup", "config", "kernel", "local", "naming");
-        mayKnow("dns", "config", "disk", "kernel", "local", "lookup", "naming", "tasks");
-        mayKnow("cables", "config", "cuts", "kernel", "local", "lookup", "mesh", "naming", "tasks");
-        mayKnow(
-                "mesh",
-                "config",
-                "disk",
-                "dns",
-                "handshake",
-                "kernel",
-                "local",
-                "lookup",
-                "naming",
-                "tasks");
-        mayKnow(
-                "adoption",
-                "config",
-                "disk",
-                "handshake",
-                "kernel",
-                "local",
-                "mesh",
-                "session",
-                "tasks",
-                "tls");
-        mayKnow("session", "cables", "config", "cuts", "disk", "mesh", "naming");
-        mayKnow("http", "config", "cuts", "disk", "mesh", "metrics", "naming", "session");
-        mayKnow("demo", "dns", "local");
-        mayKnow("log", "config", "http", "naming");
-        mayKnow(
-                "doctor",
-                "config",
-                "cuts",
-                "disk",
-                "dns",
-                "local",
-                "handshake",
-                "kernel",
-                "mesh",
-                "naming",
-                "session",
-                "tls");
+        mayKnow("tls", "config", "handshake", "disk");
+        mayKnow("metrics");
+        mayKnow("local", "config", "handshake");
+        mayKnow("lookup", "config", "local");
+        mayKnow("dns", "config", "disk", "local", "lookup");
+        mayKnow("cables", "config", "local", "lookup", "mesh");
+        mayKnow("mesh", "config", "disk", "dns", "handshake", "local", "lookup");
+        mayKnow("adoption", "config", "disk", "handshake", "local", "mesh", "session", "tls");
+        mayKnow("session", "cables", "config", "disk", "mesh");
+        mayKnow("http", "config", "disk", "mesh", "metrics", "session");
+        mayKnow("log", "config", "http");
     }
 
     @Test
@@ -120,21 +65,10 @@ class LayeringTest {
     void registry_knowsNothingOfCutsAndCables() {
         noClasses()
                 .that()
-                .resideInAnyPackage(ROOT + ".mesh", ROOT + ".naming", ROOT + ".local")
+                .resideInAnyPackage(ROOT + ".mesh", ROOT + ".local")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(ROOT + ".cuts", ROOT + ".cables", "io.epmesh.relay..")
-                .check(CLASSES);
-    }
-
-    @Test
-    void commandLine_knowsNoNetty() {
-        noClasses()
-                .that()
-                .resideInAPackage("io.epmesh.node.cli..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("io.netty..", "org.jgroups..")
+                .resideInAnyPackage("io.epmesh.names.cuts", ROOT + ".cables", "io.epmesh.relay..")
                 .check(CLASSES);
     }
 

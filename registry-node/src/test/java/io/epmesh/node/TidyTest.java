@@ -98,7 +98,7 @@ final class TidyTest {
     @Test
     void patches_apply() throws Exception {
         List<Path> patches;
-        try (Stream<Path> files = Files.walk(ROOT.resolve("mutants"))) {
+        try (Stream<Path> files = Files.walk(ROOT.resolve("simulator/mutants"))) {
             patches =
                     new ArrayList<>(files.filter(it -> it.toString().endsWith(".patch")).toList());
         }

@@ -3,7 +3,7 @@ package io.epmesh.simulator;
 import static io.epmesh.simulator.VirtualTime.MILLI;
 import static io.epmesh.simulator.VirtualTime.SECOND;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Snapshot.Phase;

@@ -9,7 +9,7 @@ import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriterId;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.replica.Replica;
-import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.names.NodeEntry;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

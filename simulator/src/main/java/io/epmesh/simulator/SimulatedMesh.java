@@ -3,8 +3,8 @@ package io.epmesh.simulator;
 import static io.epmesh.simulator.VirtualTime.MILLI;
 import static io.epmesh.simulator.VirtualTime.SECOND;
 
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Beat;
-import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
@@ -17,7 +17,7 @@ import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.replica.Ready;
 import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.wire.Packet;
-import io.epmesh.node.cuts.KnownCuts;
+import io.epmesh.names.cuts.KnownCuts;
 import io.epmesh.simulator.SharedProcessor.Work;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

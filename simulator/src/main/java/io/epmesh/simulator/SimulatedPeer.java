@@ -2,7 +2,7 @@ package io.epmesh.simulator;
 
 import static java.util.Objects.requireNonNull;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;

@@ -8,7 +8,7 @@ import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.node.naming.Verifier;
+import io.epmesh.names.Verifier;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

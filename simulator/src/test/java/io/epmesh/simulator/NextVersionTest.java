@@ -4,7 +4,7 @@ import static io.epmesh.simulator.VirtualTime.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.replica.Replica;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.epmesh.simulator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;

@@ -1,6 +1,6 @@
 package io.epmesh.gossip.mappings;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message.WriterState;

@@ -1,6 +1,6 @@
 package io.epmesh.gossip.replica;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.entries.Publication;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.wire.Packet;

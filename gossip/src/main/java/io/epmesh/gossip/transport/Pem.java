@@ -1,6 +1,6 @@
 package io.epmesh.gossip.transport;
 
-import io.epmesh.gossip.text.TextFile;
+import io.epmesh.base.files.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

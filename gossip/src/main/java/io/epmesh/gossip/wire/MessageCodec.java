@@ -3,8 +3,8 @@ package io.epmesh.gossip.wire;
 import static io.epmesh.gossip.wire.MappingCodec.KEY_BYTES;
 import static io.epmesh.gossip.wire.MappingCodec.MAX_LIST;
 
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Beat;
-import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;

@@ -1,6 +1,6 @@
 package io.epmesh.gossip.wire;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.wire.Message.Bundle;

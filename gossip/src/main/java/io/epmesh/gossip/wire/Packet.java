@@ -1,6 +1,6 @@
 package io.epmesh.gossip.wire;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.PeerId;
 
 /// An encoded message on its way to the network.

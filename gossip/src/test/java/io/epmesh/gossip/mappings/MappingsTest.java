@@ -3,7 +3,7 @@ package io.epmesh.gossip.mappings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;

@@ -2,8 +2,8 @@ package io.epmesh.gossip.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Beat;
-import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.WriterId;

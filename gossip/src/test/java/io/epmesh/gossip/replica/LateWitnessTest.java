@@ -3,8 +3,8 @@ package io.epmesh.gossip.replica;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Beat;
-import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;

@@ -3,7 +3,7 @@ package io.epmesh.gossip.replica;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.mappings.Mappings;

@@ -2,7 +2,7 @@ package io.epmesh.gossip.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;

@@ -3,7 +3,7 @@ package io.epmesh.gossip.runtime;
 import static io.epmesh.gossip.runtime.MeshPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.WriteOutcome;

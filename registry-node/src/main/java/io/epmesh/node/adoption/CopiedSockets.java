@@ -1,8 +1,8 @@
 package io.epmesh.node.adoption;
 
-import io.epmesh.node.kernel.SocketHolders;
-import io.epmesh.node.kernel.SocketHolders.Holder;
-import io.epmesh.node.kernel.TcpInfo;
+import io.epmesh.base.system.SocketHolders;
+import io.epmesh.base.system.SocketHolders.Holder;
+import io.epmesh.base.system.TcpInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

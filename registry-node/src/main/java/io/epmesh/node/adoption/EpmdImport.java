@@ -1,8 +1,8 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
-import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.mesh.DataDirectory;
 import io.epmesh.node.tls.TlsFiles;
 import io.netty.handler.ssl.SslContext;

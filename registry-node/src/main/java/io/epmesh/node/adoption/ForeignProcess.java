@@ -1,7 +1,7 @@
 package io.epmesh.node.adoption;
 
-import io.epmesh.node.kernel.Libc;
-import io.epmesh.node.kernel.TcpInfo;
+import io.epmesh.base.system.Libc;
+import io.epmesh.base.system.TcpInfo;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;

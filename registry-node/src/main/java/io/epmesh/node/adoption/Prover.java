@@ -1,10 +1,10 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
-import io.epmesh.node.kernel.ListeningSockets;
-import io.epmesh.node.kernel.ListeningSockets.Listener;
 import io.epmesh.node.local.SelfDescription;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

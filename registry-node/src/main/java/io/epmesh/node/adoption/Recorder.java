@@ -1,11 +1,11 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.threads.TaskThread;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.Registration;
-import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.local.RegistrationListener;
 import io.epmesh.node.local.SelfDescription;
-import io.epmesh.node.tasks.TaskThread;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,9 +1,9 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.system.KernelBoot;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.node.disk.UnwrittenFile;
-import io.epmesh.node.kernel.KernelBoot;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

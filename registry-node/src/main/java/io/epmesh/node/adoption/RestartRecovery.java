@@ -1,5 +1,8 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.system.KernelBoot;
+import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.epmd.Adoptions;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.epmd.NodeName;
@@ -7,9 +10,6 @@ import io.epmesh.epmd.Registration;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.handshake.DistributionHandshake;
-import io.epmesh.node.kernel.KernelBoot;
-import io.epmesh.node.kernel.ListeningSockets;
-import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.RegistrationListener;
 import java.io.IOException;

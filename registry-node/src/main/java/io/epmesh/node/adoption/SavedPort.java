@@ -1,14 +1,14 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.system.AddressText;
+import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.system.ListeningSockets.Listener;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.system.SocketHolders;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.kernel.AddressText;
-import io.epmesh.node.kernel.ListeningSockets;
-import io.epmesh.node.kernel.ListeningSockets.Listener;
-import io.epmesh.node.kernel.OwnAddresses;
-import io.epmesh.node.kernel.SocketHolders;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,15 +1,15 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.system.ListeningSockets.Listener;
+import io.epmesh.base.system.SocketHolders;
+import io.epmesh.base.system.SocketHolders.Holder;
 import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
-import io.epmesh.node.kernel.ListeningSockets;
-import io.epmesh.node.kernel.ListeningSockets.Listener;
-import io.epmesh.node.kernel.SocketHolders;
-import io.epmesh.node.kernel.SocketHolders.Holder;
 import io.epmesh.node.local.SelfDescription;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;

@@ -1,15 +1,15 @@
 package io.epmesh.node.cables;
 
+import io.epmesh.base.system.ClientProcess;
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.RegistrationHolder.Connection;
-import io.epmesh.node.kernel.ClientProcess;
-import io.epmesh.node.kernel.OwnAddresses;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
 import io.epmesh.node.lookup.Question;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.relay.Gatekeeper;
 import io.epmesh.relay.RelayLimits;
 import java.lang.System.Logger.Level;

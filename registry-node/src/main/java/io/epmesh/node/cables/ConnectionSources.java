@@ -1,11 +1,11 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.node.kernel.ClientProcess;
-import io.epmesh.node.kernel.OwnAddresses;
+import io.epmesh.base.system.ClientProcess;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.names.NameTable;
 import io.epmesh.node.local.LocalNode;
 import io.epmesh.node.local.PeerAddresses;
 import io.epmesh.node.lookup.TargetLocator;
-import io.epmesh.node.naming.NameTable;
 import io.epmesh.relay.SourceFinder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,15 +1,15 @@
 package io.epmesh.node.cables;
 
 import io.epmesh.gossip.MappingChange;
-import io.epmesh.node.cuts.CutEntry;
-import io.epmesh.node.cuts.CutRequest;
-import io.epmesh.node.cuts.CutResult.Remark;
-import io.epmesh.node.cuts.CutSides;
-import io.epmesh.node.cuts.EffectiveCuts;
-import io.epmesh.node.cuts.FixPlan;
-import io.epmesh.node.cuts.KnownCuts;
-import io.epmesh.node.cuts.NodePair;
-import io.epmesh.node.naming.NameTable;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.cuts.CutRequest;
+import io.epmesh.names.cuts.CutResult.Remark;
+import io.epmesh.names.cuts.CutSides;
+import io.epmesh.names.cuts.EffectiveCuts;
+import io.epmesh.names.cuts.FixPlan;
+import io.epmesh.names.cuts.KnownCuts;
+import io.epmesh.names.cuts.NodePair;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

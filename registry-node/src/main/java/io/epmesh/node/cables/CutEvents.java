@@ -1,12 +1,12 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.node.cuts.CutEntry;
-import io.epmesh.node.cuts.Effect;
-import io.epmesh.node.cuts.EffectiveCuts;
-import io.epmesh.node.cuts.KnownCuts;
-import io.epmesh.node.cuts.NodePair;
-import io.epmesh.node.naming.Event.Draft;
-import io.epmesh.node.naming.Event.Kind;
+import io.epmesh.names.Event.Draft;
+import io.epmesh.names.Event.Kind;
+import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.cuts.Effect;
+import io.epmesh.names.cuts.EffectiveCuts;
+import io.epmesh.names.cuts.KnownCuts;
+import io.epmesh.names.cuts.NodePair;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.node.cuts.Effect;
-import io.epmesh.node.cuts.EffectiveCuts;
-import io.epmesh.node.naming.FullName;
+import io.epmesh.names.FullName;
+import io.epmesh.names.cuts.Effect;
+import io.epmesh.names.cuts.EffectiveCuts;
 import io.epmesh.relay.Passage;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.Treatment;

@@ -1,14 +1,14 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.node.cuts.CableEntry;
-import io.epmesh.node.cuts.CutResult.Remark;
-import io.epmesh.node.cuts.CutSides;
-import io.epmesh.node.cuts.EffectiveCuts;
-import io.epmesh.node.cuts.NodePair;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.NodePattern;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodePattern;
+import io.epmesh.names.cuts.CableEntry;
+import io.epmesh.names.cuts.CutResult.Remark;
+import io.epmesh.names.cuts.CutSides;
+import io.epmesh.names.cuts.EffectiveCuts;
+import io.epmesh.names.cuts.NodePair;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.names.NodeEntry;
 import java.util.Optional;
 
 /// Where to connect to reach a node. Immutable.

@@ -1,15 +1,15 @@
 package io.epmesh.node.cables;
 
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.RegistrationHolder.Connection;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
 import io.epmesh.node.config.Configuration;
-import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.lookup.Question;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.NodeEntry;
 import io.epmesh.relay.CableListing;
 import io.epmesh.relay.CableView;
 import io.epmesh.relay.Handover;

@@ -1,9 +1,9 @@
 package io.epmesh.node.cables;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.node.cuts.CableEntry;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.cuts.CableEntry;
 import io.epmesh.node.lookup.TargetLocator;
-import io.epmesh.node.naming.NameTable;
 import io.epmesh.relay.CableListing;
 import io.epmesh.relay.CableView;
 import io.epmesh.relay.Policy;

@@ -1,6 +1,6 @@
 package io.epmesh.node.config;
 
-import io.epmesh.gossip.text.TextFile;
+import io.epmesh.base.files.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -2,9 +2,9 @@ package io.epmesh.node.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.base.system.AddressText;
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.discovery.JoinTarget;
-import io.epmesh.node.kernel.AddressText;
-import io.epmesh.node.kernel.OwnAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.epmesh.node.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.epmesh.node.kernel.HostName;
-import io.epmesh.node.kernel.OwnAddresses;
+import io.epmesh.base.system.HostName;
+import io.epmesh.base.system.OwnAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.epmesh.node.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.epmesh.gossip.text.TextFile;
+import io.epmesh.base.files.TextFile;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.epmesh.node.config;
 
-import io.epmesh.gossip.text.TextFile;
+import io.epmesh.base.files.TextFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.epmesh.node.config;
 
-import io.epmesh.node.naming.Glob;
+import io.epmesh.names.Glob;
 
 /// Gives the distribution port of unregistered nodes that match a pattern.
 ///

@@ -1,8 +1,8 @@
 package io.epmesh.node.config;
 
 import io.epmesh.gossip.discovery.JoinTarget;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.Glob;
+import io.epmesh.names.FullName;
+import io.epmesh.names.Glob;
 import io.epmesh.relay.PortRange;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.epmesh.node.dns;
 
-import io.epmesh.node.naming.FullName;
+import io.epmesh.names.FullName;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.Locale;

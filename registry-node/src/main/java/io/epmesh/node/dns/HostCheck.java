@@ -1,7 +1,7 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.base.system.AddressLookup;
 import io.epmesh.node.dns.BackgroundChecks.Result;
-import io.epmesh.node.kernel.AddressLookup;
 import io.epmesh.node.lookup.HostRoute;
 import java.net.InetAddress;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.epmesh.node.dns;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.lookup.HostRoute;
 import io.epmesh.node.lookup.Resolver;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.PeerDescription;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;

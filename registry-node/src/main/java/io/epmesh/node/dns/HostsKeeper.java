@@ -1,12 +1,12 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameHistory;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.node.lookup.HostNodes;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.NameHistory;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.PeerDescription;
-import io.epmesh.node.tasks.TaskThread;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashSet;

@@ -1,14 +1,14 @@
 package io.epmesh.node.dns;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.node.dns.HostsFile.Host;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.lookup.HostRoute;
 import io.epmesh.node.lookup.Resolver;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.PeerDescription;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.epmesh.node.dns;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.PeerDescription;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerDescription;
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.net.InetAddress;
 import java.util.Collection;

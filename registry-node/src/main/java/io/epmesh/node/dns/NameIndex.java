@@ -1,11 +1,11 @@
 package io.epmesh.node.dns;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.NameHistory;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.PeerDescription;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameHistory;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerDescription;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;

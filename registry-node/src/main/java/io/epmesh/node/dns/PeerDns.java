@@ -1,13 +1,13 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.base.system.AddressText;
+import io.epmesh.names.NameHistory;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.disk.UnwrittenFile;
-import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.local.HostAliases;
-import io.epmesh.node.naming.NameHistory;
-import io.epmesh.node.naming.PeerDescription;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.base.threads.TaskThread;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.disk.UnwrittenFile.Kind;
-import io.epmesh.node.tasks.TaskThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.epmesh.node.dns;
 
-import io.epmesh.node.kernel.HostName;
+import io.epmesh.base.system.HostName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

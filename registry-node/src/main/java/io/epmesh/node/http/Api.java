@@ -2,14 +2,14 @@ package io.epmesh.node.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.epmesh.node.cuts.Cuts;
+import io.epmesh.names.Glob;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.names.cuts.Cuts;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.metrics.Exposition;
-import io.epmesh.node.naming.Glob;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.Scope;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;

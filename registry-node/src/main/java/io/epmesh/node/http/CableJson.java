@@ -1,11 +1,11 @@
 package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.epmesh.node.cuts.CableEntry;
-import io.epmesh.node.cuts.CableList;
-import io.epmesh.node.cuts.CutEntry;
-import io.epmesh.node.cuts.CutResult.Remark;
-import io.epmesh.node.cuts.Effect;
+import io.epmesh.names.cuts.CableEntry;
+import io.epmesh.names.cuts.CableList;
+import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.cuts.CutResult.Remark;
+import io.epmesh.names.cuts.Effect;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

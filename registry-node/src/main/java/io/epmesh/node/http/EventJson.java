@@ -1,7 +1,7 @@
 package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.epmesh.node.naming.Event;
+import io.epmesh.names.Event;
 import java.io.IOException;
 import java.io.OutputStream;
 

@@ -2,12 +2,12 @@ package io.epmesh.node.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.names.Event;
+import io.epmesh.names.EventHistory;
+import io.epmesh.names.EventId;
+import io.epmesh.names.NameUpdate;
+import io.epmesh.names.NameWatch;
 import io.epmesh.node.mesh.Mesh;
-import io.epmesh.node.naming.Event;
-import io.epmesh.node.naming.EventHistory;
-import io.epmesh.node.naming.EventId;
-import io.epmesh.node.naming.NameUpdate;
-import io.epmesh.node.naming.NameWatch;
 import io.epmesh.node.session.ChangeNotifier;
 import io.epmesh.node.session.SendScheduler;
 import io.netty.buffer.ByteBuf;

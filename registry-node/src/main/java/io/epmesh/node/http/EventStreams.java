@@ -1,9 +1,9 @@
 package io.epmesh.node.http;
 
+import io.epmesh.names.EventId;
+import io.epmesh.names.NameVersion;
+import io.epmesh.names.NameWatch;
 import io.epmesh.node.mesh.Mesh;
-import io.epmesh.node.naming.EventId;
-import io.epmesh.node.naming.NameVersion;
-import io.epmesh.node.naming.NameWatch;
 import io.epmesh.node.session.ChangeNotifier;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpHeaders;

@@ -1,8 +1,8 @@
 package io.epmesh.node.http;
 
+import io.epmesh.names.cuts.Cuts;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
-import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.mesh.Mesh;
 import java.io.IOException;
 import java.lang.System.Logger.Level;

@@ -1,11 +1,11 @@
 package io.epmesh.node.http;
 
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingChanges;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingRequest;
 import io.epmesh.node.mesh.Mesh;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.MappingChanges;
-import io.epmesh.node.naming.MappingEntry;
-import io.epmesh.node.naming.MappingRequest;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;

@@ -2,12 +2,12 @@ package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.NameUpdate;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.MappingEntry;
-import io.epmesh.node.naming.NameUpdate;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.PeerEntry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

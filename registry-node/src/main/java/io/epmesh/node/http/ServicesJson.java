@@ -1,7 +1,7 @@
 package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.epmesh.node.naming.NameTable;
+import io.epmesh.names.NameTable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.epmesh.node.local;
 
+import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.epmd.Registration;
-import io.epmesh.node.kernel.ListeningSockets;
-import io.epmesh.node.kernel.OwnAddresses;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;

@@ -1,6 +1,6 @@
 package io.epmesh.node.local;
 
-import io.epmesh.node.naming.FullName;
+import io.epmesh.names.FullName;
 import java.util.Optional;
 
 /// A registered node of this host. Immutable.

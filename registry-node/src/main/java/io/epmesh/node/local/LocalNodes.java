@@ -1,18 +1,18 @@
 package io.epmesh.node.local;
 
+import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.epmd.Registration;
-import io.epmesh.gossip.Bytes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.OwnerEntries;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.node.kernel.OwnAddresses;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.NodeEntry.HostIs;
-import io.epmesh.node.naming.NodeEntry.Protocol;
-import io.epmesh.node.naming.NodeRegistration;
-import io.epmesh.node.naming.PeerDescription;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeEntry.HostIs;
+import io.epmesh.names.NodeEntry.Protocol;
+import io.epmesh.names.NodeRegistration;
+import io.epmesh.names.PeerDescription;
 import java.net.InetAddress;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;

@@ -2,9 +2,9 @@ package io.epmesh.node.local;
 
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.epmd.Registration;
+import io.epmesh.names.FullName;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
-import io.epmesh.node.naming.FullName;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

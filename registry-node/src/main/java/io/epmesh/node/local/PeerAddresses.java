@@ -1,8 +1,8 @@
 package io.epmesh.node.local;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.PeerDescription;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.PeerDescription;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.Set;

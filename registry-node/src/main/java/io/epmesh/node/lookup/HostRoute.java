@@ -1,6 +1,6 @@
 package io.epmesh.node.lookup;
 
-import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.names.NodeEntry;
 import java.net.InetAddress;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.epmesh.node.lookup;
 
 import io.epmesh.epmd.PortInfo;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.NodeEntry;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
 import io.epmesh.relay.Place;
 
 /// Where a lookup of a node leads.

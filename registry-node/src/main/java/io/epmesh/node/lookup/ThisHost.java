@@ -1,10 +1,10 @@
 package io.epmesh.node.lookup;
 
-import io.epmesh.node.kernel.OwnAddresses;
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.names.NameLookup;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.local.LocalNode;
 import io.epmesh.node.local.LocalNodes;
-import io.epmesh.node.naming.NameLookup;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Function;

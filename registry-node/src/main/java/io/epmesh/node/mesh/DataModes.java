@@ -1,6 +1,6 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.node.tasks.TaskThread;
+import io.epmesh.base.threads.TaskThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.AccessDeniedException;

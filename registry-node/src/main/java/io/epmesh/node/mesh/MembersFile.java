@@ -2,8 +2,8 @@ package io.epmesh.node.mesh;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.Limits;
-import io.epmesh.node.tasks.TaskThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;

@@ -1,13 +1,13 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.node.naming.EventHistory;
-import io.epmesh.node.naming.MappingEntry;
-import io.epmesh.node.naming.MappingRequest;
-import io.epmesh.node.naming.NameHistory;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.PeerEntry;
-import io.epmesh.node.naming.Scope;
+import io.epmesh.names.EventHistory;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingRequest;
+import io.epmesh.names.NameHistory;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,9 +1,9 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.PeerId;
-import io.epmesh.node.naming.PeerDescription;
-import io.epmesh.node.naming.PeerEntry;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.names.PeerEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;

@@ -1,6 +1,8 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.gossip.Bytes;
+import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.system.ProcessFacts;
+import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Network;
@@ -10,15 +12,13 @@ import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.runtime.Gossip;
 import io.epmesh.gossip.survey.Vitals;
+import io.epmesh.names.NameEvents;
+import io.epmesh.names.NameHistory;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.dns.PeerDns;
-import io.epmesh.node.kernel.ProcessFacts;
 import io.epmesh.node.local.LocalNodes;
-import io.epmesh.node.naming.NameEvents;
-import io.epmesh.node.naming.NameHistory;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.PeerDescription;
-import io.epmesh.node.tasks.TaskThread;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -284,7 +284,10 @@ public final class Replication implements Gossip.Listener, PeerDns.View, AutoClo
 
         @Override
         public Vitals vitals() {
-            return ProcessFacts.vitals();
+            return new Vitals(
+                    ProcessFacts.uptimeMillis(),
+                    ProcessFacts.residentBytes().orElse(0),
+                    System.currentTimeMillis());
         }
     }
 

@@ -1,7 +1,7 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.discovery.JoinProblem;
-import io.epmesh.node.naming.PeerEntry;
+import io.epmesh.names.PeerEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,6 +1,6 @@
 package io.epmesh.node.metrics;
 
-import io.epmesh.node.kernel.ProcessFacts;
+import io.epmesh.base.system.ProcessFacts;
 import io.epmesh.node.metrics.Exposition.MetricType;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;

@@ -1,15 +1,15 @@
 package io.epmesh.node.session;
 
+import io.epmesh.names.Event;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.NameUpdate;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.names.cuts.CutResult;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
-import io.epmesh.node.naming.Event;
-import io.epmesh.node.naming.MappingEntry;
-import io.epmesh.node.naming.NameUpdate;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.PeerEntry;
 import java.util.List;
 import java.util.Optional;
 

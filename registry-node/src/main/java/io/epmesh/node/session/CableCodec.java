@@ -1,11 +1,11 @@
 package io.epmesh.node.session;
 
-import io.epmesh.node.cuts.CableEntry;
-import io.epmesh.node.cuts.CutEntry;
-import io.epmesh.node.cuts.CutResult.Remark;
-import io.epmesh.node.cuts.Effect;
-import io.epmesh.node.cuts.NodePair;
-import io.epmesh.node.naming.NodePattern;
+import io.epmesh.names.NodePattern;
+import io.epmesh.names.cuts.CableEntry;
+import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.cuts.CutResult.Remark;
+import io.epmesh.names.cuts.Effect;
+import io.epmesh.names.cuts.NodePair;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,18 +1,18 @@
 package io.epmesh.node.session;
 
 import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.names.Event;
+import io.epmesh.names.EventId;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.NameVersion;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
-import io.epmesh.node.naming.Event;
-import io.epmesh.node.naming.EventId;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.MappingEntry;
-import io.epmesh.node.naming.NameVersion;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.PeerEntry;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

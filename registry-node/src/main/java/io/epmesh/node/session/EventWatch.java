@@ -1,9 +1,9 @@
 package io.epmesh.node.session;
 
+import io.epmesh.names.Event;
+import io.epmesh.names.EventHistory;
+import io.epmesh.names.EventId;
 import io.epmesh.node.mesh.Mesh;
-import io.epmesh.node.naming.Event;
-import io.epmesh.node.naming.EventHistory;
-import io.epmesh.node.naming.EventId;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -1,22 +1,22 @@
 package io.epmesh.node.session;
 
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.Event;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingRequest;
+import io.epmesh.names.NameUpdate;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodePattern;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.names.cuts.CableList;
+import io.epmesh.names.cuts.CutRequest;
+import io.epmesh.names.cuts.CutResult;
+import io.epmesh.names.cuts.CutSides;
+import io.epmesh.names.cuts.Effect;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.cuts.CableList;
-import io.epmesh.node.cuts.CutRequest;
-import io.epmesh.node.cuts.CutResult;
-import io.epmesh.node.cuts.CutSides;
-import io.epmesh.node.cuts.Effect;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
-import io.epmesh.node.naming.Event;
-import io.epmesh.node.naming.MappingEntry;
-import io.epmesh.node.naming.MappingRequest;
-import io.epmesh.node.naming.NameUpdate;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.NodePattern;
-import io.epmesh.node.naming.PeerEntry;
-import io.epmesh.node.naming.Scope;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -114,7 +114,7 @@ public final class MeshClient implements AutoCloseable {
 
     /// Lists the nodes that match a pattern.
     ///
-    /// @param glob a pattern as in [io.epmesh.node.naming.Glob]
+    /// @param glob a pattern as in [io.epmesh.names.Glob]
     public List<NodeEntry> names(Scope scope, Optional<String> glob) throws MeshClientException {
         return queryList(
                 new Request.Names(scope, glob),
@@ -171,7 +171,7 @@ public final class MeshClient implements AutoCloseable {
 
     /// Watches names without the deadline. The session takes no requests afterwards.
     ///
-    /// @param glob a pattern as in [io.epmesh.node.naming.Glob]
+    /// @param glob a pattern as in [io.epmesh.names.Glob]
     /// @param more takes each part and says whether to continue
     /// @throws MeshClientException if the session ends, also by [#close] from another thread
     public void watch(Optional<String> glob, Predicate<NameUpdate> more)

@@ -1,9 +1,9 @@
 package io.epmesh.node.session;
 
+import io.epmesh.names.NameUpdate;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
 import io.epmesh.node.cables.Endpoint;
-import io.epmesh.node.naming.NameUpdate;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.Scope;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

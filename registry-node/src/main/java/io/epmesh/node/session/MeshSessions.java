@@ -2,9 +2,9 @@ package io.epmesh.node.session;
 
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.SourceShares;
+import io.epmesh.names.cuts.Cuts;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.config.Setting;
-import io.epmesh.node.cuts.Cuts;
 import io.epmesh.node.mesh.Mesh;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,9 +1,9 @@
 package io.epmesh.node.session;
 
+import io.epmesh.names.FullName;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.mesh.Mesh;
-import io.epmesh.node.naming.FullName;
 import io.epmesh.relay.Handover;
 import io.netty.channel.Channel;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
 package io.epmesh.node.session;
 
-import io.epmesh.node.naming.EventId;
-import io.epmesh.node.naming.NameVersion;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.Scope;
+import io.epmesh.names.EventId;
+import io.epmesh.names.NameVersion;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
 import java.util.List;
 import java.util.Optional;
 

@@ -54,7 +54,7 @@ final class SessionRegistration implements RegistrationHolder {
         this.client = client;
         String node = request.node();
         boolean full = node.indexOf('@') >= 0;
-        var checked = io.epmesh.node.naming.FullName.parse(full ? node : node + "@host");
+        var checked = io.epmesh.names.FullName.parse(full ? node : node + "@host");
         this.host = full ? Optional.of(checked.host()) : Optional.empty();
         if (request.creation().equals(Optional.of(0L))) {
             throw new IllegalArgumentException("creation: 0 (expected: 1..4294967295)");

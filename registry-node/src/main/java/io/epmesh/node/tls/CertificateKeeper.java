@@ -1,10 +1,10 @@
 package io.epmesh.node.tls;
 
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.disk.UnwrittenFile;
-import io.epmesh.node.kernel.OwnAddresses;
-import io.epmesh.node.tasks.TaskThread;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.lang.System.Logger;

@@ -1,7 +1,7 @@
 package io.epmesh.node.tls;
 
+import io.epmesh.base.system.AddressText;
 import io.epmesh.node.config.Configuration;
-import io.epmesh.node.kernel.AddressText;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;

@@ -2,6 +2,7 @@ package io.epmesh.node.adoption;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.system.KernelBoot;
 import io.epmesh.epmd.AliveConnection;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
@@ -9,7 +10,6 @@ import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
-import io.epmesh.node.kernel.KernelBoot;
 import io.epmesh.node.local.SelfDescription;
 import java.io.IOException;
 import java.net.ServerSocket;

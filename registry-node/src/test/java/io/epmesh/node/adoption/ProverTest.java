@@ -2,10 +2,10 @@ package io.epmesh.node.adoption;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.adoption.Prover.Contest;
 import io.epmesh.node.handshake.DistributionHandshake;
-import io.epmesh.node.kernel.ListeningSockets;
 import io.epmesh.node.local.SelfDescription;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,11 +2,11 @@ package io.epmesh.node.cables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.names.FullName;
+import io.epmesh.names.MeshState;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.node.local.LocalNode;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.PeerDescription;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

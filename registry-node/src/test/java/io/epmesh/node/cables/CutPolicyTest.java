@@ -2,12 +2,12 @@ package io.epmesh.node.cables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.node.cuts.CutEntry;
-import io.epmesh.node.cuts.Effect;
-import io.epmesh.node.cuts.EffectiveCuts;
-import io.epmesh.node.cuts.NodePair;
-import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.NodePattern;
+import io.epmesh.names.MeshState;
+import io.epmesh.names.NodePattern;
+import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.cuts.Effect;
+import io.epmesh.names.cuts.EffectiveCuts;
+import io.epmesh.names.cuts.NodePair;
 import io.epmesh.relay.Passage;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.Policy.Span;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.epmesh.gossip.discovery.JoinTarget;
-import io.epmesh.node.naming.FullName;
+import io.epmesh.names.FullName;
 import io.epmesh.relay.PortRange;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;

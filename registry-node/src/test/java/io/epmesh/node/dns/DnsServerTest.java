@@ -3,9 +3,9 @@ package io.epmesh.node.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.names.MeshState;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.node.local.HostAliases;
-import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.PeerDescription;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.io.IOException;

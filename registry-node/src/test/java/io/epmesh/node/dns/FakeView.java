@@ -1,9 +1,9 @@
 package io.epmesh.node.dns;
 
-import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.NameHistory;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.PeerDescription;
+import io.epmesh.names.MeshState;
+import io.epmesh.names.NameHistory;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.PeerDescription;
 import java.util.List;
 
 /// The mesh as peer 1 sees it, set by a test.

@@ -2,12 +2,12 @@ package io.epmesh.node.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.names.FullName;
+import io.epmesh.names.MeshState;
+import io.epmesh.names.NameTable;
 import io.epmesh.node.dns.BackgroundChecks.Result;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.lookup.HostNodes;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.NameTable;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,12 +2,12 @@ package io.epmesh.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.names.Event;
+import io.epmesh.names.EventHistory;
+import io.epmesh.names.MeshState;
+import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.naming.Event;
-import io.epmesh.node.naming.EventHistory;
-import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.Samples;
 import io.epmesh.node.session.WriteStallTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -3,11 +3,11 @@ package io.epmesh.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.epmesh.names.cuts.CutResult;
+import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
-import io.epmesh.node.cuts.CutResult;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.mesh.Status;
-import io.epmesh.node.naming.Samples;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

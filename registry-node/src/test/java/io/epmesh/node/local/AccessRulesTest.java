@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.Access.Wish;
 import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.names.MeshState;
+import io.epmesh.names.NameTable;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Sources;
-import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.NameTable;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;

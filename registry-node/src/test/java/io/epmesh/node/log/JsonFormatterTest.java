@@ -2,8 +2,8 @@ package io.epmesh.node.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.node.naming.EventHistory;
-import io.epmesh.node.naming.Samples;
+import io.epmesh.names.EventHistory;
+import io.epmesh.node.Samples;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,25 +1,25 @@
 package io.epmesh.node.lookup;
 
-import static io.epmesh.node.naming.MeshState.assumed;
-import static io.epmesh.node.naming.MeshState.verified;
+import static io.epmesh.names.MeshState.assumed;
+import static io.epmesh.names.MeshState.verified;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.system.AddressText;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.names.FullName;
+import io.epmesh.names.Glob;
+import io.epmesh.names.MeshState;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeMapping;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.MeshHost;
 import io.epmesh.node.config.RelayMode;
 import io.epmesh.node.config.StaticPort;
-import io.epmesh.node.kernel.AddressText;
 import io.epmesh.node.local.LocalNode;
-import io.epmesh.node.naming.FullName;
-import io.epmesh.node.naming.Glob;
-import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.NameTable;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.NodeMapping;
-import io.epmesh.node.naming.PeerDescription;
 import io.epmesh.relay.Place;
 import io.epmesh.relay.PortRange;
 import java.net.InetAddress;

@@ -1,11 +1,11 @@
 package io.epmesh.node.lookup;
 
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.names.NameLookup;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.RelayMode;
 import io.epmesh.node.config.StaticPort;
-import io.epmesh.node.kernel.OwnAddresses;
 import io.epmesh.node.local.LocalNode;
-import io.epmesh.node.naming.NameLookup;
 import io.epmesh.relay.PortRange;
 import java.util.List;
 import java.util.Optional;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
+import io.epmesh.names.NodeRegistration;
 import io.epmesh.node.mesh.OrphanFindings.Probe;
-import io.epmesh.node.naming.NodeRegistration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;

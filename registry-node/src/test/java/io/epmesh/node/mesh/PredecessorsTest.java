@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Snapshot.Phase;
-import io.epmesh.node.naming.MeshState;
+import io.epmesh.names.MeshState;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.Scope;
+import io.epmesh.node.Samples;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.naming.Samples;
-import io.epmesh.node.naming.Scope;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package io.epmesh.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.node.cuts.CutResult;
-import io.epmesh.node.naming.Samples;
+import io.epmesh.names.cuts.CutResult;
+import io.epmesh.node.Samples;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

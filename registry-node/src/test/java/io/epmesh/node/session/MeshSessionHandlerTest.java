@@ -3,11 +3,11 @@ package io.epmesh.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.Scope;
+import io.epmesh.node.Samples;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.naming.Samples;
-import io.epmesh.node.naming.Scope;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

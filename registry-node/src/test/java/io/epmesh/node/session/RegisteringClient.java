@@ -1,7 +1,7 @@
 package io.epmesh.node.session;
 
+import io.epmesh.names.NodeEntry;
 import io.epmesh.node.cables.Endpoint;
-import io.epmesh.node.naming.NodeEntry;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,10 +3,10 @@ package io.epmesh.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.Registrar;
+import io.epmesh.names.NameUpdate;
+import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.naming.NameUpdate;
-import io.epmesh.node.naming.Samples;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

@@ -2,10 +2,10 @@ package io.epmesh.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.names.Event;
+import io.epmesh.names.EventHistory;
+import io.epmesh.names.EventId;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.naming.Event;
-import io.epmesh.node.naming.EventHistory;
-import io.epmesh.node.naming.EventId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,10 +3,10 @@ package io.epmesh.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.Refusal;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.Samples;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,9 +1,9 @@
 package io.epmesh.node.session;
 
+import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.naming.Samples;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -2,11 +2,11 @@ package io.epmesh.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.names.MeshState;
+import io.epmesh.names.NameUpdate;
+import io.epmesh.names.NameUpdate.Kind;
+import io.epmesh.names.NameVersion;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.naming.MeshState;
-import io.epmesh.node.naming.NameUpdate;
-import io.epmesh.node.naming.NameUpdate.Kind;
-import io.epmesh.node.naming.NameVersion;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

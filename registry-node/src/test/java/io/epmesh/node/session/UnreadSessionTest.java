@@ -2,9 +2,9 @@ package io.epmesh.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
 import io.epmesh.node.mesh.FakeMesh;
-import io.epmesh.node.naming.NodeEntry;
-import io.epmesh.node.naming.Scope;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;

@@ -1,0 +1,5 @@
+/// Byte strings.
+@NullMarked
+package io.epmesh.base.bytes;
+
+import org.jspecify.annotations.NullMarked;

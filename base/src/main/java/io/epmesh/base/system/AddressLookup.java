@@ -1,0 +1,100 @@
+package io.epmesh.base.system;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Asks the system's resolver for the addresses of a name, and tells "no such name" from a failure.
+/// `InetAddress` has that difference only in a message, which libc translates and Java's cache
+/// drops. Thread-safe.
+public final class AddressLookup {
+    /// The layouts below are those of 64-bit Linux. Java's property replaces the system's resolver.
+    private static final boolean USES_LIBC =
+            System.getProperty("os.name", "").equals("Linux")
+                    && System.getProperty("jdk.net.hosts.file") == null;
+
+    private AddressLookup() {}
+
+    /// Blocks until the resolver answers or gives up.
+    ///
+    /// @return the addresses of both families, none if there is no such name; empty on a failure
+    public static Optional<List<InetAddress>> of(String name) {
+        if (USES_LIBC) {
+            return Getaddrinfo.call(name);
+        }
+        try {
+            return Optional.of(List.of(InetAddress.getAllByName(name)));
+        } catch (UnknownHostException _) {
+            return Optional.of(List.of());
+        }
+    }
+
+    /// A class of its own, so that the functions are linked only when they are needed.
+    private static final class Getaddrinfo {
+        /// `EAI_NONAME` and `EAI_NODATA`.
+        private static final Set<Integer> NO_SUCH_NAME = Set.of(-2, -5);
+
+        // struct addrinfo
+        private static final int INFO_BYTES = 48;
+        private static final int ADDRESS_LENGTH_AT = 16;
+        private static final int ADDRESS_AT = 24;
+        private static final int NEXT_AT = 40;
+
+        private static final int SOCKADDR_IN_BYTES = 16;
+
+        private static final MethodHandle GET =
+                Libc.function(
+                        "getaddrinfo",
+                        FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS));
+        private static final MethodHandle FREE =
+                Libc.function("freeaddrinfo", FunctionDescriptor.ofVoid(ADDRESS));
+
+        static Optional<List<InetAddress>> call(String name) {
+            try (Arena arena = Arena.ofConfined()) {
+                // Without hints, glibc leaves out a family in which this host has no address.
+                MemorySegment hints = arena.allocate(INFO_BYTES, Long.BYTES);
+                MemorySegment list = arena.allocate(ADDRESS);
+                MemorySegment host = arena.allocateFrom(name);
+                int error = (int) GET.invokeExact(host, MemorySegment.NULL, hints, list);
+                if (error != 0) {
+                    return NO_SUCH_NAME.contains(error) ? Optional.of(List.of()) : Optional.empty();
+                }
+                try {
+                    return Optional.of(addresses(list.get(ADDRESS, 0)));
+                } finally {
+                    FREE.invokeExact(list.get(ADDRESS, 0));
+                }
+            } catch (Throwable bug) {
+                throw new AssertionError("getaddrinfo does not throw", bug);
+            }
+        }
+
+        /// The list has each address once for each type of socket.
+        @SuppressWarnings("restricted") // the sizes are those of the structures
+        private static List<InetAddress> addresses(MemorySegment first)
+                throws UnknownHostException {
+            List<InetAddress> addresses = new ArrayList<>();
+            for (MemorySegment next = first; next.address() != 0; ) {
+                MemorySegment info = next.reinterpret(INFO_BYTES);
+                int length = info.get(JAVA_INT, ADDRESS_LENGTH_AT);
+                MemorySegment socket = info.get(ADDRESS, ADDRESS_AT).reinterpret(length);
+                MemorySegment bytes =
+                        length == SOCKADDR_IN_BYTES ? socket.asSlice(4, 4) : socket.asSlice(8, 16);
+                addresses.add(InetAddress.getByAddress(bytes.toArray(JAVA_BYTE)));
+                next = info.get(ADDRESS, NEXT_AT);
+            }
+            return addresses.stream().distinct().toList();
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.epmesh.base.system;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds the processes that hold a socket, from Linux's `/proc`.
+public final class SocketHolders {
+    private static final Path PROCESSES = Path.of("/proc");
+
+    private static final Pattern SOCKET = Pattern.compile("socket:\\[(\\d+)]");
+
+    /// No limit on the descriptors to look at.
+    static final int ALL = Integer.MAX_VALUE;
+
+    private SocketHolders() {}
+
+    /// A process that holds one of the sockets.
+    ///
+    /// @param program the file name of its executable; empty if we may not see it
+    public record Holder(long pid, String program) {
+        /// {@return whether it is Erlang's epmd, which packages may rename while it runs}
+        public boolean isEpmd() {
+            return program.equals("epmd") || program.equals("epmd.erlang");
+        }
+
+        @Override
+        public String toString() {
+            return (program.isEmpty() ? "a process" : program) + " (pid " + pid + ")";
+        }
+    }
+
+    /// Whether this process holds one of the sockets, such as one passed to it.
+    public static boolean isHeldByThisProcess(Set<Long> inodes) {
+        return !held(PROCESSES.resolve("self"), inodes, ALL).isEmpty();
+    }
+
+    /// The processes that listen on a port of this host, on any address.
+    public static List<Holder> listeningAt(int port) {
+        Set<Long> inodes =
+                ListeningSockets.read(Set.of(port)).map(ListeningSockets::inodes).orElse(Set.of());
+        return inodes.isEmpty() ? List.of() : of(inodes);
+    }
+
+    /// The processes that hold one of the sockets, if we may see them.
+    public static List<Holder> of(Set<Long> inodes) {
+        return of(inodes, ALL);
+    }
+
+    /// Like [#of(Set)], but scans only the first `descriptors` descriptors of each process.
+    static List<Holder> of(Set<Long> inodes, int descriptors) {
+        List<Holder> holders = new ArrayList<>();
+        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[1-9]*")) {
+            for (Path process : processes) {
+                if (!held(process, inodes, descriptors).isEmpty()) {
+                    long pid = Long.parseLong(process.getFileName().toString());
+                    holders.add(new Holder(pid, program(process)));
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            return List.of(); // not Linux
+        }
+        return holders;
+    }
+
+    /// The descriptors of a process's sockets, by inode. Empty if we may not see them or the
+    /// process has exited.
+    public static Map<Long, Integer> descriptors(Holder holder) {
+        Map<Long, Integer> found = new HashMap<>();
+        Path directory = PROCESSES.resolve(holder.pid() + "/fd");
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
+            for (Path descriptor : all) {
+                Matcher socket = SOCKET.matcher(link(descriptor));
+                if (socket.matches()) {
+                    found.put(
+                            Long.parseLong(socket.group(1)),
+                            Integer.parseInt(descriptor.getFileName().toString()));
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            return Map.of();
+        }
+        return found;
+    }
+
+    /// The subset of `inodes` among the first `descriptors` descriptors of a process.
+    static Set<Long> held(Holder holder, Set<Long> inodes, int descriptors) {
+        return held(PROCESSES.resolve(Long.toString(holder.pid())), inodes, descriptors);
+    }
+
+    private static Set<Long> held(Path process, Set<Long> inodes, int descriptors) {
+        try (Stream<Path> all = Files.list(process.resolve("fd"))) {
+            return all.limit(descriptors)
+                    .map(descriptor -> SOCKET.matcher(link(descriptor)))
+                    .filter(Matcher::matches)
+                    .map(socket -> Long.valueOf(socket.group(1)))
+                    .filter(inodes::contains)
+                    .distinct()
+                    .limit(inodes.size())
+                    .collect(Collectors.toSet());
+        } catch (IOException | UncheckedIOException e) {
+            return Set.of(); // another user's, or it has ended
+        }
+    }
+
+    /// If a package is upgraded while its program runs, " (deleted)" follows the name.
+    private static String program(Path process) {
+        String path = link(process.resolve("exe")).replaceFirst(" \\(deleted\\)$", "");
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    private static String link(Path path) {
+        try {
+            return Files.readSymbolicLink(path).toString();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.epmesh.base.system;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Searches Linux's `/proc/net/tcp` and `tcp6` line by line, for kernels and sandboxes without
+/// [SocketDiagnostics].
+final class TcpTable {
+    private static final int INODE_COLUMN = 9;
+
+    private TcpTable() {}
+
+    /// The inode of the only socket that is connected from one port to another.
+    static Optional<Long> inode(int from, int to) {
+        Pattern connected = Pattern.compile(":%04X \\w+:%04X 01 ".formatted(from, to));
+        List<Long> inodes = new ArrayList<>();
+        for (String table : List.of("tcp", "tcp6")) {
+            try (Stream<String> lines = Files.lines(Path.of("/proc/self/net", table))) {
+                lines.filter(connected.asPredicate())
+                        .limit(2)
+                        .map(line -> Long.valueOf(line.strip().split(" +", -1)[INODE_COLUMN]))
+                        .forEach(inodes::add);
+            } catch (IOException | UncheckedIOException _) {
+                // a kernel without IPv6 has no tcp6
+            }
+        }
+        return inodes.size() == 1 ? Optional.of(inodes.getFirst()) : Optional.empty();
+    }
+}

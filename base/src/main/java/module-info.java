@@ -1,0 +1,11 @@
+/// Bytes, addresses, files, threads, and queries to the operating system. Independent of the mesh
+/// and of Erlang.
+module io.epmesh.base {
+    requires static transitive org.jspecify;
+    requires java.management;
+
+    exports io.epmesh.base.bytes;
+    exports io.epmesh.base.files;
+    exports io.epmesh.base.system;
+    exports io.epmesh.base.threads;
+}

@@ -1,0 +1,108 @@
+package io.epmesh.cli;
+
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingRequest;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.node.disk.UnwrittenFile;
+import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.MeshClientException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+final class AddNodeCommand implements Command {
+    /// Longer than a resolver takes if its first name server is dead.
+    private static final Duration HOSTS_FILE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final PeerOptions peer;
+    private String node = "";
+    private String endpoint = "";
+    private boolean override;
+
+    AddNodeCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Adds or replaces a mapping on all peers.")
+                .flag(
+                        List.of("--override"),
+                        "other hosts use the mapping even while the node is registered",
+                        () -> override = true)
+                .operand("NODE", "full name, such as b@host", text -> node = text)
+                .operand(
+                        "[HOST:]PORT",
+                        "where the node listens; IPv6 addresses in brackets",
+                        text -> endpoint = text)
+                .example("epmesh add-node db@h2 10.0.0.2:9001");
+    }
+
+    /// Waits until the hosts file has the node's host, so that the next node to start finds it.
+    private static String awaitHostsFile(MeshClient client, String host) {
+        Polling polling = new Polling(HOSTS_FILE_TIMEOUT);
+        try {
+            do {
+                client.extendDeadline();
+                Optional<Readiness> pending =
+                        client.readiness(Optional.of(host)).filter(Readiness::hostsPending);
+                if (pending.isEmpty()) {
+                    return "";
+                }
+                Optional<UnwrittenFile> unwritten = pending.get().unwrittenHosts();
+                if (unwritten.isPresent()) {
+                    return "\nnote: " + Table.printable(unwritten.get().sentence());
+                }
+            } while (polling.pause());
+        } catch (MeshClientException e) {
+            // the mapping is added anyway
+        }
+        return "\nnote: the hosts file will get %s when the system's resolver has answered"
+                .formatted(host);
+    }
+
+    /// A note on which nodes cannot use the mapping; empty if all can.
+    private String limitation(MeshClient client, FullName name) {
+        try {
+            Optional<NodeEntry> found = client.lookup(name.toString());
+            if (found.isPresent() && found.get().source() == NodeEntry.Source.MAPPING) {
+                return new MappingReach(client.settings(), client.peers(), MappingReach::resolve)
+                        .limitation(name, found.get().address())
+                        .map(sentence -> "\nnote: " + sentence)
+                        .orElse("");
+            }
+            return found.filter(entry -> entry.conflicting() && !override)
+                    .map(AddNodeCommand::registered)
+                    .orElse("");
+        } catch (MeshClientException e) {
+            return ""; // the mapping is added anyway
+        }
+    }
+
+    private static String registered(NodeEntry entry) {
+        return "; the node is registered, so lookups return "
+                + NodeTable.endpoint(entry.address(), entry.port())
+                + " until it unregisters\nnote: with --override, other hosts use the mapping";
+    }
+
+    @Override
+    public int run() throws IOException {
+        FullName name = Arguments.node(node);
+        Endpoint address = Arguments.endpoint(endpoint);
+        int port = address.port().orElseThrow();
+        var _ =
+                Arguments.checked(() ->
+                        new MappingRequest(name, address.host(), Optional.empty(), port, override));
+        return peer.write(
+                client ->
+                        "added %s at %s".formatted(name, endpoint)
+                                + limitation(client, name)
+                                + awaitHostsFile(client, name.host()),
+                client ->
+                        override
+                                ? client.overrideMapping(name.toString(), address.host(), port)
+                                : client.addMapping(name.toString(), address.host(), port));
+    }
+}

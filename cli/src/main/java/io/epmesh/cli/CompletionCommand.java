@@ -1,0 +1,104 @@
+package io.epmesh.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Prints a completion script. The script holds the table of commands, so that a Tab does not start
+/// a virtual machine.
+final class CompletionCommand implements Command {
+    private static final Set<String> PATHS = Set.of("FILE", "DIRECTORY");
+
+    private final Terminal terminal;
+    private final Supplier<Map<String, Usage>> usages;
+    private Shell shell = Shell.BASH;
+
+    private enum Shell {
+        BASH,
+        ZSH
+    }
+
+    CompletionCommand(Terminal terminal, Supplier<Map<String, Usage>> usages) {
+        this.terminal = terminal;
+        this.usages = usages;
+    }
+
+    @Override
+    public Usage usage() {
+        return new Usage("Prints the completion script for a shell.")
+                .operand(
+                        "SHELL",
+                        "bash or zsh",
+                        text -> shell = Usage.choice(Shell.class, "SHELL", text))
+                .example("source <(epmesh completion bash)");
+    }
+
+    @Override
+    public int run() throws IOException {
+        String name = "completion." + shell.name().toLowerCase(Locale.ROOT);
+        try (InputStream in = CompletionCommand.class.getResourceAsStream(name)) {
+            String script = new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
+            terminal.out().print(script.replace("    # TABLE\n", table(usages.get())));
+        }
+        return ExitCode.OK;
+    }
+
+    /// Arms of a `case` on the words before the cursor, which both shells understand. In reverse
+    /// order, a subcommand comes before its group.
+    private static String table(Map<String, Usage> usages) {
+        NavigableMap<String, Set<String>> following = new TreeMap<>();
+        for (String name : usages.keySet()) {
+            String typed = "";
+            for (String word : name.split(" ", -1)) {
+                following.computeIfAbsent(typed, _ -> new TreeSet<>()).add(word);
+                typed += word + " ";
+            }
+            following.putIfAbsent(typed, new TreeSet<>());
+        }
+        StringBuilder table = new StringBuilder();
+        following
+                .descendingMap()
+                .forEach((typed, next) -> {
+                    Usage usage = usages.getOrDefault(typed.strip(), new Usage(""));
+                    table.append(arm(typed, next, usage));
+                });
+        return table.toString();
+    }
+
+    private static String arm(String typed, Set<String> next, Usage usage) {
+        return """
+            '%s'*)
+                subcommands='%s'
+                flags='--help %s'
+                with_value='%s'
+                with_path='%s'
+                takes_path=%s ;;
+        """
+                .formatted(
+                        typed,
+                        String.join(" ", next),
+                        options(usage, _ -> true),
+                        options(usage, label -> !label.isEmpty()),
+                        options(usage, PATHS::contains),
+                        usage.operands().stream().anyMatch(PATHS::contains));
+    }
+
+    private static String options(Usage usage, Predicate<String> byLabel) {
+        return usage.spellings().stream()
+                .flatMap(List::stream)
+                .filter(name -> byLabel.test(usage.label(name)))
+                .collect(Collectors.joining(" "));
+    }
+}

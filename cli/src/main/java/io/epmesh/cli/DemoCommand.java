@@ -1,0 +1,36 @@
+package io.epmesh.cli;
+
+import io.epmesh.cli.demo.Demo;
+import io.epmesh.cli.demo.DemoException;
+import java.util.List;
+
+final class DemoCommand implements Command {
+    private final Terminal terminal;
+    private boolean once;
+
+    DemoCommand(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Usage usage() {
+        return new Usage("Shows a mesh of three peers on this machine, until Ctrl-C.")
+                .example("epmesh demo --once")
+                .flag(List.of("--once"), "end after the tour", () -> once = true);
+    }
+
+    @Override
+    public int run() throws InterruptedException {
+        try (Demo demo = new Demo(terminal.out(), terminal.environment())) {
+            demo.tour();
+            if (!once) {
+                demo.keepRunning();
+            }
+            return ExitCode.OK;
+        } catch (DemoException e) {
+            terminal.error("the demo failed: " + e.getMessage());
+            e.output().lines().forEach(it -> terminal.err().println("  " + Table.printable(it)));
+            return ExitCode.NO;
+        }
+    }
+}

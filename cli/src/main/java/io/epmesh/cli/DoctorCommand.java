@@ -1,0 +1,139 @@
+package io.epmesh.cli;
+
+import io.epmesh.cli.doctor.Doctor;
+import io.epmesh.cli.doctor.Finding;
+import io.epmesh.cli.doctor.FindingJson;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.Sources;
+import io.epmesh.node.dns.DnsClient;
+import io.epmesh.node.handshake.Cookie;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.MeshClientException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+final class DoctorCommand implements Command {
+    private final PeerOptions peer;
+    private @Nullable String node;
+    private @Nullable Path cookieFile;
+
+    DoctorCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Checks this host's peer, or finds out why a node cannot be reached.")
+                .optionalOperand(
+                        "NODE",
+                        "full name of the node that cannot be reached, or NAME.epmesh.internal",
+                        text -> node = text)
+                .option(
+                        "--cookie-file",
+                        "FILE",
+                        "also check that NODE has the cookie in this file",
+                        text -> cookieFile = Arguments.file("--cookie-file", text))
+                .example("epmesh doctor")
+                .example("epmesh doctor rabbit@h2 --cookie-file ~/.erlang.cookie");
+    }
+
+    @Override
+    public int run() throws IOException {
+        List<Finding> findings = findings();
+        switch (peer.format) {
+            case JSON -> peer.json(out -> FindingJson.write(out, findings));
+            case TABLE -> findings.forEach(this::print);
+        }
+        return findings.stream().allMatch(Finding::isOk) ? ExitCode.OK : ExitCode.NO;
+    }
+
+    private List<Finding> findings() {
+        try {
+            String name = node == null ? "" : node.replaceFirst("\\.$", "");
+            if (node != null && (name.contains("@") || !DnsClient.isInMeshZone(name))) {
+                return node(Arguments.node(fullName(node)));
+            }
+            if (cookieFile != null) {
+                throw new UsageException("--cookie-file needs NODE, the name of one node");
+            }
+            return node == null ? host() : Doctor.discovery(name, peer.port());
+        } catch (ConfigurationException e) {
+            return Doctor.host(e);
+        }
+    }
+
+    private List<Finding> node(FullName name) throws ConfigurationException {
+        Optional<Cookie> cookie =
+                Optional.ofNullable(cookieFile)
+                        .map(it -> Arguments.cookie(it, peer.terminal().environment()));
+        Sources sources = peer.sourcesOfPeer().orElse(peer.sources());
+        HostFacts facts = HostFacts.read(peer.terminal().environment());
+        return Doctor.node(name, peer.port(), Configuration.of(sources, facts).dataDir(), cookie);
+    }
+
+    private void print(Finding finding) {
+        peer.terminal()
+                .out()
+                .println(
+                        Table.printable(
+                                "%-5s %s: %s"
+                                        .formatted(
+                                                label(finding), finding.step(), finding.text())));
+        if (!finding.advice().isEmpty()) {
+            peer.terminal().out().println("      -> " + Table.printable(finding.advice()));
+        }
+    }
+
+    /// A short name belongs to this host, as in `lookup`.
+    private String fullName(String name) throws ConfigurationException {
+        if (name.contains("@")) {
+            return name;
+        }
+        try (MeshClient client =
+                MeshClient.connect(PeerOptions.loopback(), peer.port(), MeshClient.TIMEOUT)) {
+            Optional<NodeEntry> known = client.lookup(name);
+            if (known.isPresent()) {
+                return known.get().node().toString();
+            }
+        } catch (MeshClientException noPeer) {
+            // The check reports a missing peer.
+        }
+        return name + "@" + HostFacts.read(peer.terminal().environment()).names().getFirst();
+    }
+
+    private static String label(Finding finding) {
+        if (!finding.isChecked()) {
+            return "?";
+        }
+        if (!finding.isOk()) {
+            return "WRONG";
+        }
+        return finding.advice().isEmpty() ? "ok" : "note";
+    }
+
+    private List<Finding> host() throws ConfigurationException {
+        Sources own = peer.sources();
+        Optional<Sources> ofPeer = peer.sourcesOfPeer();
+        HostFacts facts = HostFacts.read(peer.terminal().environment());
+        if (ofPeer.isEmpty()) {
+            Configuration next = Configuration.of(own, facts);
+            return Doctor.host(next, next.settings());
+        }
+        Configuration running = Configuration.of(ofPeer.get(), facts);
+        try {
+            return Doctor.host(running, Configuration.of(own, facts).settings());
+        } catch (ConfigurationException e) {
+            List<Finding> findings = new ArrayList<>(Doctor.host(e));
+            findings.addAll(Doctor.host(running, List.of()));
+            return findings;
+        }
+    }
+}

@@ -1,0 +1,231 @@
+package io.epmesh.cli;
+
+import static java.util.Objects.requireNonNull;
+
+import io.epmesh.node.Daemon;
+import io.epmesh.node.adoption.EpmdImport;
+import io.epmesh.node.config.SoftwareVersion;
+import io.epmesh.node.log.PeerLogManager;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// The program `epmesh`.
+public final class Epmesh {
+    private static final String PROGRAM = "epmesh";
+    private static final List<String> HELP = List.of("-h", "--help");
+    private static final List<String> VERSION = List.of("-V", "--version");
+
+    private final Terminal terminal;
+
+    /// By name. A subcommand's name has two words.
+    private final Map<String, Function<Terminal, Command>> commands = new LinkedHashMap<>();
+
+    private final List<Topic> topics = new ArrayList<>();
+
+    /// Commands that the help lists together.
+    ///
+    /// @param note explains a word that they use; may be empty
+    private record Topic(
+            String title, String note, Map<String, Function<Terminal, Command>> commands) {}
+
+    /// A command, and the words after its name.
+    record Call(String name, Command command, List<String> words) {}
+
+    Epmesh(Terminal terminal, Starter starter) {
+        this.terminal = terminal;
+        addCommands(starter);
+        topics.forEach(topic -> commands.putAll(topic.commands()));
+    }
+
+    /// Runs one command and exits with its exit code.
+    public static void main(String[] arguments) {
+        PeerLogManager.install();
+        System.exit(run(Daemon::run, arguments));
+    }
+
+    /// Runs one command.
+    ///
+    /// @param starter runs a peer for the command `start`
+    /// @return the [ExitCode]
+    public static int run(Starter starter, String... arguments) {
+        return run(
+                new Terminal(utf8(System.out), utf8(System.err), System.getenv()),
+                starter,
+                arguments);
+    }
+
+    static int run(Terminal terminal, Starter starter, String... arguments) {
+        try {
+            return new Epmesh(terminal, starter).run(List.of(arguments));
+        } catch (Exception | Error bug) { // the JVM would exit with 1, which means "no"
+            terminal.error("internal error. Please report it with the following lines");
+            bug.printStackTrace(terminal.err());
+            return ExitCode.BUG;
+        } finally {
+            terminal.out().flush();
+        }
+    }
+
+    private int run(List<String> words) throws Exception {
+        Optional<Call> call = call(words);
+        if (call.isPresent()) {
+            return run(call.get());
+        }
+        String first = words.isEmpty() ? "" : words.getFirst();
+        boolean isGroup = commands.keySet().stream().anyMatch(it -> it.startsWith(first + " "));
+        String group = isGroup ? first + " " : "";
+        List<String> rest = isGroup ? words.subList(1, words.size()) : words;
+        if (containsAny(HELP, rest)) {
+            terminal.out().print(help(group));
+            return ExitCode.OK;
+        }
+        if (containsAny(VERSION, rest)) {
+            return version();
+        }
+        return usageError(
+                rest.isEmpty()
+                        ? "missing command"
+                        : "unknown command '%s%s'".formatted(group, rest.getFirst()),
+                (PROGRAM + " " + group).strip());
+    }
+
+    /// Finds the command of a command line; empty if it names none.
+    Optional<Call> call(List<String> words) {
+        for (int length = Math.min(2, words.size()); length > 0; length--) {
+            String name = String.join(" ", words.subList(0, length));
+            Function<Terminal, Command> command = commands.get(name);
+            if (command != null) {
+                List<String> rest = words.subList(length, words.size());
+                return Optional.of(new Call(name, command.apply(terminal), rest));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// The usage of each command, by name.
+    Map<String, Usage> usages() {
+        Map<String, Usage> usages = new LinkedHashMap<>();
+        commands.forEach((name, command) -> usages.put(name, command.apply(terminal).usage()));
+        return usages;
+    }
+
+    private int run(Call call) throws Exception {
+        String program = PROGRAM + " " + call.name();
+        Usage usage = call.command().usage();
+        if (containsAny(HELP, call.words())) {
+            terminal.out().print(usage.help(program));
+            return ExitCode.OK;
+        }
+        if (containsAny(VERSION, call.words())) {
+            return version();
+        }
+        try {
+            usage.read(call.words());
+            return call.command().run();
+        } catch (UsageException e) {
+            return usageError(String.valueOf(e.getMessage()), program);
+        }
+    }
+
+    private static boolean containsAny(List<String> spellings, List<String> words) {
+        return spellings.stream().anyMatch(words::contains);
+    }
+
+    private int version() {
+        terminal.out().println(PROGRAM + " " + SoftwareVersion.text());
+        return ExitCode.OK;
+    }
+
+    /// Lists the commands whose names have this prefix, by topic.
+    private String help(String prefix) {
+        Map<String, Usage> usages = usages();
+        HelpText text = new HelpText();
+        text.line("Usage: epmesh COMMAND [OPTION]...");
+        text.line(
+                "A decentralized port registry for distributed Erlang. Each host runs a peer in"
+                        + " place of epmd. The peers gossip, so each knows all nodes.");
+        for (Topic topic : topics) {
+            List<String> names =
+                    topic.commands().keySet().stream().filter(it -> it.startsWith(prefix)).toList();
+            if (!names.isEmpty()) {
+                text.paragraph(topic.title() + ":");
+                names.forEach(
+                        name -> text.row(name, requireNonNull(usages.get(name)).description()));
+                if (!topic.note().isEmpty()) {
+                    text.paragraph(topic.note());
+                }
+            }
+        }
+        text.paragraph("See 'epmesh COMMAND --help' for options and an example.");
+        return text.toString();
+    }
+
+    private void addCommands(Starter starter) {
+        Map<String, Function<Terminal, Command>> commands = topic("Run a peer", "");
+        commands.put("demo", DemoCommand::new);
+        commands.put("start", terminal -> StartCommand.start(terminal, starter));
+        commands.put("takeover", terminal -> StartCommand.takeover(terminal, starter));
+        commands.put("import", terminal -> StartCommand.importing(terminal, EpmdImport::run));
+        commands.put("wait", WaitCommand::new);
+        commands.put("env", EnvCommand::new);
+        commands.put("keys new", KeysNewCommand::new);
+
+        commands = topic("Find nodes", "");
+        commands.put("names", NamesCommand::new);
+        commands.put("lookup", LookupCommand::new);
+        commands.put("shell", ShellCommand::new);
+
+        commands =
+                topic(
+                        "Map names to addresses",
+                        "A mapping tells all peers where a node listens, without a registration.");
+        commands.put("add-node", AddNodeCommand::new);
+        commands.put("remove-node", RemoveNodeCommand::new);
+        commands.put("mappings", MappingsCommand::new);
+        commands.put("mappings import", MappingsImportCommand::new);
+
+        commands = topic("Check the mesh", "");
+        commands.put("status", StatusCommand::new);
+        commands.put("peers", PeersCommand::new);
+        commands.put("events", EventsCommand::new);
+        commands.put("doctor", DoctorCommand::new);
+        commands.put("config show", ConfigShowCommand::new);
+
+        commands = topic("Test partitions", HelpText.CABLE);
+        commands.put("cut", CutCommand::new);
+        commands.put("slow", SlowCommand::new);
+        commands.put("fix", FixCommand::new);
+        commands.put("cables", CablesCommand::new);
+
+        commands = topic("Remove a peer", "");
+        commands.put("leave", LeaveCommand::new);
+        commands.put("forget", ForgetCommand::new);
+
+        commands = topic("This program", "");
+        commands.put("completion", terminal -> new CompletionCommand(terminal, this::usages));
+        commands.put("version", VersionCommand::new);
+    }
+
+    /// Adds a topic, and returns its commands to be filled in.
+    private Map<String, Function<Terminal, Command>> topic(String title, String note) {
+        Topic topic = new Topic(title, note, new LinkedHashMap<>());
+        topics.add(topic);
+        return topic.commands();
+    }
+
+    /// Prints one sentence and a pointer to `--help`, not the whole usage text.
+    private int usageError(String sentence, String program) {
+        terminal.error("%s; see '%s --help'".formatted(sentence, program));
+        return ExitCode.USAGE;
+    }
+
+    private static PrintStream utf8(PrintStream stream) {
+        return new PrintStream(stream, true, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,50 @@
+package io.epmesh.cli;
+
+import io.epmesh.names.Event;
+import io.epmesh.node.http.EventJson;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+final class EventsCommand implements Command {
+    private final PeerOptions peer;
+    private boolean follow;
+
+    EventsCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Shows the changes that the peer has seen.")
+                .flag(
+                        List.of("-f", "--follow"),
+                        "keep printing new events until interrupted",
+                        () -> follow = true)
+                .example("epmesh events --follow");
+    }
+
+    @Override
+    public int run() throws IOException {
+        return peer.query(client -> {
+            if (follow) {
+                client.events(this::print);
+            } else {
+                print(client.events());
+            }
+            return ExitCode.OK;
+        });
+    }
+
+    /// Prints one event per line, in JSON too: a stream has no end at which to close a list.
+    private boolean print(List<Event> events) {
+        try {
+            for (Event event : events) {
+                peer.line(event.at() + " " + event, out -> EventJson.write(out, event));
+            }
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing to the terminal", e);
+        }
+    }
+}

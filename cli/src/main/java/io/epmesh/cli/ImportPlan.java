@@ -1,0 +1,136 @@
+package io.epmesh.cli;
+
+import io.epmesh.cli.MappingFile.Detail;
+import io.epmesh.cli.MappingFile.Diagnostic;
+import io.epmesh.cli.MappingFile.Row;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingRequest;
+import io.epmesh.names.PeerEntry;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Compares the rows of a file with the mesh, and resolves their hosts, before anything is written.
+/// For one thread.
+final class ImportPlan {
+    /// What an import does with a row.
+    enum Action {
+        ADDED,
+        REPLACED,
+        UNCHANGED,
+        /// A `localhost` name of another host, which would mean a different node here.
+        SKIPPED
+    }
+
+    private final List<String> localHostNames = new ArrayList<>();
+    private final Map<String, String> peerAddresses = new HashMap<>();
+    private final Map<String, List<String>> resolved = new HashMap<>();
+    private final Map<FullName, MappingEntry> existing = new HashMap<>();
+    private final Map<FullName, Row> seen = new HashMap<>();
+    private final Map<Action, List<Row>> rows = new EnumMap<>(Action.class);
+    private final List<Diagnostic> errors = new ArrayList<>();
+
+    ImportPlan(List<Row> file, List<PeerEntry> peers, List<MappingEntry> mappings) {
+        for (PeerEntry peer : peers) {
+            if (peer.self()) {
+                localHostNames.addAll(peer.hosts());
+            }
+            if (peer.state() == PeerEntry.State.UP) {
+                peer.hosts().forEach(it -> peerAddresses.put(it, peer.advertise().getFirst()));
+            }
+        }
+        mappings.stream()
+                .filter(it -> appliesHere(it.node(), it.writer()))
+                .forEach(it -> existing.put(it.node(), it));
+        file.forEach(this::addRow);
+    }
+
+    /// The rows with this action. Those to be written have an address.
+    List<Row> rows(Action action) {
+        return rows.computeIfAbsent(action, _ -> new ArrayList<>());
+    }
+
+    List<Diagnostic> errors() {
+        return errors;
+    }
+
+    private boolean appliesHere(FullName node, Optional<String> writer) {
+        return !node.hasLoopbackHost() || writer.map(localHostNames::contains).orElse(true);
+    }
+
+    private void addRow(Row row) {
+        FullName node = row.request().node();
+        if (!appliesHere(node, row.writer())) {
+            rows(Action.SKIPPED).add(row);
+            return;
+        }
+        Row first = seen.putIfAbsent(node, row);
+        if (first == null) {
+            compare(row);
+        } else if (!first.request().equals(row.request())) {
+            String text =
+                    "%s differs from line %s (expected: one mapping for a node)"
+                            .formatted(node, first.position());
+            errors.add(new Diagnostic(row.position(), text));
+        }
+    }
+
+    private void compare(Row row) {
+        MappingRequest request = row.request();
+        String host = request.host().orElse(request.node().host());
+        List<String> addresses =
+                request.address()
+                        .or(() ->
+                                Optional.ofNullable(
+                                        request.host().isEmpty() ? peerAddresses.get(host) : null))
+                        .map(List::of)
+                        .orElseGet(() -> resolved.computeIfAbsent(host, ImportPlan::resolve));
+        MappingEntry old = existing.get(request.node());
+        if (addresses.isEmpty()) {
+            String text =
+                    "host '%s' does not resolve here (expected: a known host, or ADDRESS:PORT)"
+                            .formatted(host);
+            errors.add(new Diagnostic(row.position(), text));
+        } else if (old != null && addresses.contains(old.address()) && isUnchanged(old, row)) {
+            rows(Action.UNCHANGED).add(row);
+        } else {
+            rows(old == null ? Action.ADDED : Action.REPLACED)
+                    .add(
+                            new Row(
+                                    row.position(),
+                                    request.at(addresses.getFirst()),
+                                    row.writer(),
+                                    row.detail()));
+        }
+    }
+
+    /// A mapping with conflicts counts as changed, because writing it again resolves them.
+    private static boolean isUnchanged(MappingEntry old, Row row) {
+        MappingRequest request = row.request();
+        return old.port() == request.port()
+                && old.conflicts().isEmpty()
+                && (row.detail() == Detail.ENDPOINT
+                        || (old.host().equals(request.host())
+                                && old.override() == request.override()));
+    }
+
+    private static List<String> resolve(String host) {
+        if (MappingRequest.isShortAddress(host)) {
+            return List.of();
+        }
+        try {
+            return Stream.of(InetAddress.getAllByName(host))
+                    .map(InetAddress::getHostAddress)
+                    .toList();
+        } catch (UnknownHostException _) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.epmesh.cli;
+
+import io.epmesh.names.NodeEntry;
+import io.epmesh.node.http.MeshJson;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+final class LookupCommand implements Command {
+    private final PeerOptions peer;
+    private String node = "";
+
+    LookupCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Shows one node.")
+                .operand("NODE", "full name, or short name on the peer's host", text -> node = text)
+                .example("epmesh lookup rabbit@h2");
+    }
+
+    @Override
+    public int run() throws IOException {
+        // A short name is checked as if it had a host part.
+        var _ = Arguments.node(node.contains("@") ? node : node + "@host");
+        return peer.query(client -> {
+            Optional<NodeEntry> found = client.lookup(node);
+            if (found.isEmpty()) {
+                peer.terminal().error("node %s not found".formatted(node));
+                return ExitCode.NO;
+            }
+            NodeEntry entry = found.get();
+            peer.print(NodeTable.of(List.of(entry)), out -> MeshJson.node(out, entry));
+            return ExitCode.OK;
+        });
+    }
+}

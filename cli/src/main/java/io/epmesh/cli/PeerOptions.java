@@ -1,0 +1,326 @@
+package io.epmesh.cli;
+
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.cuts.CutResult;
+import io.epmesh.names.cuts.CutResult.Remark;
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.Operator;
+import io.epmesh.node.config.Setting;
+import io.epmesh.node.config.Sources;
+import io.epmesh.node.config.Syntax;
+import io.epmesh.node.http.CableJson;
+import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.MeshClientException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The options of all commands that contact a peer: which peer, and the output format.
+final class PeerOptions {
+    private final Terminal terminal;
+
+    Format format = Format.TABLE;
+    private @Nullable String epmdPort;
+    private @Nullable Path config;
+    private @Nullable String operatorFile;
+
+    PeerOptions(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    /// The usage of a command that asks a peer. The command adds its own options.
+    Usage usage(String description) {
+        return new Usage(description)
+                .option(
+                        "--format",
+                        "FORMAT",
+                        "table (default) or json",
+                        text -> format = Usage.choice(Format.class, "--format", text))
+                .option(
+                        "--epmd-port",
+                        "PORT",
+                        "port of the peer on this host",
+                        text -> epmdPort = text)
+                .option(
+                        "--config",
+                        "FILE",
+                        "configuration file with epmd-port and operator-file",
+                        text -> config = Arguments.file("--config", text))
+                .option(
+                        "--operator-file",
+                        "FILE",
+                        "file with the operator token, if the peer has one",
+                        text -> operatorFile = text);
+    }
+
+    Terminal terminal() {
+        return terminal;
+    }
+
+    /// Runs an action in a read-only session. A failure is printed as one sentence.
+    int query(SessionAction action) throws IOException {
+        return withSession(this::connect, action);
+    }
+
+    private int withSession(Connector connector, SessionAction action) throws IOException {
+        try (MeshClient client = connector.open()) {
+            return action.run(client);
+        } catch (ConfigurationException e) {
+            terminal.error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        } catch (MeshClientException e) {
+            terminal.error(String.valueOf(e.getMessage()));
+            return exitCode(e);
+        }
+    }
+
+    static int exitCode(MeshClientException e) {
+        return switch (e) {
+            case MeshClientException.Refused _ -> ExitCode.NO;
+            case MeshClientException.Bug _ -> ExitCode.BUG;
+            case MeshClientException.Unreachable _, MeshClientException.NotEpmesh _ ->
+                    ExitCode.NO_PEER;
+        };
+    }
+
+    /// Asks the peer to write, and prints the outcome.
+    int write(String done, Function<MeshClient, WriteOutcome> write) throws IOException {
+        return write(_ -> done, write);
+    }
+
+    /// @param done what to print on success
+    int write(Function<MeshClient, String> done, Function<MeshClient, WriteOutcome> write)
+            throws IOException {
+        return withSession(
+                this::connectToWrite,
+                client ->
+                        switch (write.apply(client)) {
+                            case WriteOutcome.Done _ -> {
+                                done(done.apply(client));
+                                yield ExitCode.OK;
+                            }
+                            case WriteOutcome.Refused(String reason) -> refused(reason);
+                            case WriteOutcome.Unknown(String reason) -> unknown(reason);
+                        });
+    }
+
+    /// Asks the peer to cut or fix, and prints the outcome.
+    int order(String done, Function<MeshClient, CutResult> order) throws IOException {
+        return withSession(
+                this::connectToWrite,
+                client -> {
+                    CutResult result = order.apply(client);
+                    return switch (result.outcome()) {
+                        case WriteOutcome.Done _ -> {
+                            printOrderResult(done, result.remarks());
+                            yield result.remarks().isEmpty() ? ExitCode.OK : ExitCode.NO;
+                        }
+                        case WriteOutcome.Refused(String reason) -> refused(reason);
+                        case WriteOutcome.Unknown(String reason) -> unknown(reason);
+                    };
+                });
+    }
+
+    private void printOrderResult(String done, List<Remark> remarks) throws IOException {
+        switch (format) {
+            case JSON -> json(out -> CableJson.done(out, remarks));
+            case TABLE -> {
+                terminal.out().println(done);
+                for (Remark remark : remarks) {
+                    String one = Table.printable(remark.one());
+                    String other = Table.printable(remark.other());
+                    terminal.out()
+                            .println(
+                                    switch (remark.kind()) {
+                                        case NO_CABLE -> "no cable: " + one + " " + other;
+                                        case UNATTRIBUTED ->
+                                                "not attributed: " + one + " -> " + other;
+                                        case SILENT -> "silent: " + one;
+                                    });
+                }
+                advice(remarks).forEach(terminal.out()::println);
+            }
+        }
+    }
+
+    /// A pair may only seem to have no cable because its source is unknown. Reconnecting does not
+    /// help then.
+    private static Stream<String> advice(List<Remark> remarks) {
+        List<Remark> unknown =
+                remarks.stream()
+                        .filter(it -> it.kind() == Remark.Kind.UNATTRIBUTED)
+                        .filter(it -> it.one().startsWith("unknown@"))
+                        .toList();
+        Set<String> targets = unknown.stream().map(Remark::other).collect(Collectors.toSet());
+        return Stream.concat(
+                remarks.stream()
+                        .filter(it -> it.kind() == Remark.Kind.NO_CABLE)
+                        .filter(it -> !targets.contains(it.one()) && !targets.contains(it.other()))
+                        .limit(1)
+                        .map(PeerOptions::reconnectAdvice),
+                unknown.stream().limit(1).map(PeerOptions::attributionAdvice));
+    }
+
+    private static String attributionAdvice(Remark remark) {
+        return "Name %s as a side to include such connections."
+                        .formatted(Table.printable(remark.one()))
+                + " A peer can tell nodes with TLS apart if each has its own user or systemd unit.";
+    }
+
+    /// Only advice, because just the nodes can close their connection without harming others, and
+    /// Mnesia treats any disconnect as a partition. The operator must decide.
+    private static String reconnectAdvice(Remark remark) {
+        String one = Table.printable(remark.one());
+        String other = Table.printable(remark.other());
+        boolean isPair = !(one + other).matches(".*[*?].*");
+        return "Ordinary nodes need relay = all on both hosts. If they connected before that, they"
+                + " have no cable until they reconnect: restart one of the two,"
+                + " or type in the shell of %s:".formatted(isPair ? one : "one")
+                + " erlang:disconnect_node('%s')."
+                        .formatted(isPair ? other : "NAME@HOST of the other");
+    }
+
+    private int refused(String reason) {
+        terminal.error("refused: " + reason);
+        return ExitCode.NO;
+    }
+
+    private int unknown(String reason) {
+        terminal.error("outcome unknown; the change may have taken effect: " + reason);
+        return ExitCode.NO_PEER;
+    }
+
+    /// Writes a result in the requested format.
+    void print(Table table, Json json) throws IOException {
+        switch (format) {
+            case TABLE -> table.print(terminal.out());
+            case JSON -> json(json);
+        }
+    }
+
+    /// Writes one line of a result that arrives in pieces.
+    void line(String text, Json json) throws IOException {
+        switch (format) {
+            case TABLE -> terminal.out().println(Table.printable(text));
+            case JSON -> json(json);
+        }
+    }
+
+    void json(Json json) throws IOException {
+        json.write(terminal.out());
+        terminal.out().println();
+    }
+
+    /// Opens a session that only reads. It does not need the token, so none is read.
+    MeshClient connect() throws ConfigurationException, MeshClientException {
+        return connect(MeshClient.TIMEOUT);
+    }
+
+    /// @param timeout for the whole session
+    MeshClient connect(Duration timeout) throws ConfigurationException, MeshClientException {
+        return connect(sources(), timeout, "");
+    }
+
+    /// Opens a session with the token, if there is one.
+    MeshClient connectToWrite() throws ConfigurationException, MeshClientException {
+        Sources sources = sources();
+        return connect(sources, MeshClient.TIMEOUT, token(sources));
+    }
+
+    Sources sources() throws ConfigurationException {
+        Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
+        if (epmdPort != null) {
+            flags.put(ConfigurationKey.EPMD_PORT, epmdPort);
+        }
+        if (operatorFile != null) {
+            flags.put(ConfigurationKey.OPERATOR_FILE, operatorFile);
+        }
+        return Sources.read(flags, Optional.ofNullable(config), terminal.environment());
+    }
+
+    /// The EPMD port of this host's peer.
+    int port() throws ConfigurationException {
+        return Endpoint.ofPeer(sources(), Map.of()).port().orElseThrow();
+    }
+
+    /// The configuration of this host's peer; empty if none is running.
+    Optional<Sources> sourcesOfPeer() throws ConfigurationException {
+        Map<ConfigurationKey, String> values = new EnumMap<>(ConfigurationKey.class);
+        values.put(ConfigurationKey.DNS, "off"); // older peers have no such key
+        try (MeshClient client = MeshClient.connect(loopback(), port(), MeshClient.TIMEOUT)) {
+            for (Setting setting : client.settings()) {
+                ConfigurationKey.of(setting.key())
+                        .ifPresent(key -> values.put(key, setting.value()));
+            }
+        } catch (MeshClientException noPeer) {
+            return Optional.empty();
+        }
+        return Optional.of(Sources.read(values, Optional.empty(), Map.of()));
+    }
+
+    /// The data directory by flags, variables and file, whatever a running peer says.
+    Path dataDir(HostFacts host) throws ConfigurationException {
+        return sources()
+                .value(ConfigurationKey.DATA_DIR, host.stateDir().toString(), Syntax.DIRECTORY);
+    }
+
+    private static String token(Sources sources) throws ConfigurationException {
+        Optional<Path> file =
+                sources.value(ConfigurationKey.OPERATOR_FILE, Syntax.NONE, Syntax.FILE).stream()
+                        .findFirst();
+        try {
+            return file.isPresent() ? Operator.read(file.get()).token() : "";
+        } catch (IOException e) {
+            throw new ConfigurationException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private MeshClient connect(Sources sources, Duration timeout, String token)
+            throws ConfigurationException, MeshClientException {
+        Endpoint address = Endpoint.ofPeer(sources, terminal.environment());
+        return MeshClient.connect(
+                address.host().orElseGet(PeerOptions::loopback),
+                address.port().orElseThrow(),
+                timeout,
+                token);
+    }
+
+    static String loopback() {
+        return OwnAddresses.loopback().getHostAddress();
+    }
+
+    /// Reports success.
+    void done(String text) throws IOException {
+        switch (format) {
+            case TABLE -> terminal.out().println(text);
+            case JSON -> json(out -> MeshJson.texts(out, Map.of("result", "done")));
+        }
+    }
+
+    private interface Connector {
+        MeshClient open() throws ConfigurationException, MeshClientException;
+    }
+
+    interface SessionAction {
+        /// Returns the exit code.
+        int run(MeshClient client) throws MeshClientException, IOException;
+    }
+
+    interface Json {
+        void write(OutputStream out) throws IOException;
+    }
+}

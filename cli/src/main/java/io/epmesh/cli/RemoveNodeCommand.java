@@ -1,0 +1,26 @@
+package io.epmesh.cli;
+
+import io.epmesh.names.FullName;
+import java.io.IOException;
+
+final class RemoveNodeCommand implements Command {
+    private final PeerOptions peer;
+    private String node = "";
+
+    RemoveNodeCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Removes a mapping from all peers.")
+                .operand("NODE", "full name, such as b@host", text -> node = text)
+                .example("epmesh remove-node db@h2");
+    }
+
+    @Override
+    public int run() throws IOException {
+        FullName name = Arguments.node(node);
+        return peer.write("removed " + name, client -> client.removeMapping(name.toString()));
+    }
+}

@@ -1,0 +1,100 @@
+package io.epmesh.cli;
+
+import io.epmesh.names.PeerEntry;
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.Syntax;
+import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.MeshClientException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+final class WaitCommand implements Command {
+    private final PeerOptions peer;
+    private String timeout = "60s";
+
+    /// Why the last attempt failed; empty if the peer has joined, and can write its hosts file.
+    private Optional<String> failure = Optional.empty();
+
+    WaitCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        return peer.usage("Waits until the peer has joined its mesh.")
+                .option("--timeout", "TIME", "how long, 1s to 1h; default: 60s", it -> timeout = it)
+                .example("epmesh wait --timeout 30s");
+    }
+
+    @Override
+    public int run() throws IOException {
+        Polling polling = new Polling(time());
+        try {
+            while (!isReady(polling.remaining()) && polling.pause()) {
+                // the peer may be starting, or looking for others
+            }
+        } catch (ConfigurationException e) {
+            peer.terminal().error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        }
+        if (failure.isPresent()) {
+            peer.terminal().error(Table.printable(failure.get()));
+            return ExitCode.NO;
+        }
+        peer.done("joined");
+        return ExitCode.OK;
+    }
+
+    private Duration time() {
+        return Syntax.TIME
+                .reader()
+                .apply(timeout)
+                .orElseThrow(() ->
+                        new UsageException(
+                                "--timeout: '%s' (expected: %s)"
+                                        .formatted(timeout, Syntax.TIME.expected())));
+    }
+
+    /// Also waits for the hosts file, since the next command usually starts a node. A slow resolver
+    /// only delays the end: it does not make the command fail.
+    private boolean isReady(Duration remaining) throws ConfigurationException {
+        try (MeshClient client = peer.connect(remaining)) {
+            Readiness readiness = readiness(client);
+            failure =
+                    readiness.joined()
+                            ? readiness.unwrittenHosts().map(it -> "joined, but " + it.sentence())
+                            : notJoined(readiness.reason());
+            return readiness.joined() && !readiness.hostsPending();
+        } catch (MeshClientException e) {
+            failure = notJoined(String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+
+    private Optional<String> notJoined(String reason) {
+        return Optional.of("not joined after %s: %s".formatted(timeout, reason));
+    }
+
+    /// An older peer does not report whether it has joined, so this is inferred from its peers.
+    private static Readiness readiness(MeshClient client) throws MeshClientException {
+        Optional<Readiness> reported = client.readiness(Optional.empty());
+        if (reported.isPresent()) {
+            return reported.get();
+        }
+        List<PeerEntry> up =
+                client.peers().stream().filter(it -> it.state() == PeerEntry.State.UP).toList();
+        Set<String> ownNames = new HashSet<>(Set.of(Syntax.NONE));
+        up.forEach(it -> ownNames.addAll(it.hosts()));
+        boolean joined =
+                up.size() > 1
+                        || client.settings().stream()
+                                .anyMatch(it ->
+                                        it.key().equals("join") && ownNames.contains(it.value()));
+        return new Readiness(joined, List.of(), false, 0);
+    }
+}

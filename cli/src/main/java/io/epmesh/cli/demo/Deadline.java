@@ -1,0 +1,24 @@
+package io.epmesh.cli.demo;
+
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/// Paces the retries of one step, for at most [Sandbox#STEP_TIMEOUT].
+final class Deadline {
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private final long start = System.nanoTime();
+
+    Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - start);
+    }
+
+    /// Waits for the next attempt. Returns false if the time is up.
+    boolean pause() throws InterruptedException {
+        LockSupport.parkNanos(PAUSE.toNanos());
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return elapsed().compareTo(Sandbox.STEP_TIMEOUT) < 0;
+    }
+}

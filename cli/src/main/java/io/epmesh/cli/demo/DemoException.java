@@ -1,0 +1,23 @@
+package io.epmesh.cli.demo;
+
+/// A step of the demo failed. The message says which, in one sentence.
+public final class DemoException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final String output;
+
+    DemoException(String message) {
+        this(message, "");
+    }
+
+    DemoException(String message, String output) {
+        super(message);
+        this.output = output;
+    }
+
+    /// The output of the failed program; may be empty. It is kept here because the log files are
+    /// removed when the demo ends.
+    public String output() {
+        return output;
+    }
+}

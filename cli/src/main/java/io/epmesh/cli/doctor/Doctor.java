@@ -1,0 +1,86 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.Setting;
+import io.epmesh.node.handshake.Cookie;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The checks of `epmesh doctor`. Each blocks, and returns its findings in order.
+public final class Doctor {
+    private Doctor() {}
+
+    /// Checks this host and its peer.
+    ///
+    /// @param next the settings that the next start would use
+    public static List<Finding> host(Configuration configuration, List<Setting> next) {
+        try (SystemInspector inspector = new SystemInspector()) {
+            List<Finding> findings =
+                    new ArrayList<>(new HostCheck(configuration, next, inspector).run());
+            new Namespaces(Path.of("/proc"))
+                    .nodesWithoutHostsFile()
+                    .forEach(node -> findings.add(withoutHostsFile(node)));
+            return findings;
+        }
+    }
+
+    private static Finding withoutHostsFile(Namespaces.Node node) {
+        return new Finding(
+                "hosts file",
+                true,
+                "the node in process %d sees data-dir at another path than its peer, so it gets no"
+                                .formatted(node.process())
+                        + " host names from the mesh",
+                "mount the directory at the peer's path, or start the node after 'epmesh env' with"
+                        + " its own path in EPMESH_DATA_DIR");
+    }
+
+    /// Reports a configuration with which no peer can start.
+    public static List<Finding> host(ConfigurationException reason) {
+        return List.of(
+                new Finding(
+                        "configuration",
+                        false,
+                        String.valueOf(reason.getMessage()),
+                        "correct it: no peer can start with this configuration"));
+    }
+
+    /// Checks a name in `epmesh.internal`, given without a final dot.
+    public static List<Finding> discovery(String name, int epmdPort) {
+        try (SystemInspector inspector = new SystemInspector()) {
+            return new DiscoveryCheck(name, epmdPort, inspector).run();
+        }
+    }
+
+    /// Checks whether this host can reach a node.
+    ///
+    /// @param epmdPort the EPMD port of all hosts
+    /// @param dataDir of this host's peer, which may have a certificate for nodes
+    /// @param cookie is compared with the node's
+    public static List<Finding> node(
+            FullName node, int epmdPort, Path dataDir, Optional<Cookie> cookie) {
+        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir)) {
+            return new NodeCheck(node, epmdPort, cookie, inspector).run();
+        }
+    }
+
+    /// Finds out how a new node on this host can connect to a node. The other parameters are those
+    /// of [#node].
+    ///
+    /// @param entry what the mesh knows of the node
+    public static NodeRoute route(
+            FullName node,
+            Optional<NodeEntry> entry,
+            int epmdPort,
+            Path dataDir,
+            Optional<Cookie> cookie) {
+        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir)) {
+            return new RouteFinder(node, epmdPort, cookie, inspector).find(entry);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.node.config.Configuration;
+import java.net.InetAddress;
+import java.util.List;
+
+/// Checks who can list this host's nodes, and connect to nodes through the peer. It looks at the
+/// bound sockets, because a systemd socket unit opens them regardless of `epmd-address`.
+///
+/// @param bound addresses of the sockets; empty if the system does not list them
+record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, Findings findings) {
+    void run(PortOccupant.Peer peer) {
+        lookups(peer);
+        if (epmd.remoteAccess()) {
+            findings.note(
+                    "remote-access",
+                    "is on, so whoever reaches port %d from loopback, also through a proxy or ssh, can connect to the mesh's nodes"
+                            .formatted(epmd.port()),
+                    "set remote-access = false, unless somebody uses EPMESH_VIA with this host");
+        }
+    }
+
+    private void lookups(PortOccupant.Peer peer) {
+        List<InetAddress> wanted = epmd.addresses();
+        if (!wanted.isEmpty()
+                && bound.stream().anyMatch(it -> !it.isLoopbackAddress() && !wanted.contains(it))) {
+            findings.note(
+                    "epmd-address",
+                    "port %d is open on more addresses than %s"
+                            .formatted(epmd.port(), peer.value("epmd-address")),
+                    "the peer disconnects clients there; to close the port, set ListenStream with"
+                            + " 'systemctl edit epmesh.socket'");
+        } else if (isLoopback(bound.isEmpty() ? wanted : bound)) {
+            findings.ok("epmd-allow", "the port listens on loopback only");
+            return;
+        }
+        if (!peer.value("epmd-allow").equals("any")) {
+            findings.ok("epmd-allow", "only allowed hosts can list this host's nodes");
+        } else if (!isLoopback(wanted)) {
+            findings.note(
+                    "epmd-allow",
+                    "any host that can reach this one can list its nodes",
+                    "epmd-allow = peers, once all hosts of the cluster have a peer; until then"
+                            + " their network, such as 10.0.0.0/8");
+        }
+    }
+
+    private static boolean isLoopback(List<InetAddress> addresses) {
+        return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);
+    }
+}

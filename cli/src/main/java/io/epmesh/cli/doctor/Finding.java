@@ -1,0 +1,15 @@
+package io.epmesh.cli.doctor;
+
+/// The result of one step of a check: well, wrong, or not checked.
+///
+/// @param step what was checked, in a word or two
+/// @param isOk false makes the command fail: for a mistake, and for a check that should have worked
+/// @param isChecked false if the step says nothing about whether its subject works
+/// @param text what was found, or why nothing was, as a clause
+/// @param advice what to fix or improve; empty if there is nothing to do
+public record Finding(String step, boolean isOk, boolean isChecked, String text, String advice) {
+    /// The result of a step that was checked.
+    public Finding(String step, boolean isOk, String text, String advice) {
+        this(step, isOk, true, text, advice);
+    }
+}

@@ -1,0 +1,272 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.names.PeerEntry;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.Setting;
+import io.epmesh.node.mesh.Readiness;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Checks this host: its peer's configuration, whether the peer runs, and whether it reaches the
+/// other peers. Not thread-safe.
+final class HostCheck {
+    private final Configuration configuration;
+    private final List<Setting> next;
+    private final Inspector inspector;
+    private final Findings findings = new Findings();
+
+    /// @param next the settings that the next start would use
+    HostCheck(Configuration configuration, List<Setting> next, Inspector inspector) {
+        this.configuration = configuration;
+        this.next = List.copyOf(next);
+        this.inspector = inspector;
+    }
+
+    List<Finding> run() {
+        PortOccupant occupant = inspector.atPort(configuration.epmd().port());
+        PeerCheck peerCheck = new PeerCheck(configuration, inspector, findings);
+        settings();
+        names(occupant);
+        new HostFiles(configuration, id(occupant), findings).run();
+        peerCheck.seeds();
+        epmdPort(occupant);
+        gossipPort();
+        if (occupant instanceof PortOccupant.Peer peer) {
+            exposure(peer);
+            findings.attempt("node-tls", new TlsCheck(configuration, inspector, findings)::run);
+            new CablePorts(configuration, inspector, findings).run();
+            findings.attempt("relay", this::relay);
+            peerCheck.run(peer);
+            findings.attempt("hosts file", this::hostsFile);
+            findings.attempt(
+                    "files",
+                    new UnwrittenFiles(configuration.epmd().port(), inspector, findings)::run);
+            findings.attempt("networks", this::namespaces);
+        }
+        return findings.all();
+    }
+
+    /// Finds a configuration that changed after the peer started, or a peer started without it.
+    private void settings() {
+        Map<String, String> running =
+                configuration.settings().stream()
+                        .collect(Collectors.toMap(Setting::key, Setting::value));
+        for (Setting setting : next) {
+            String now = running.getOrDefault(setting.key(), setting.value());
+            if (!setting.origin().equals("default") && !setting.value().equals(now)) {
+                wrong(
+                        "configuration",
+                        "%s is '%s' in %s, but '%s' in the running peer"
+                                .formatted(setting.key(), setting.value(), setting.origin(), now),
+                        "restart the peer, unless flags or the environment set its value:"
+                                + " 'systemctl restart epmesh', or without systemd 'epmesh leave'"
+                                + " and a new start");
+            }
+        }
+    }
+
+    private static Optional<String> id(PortOccupant occupant) {
+        return occupant instanceof PortOccupant.Peer peer
+                ? peer.peers().stream().filter(PeerEntry::self).findFirst().map(PeerEntry::id)
+                : Optional.empty();
+    }
+
+    private void epmdPort(PortOccupant occupant) {
+        String step = "epmd port";
+        int port = configuration.epmd().port();
+        switch (occupant) {
+            case PortOccupant.Peer _ -> ok(step, "a peer answers on port " + port);
+            case PortOccupant.Epmd(int _, var program) when program.isPresent() ->
+                    wrong(
+                            step,
+                            "%s is using port %d with its own epmd".formatted(program.get(), port),
+                            "a peer cannot take that over: stop the program, start the peer, and start the program again without its epmd");
+            case PortOccupant.Epmd(int names, _) ->
+                    wrong(
+                            step,
+                            "a C epmd is using port %d, with %d registered".formatted(port, names),
+                            "start the peer with 'epmesh takeover', which keeps the names; if"
+                                    + " systemd has an epmd.socket, stop that first");
+            case PortOccupant.Unidentified(String reason) ->
+                    findings.failed(
+                            step,
+                            "port %d answers EPMD requests, but no others: %s"
+                                    .formatted(port, reason),
+                            "the peer there is very busy, or hangs: try again, and check its log");
+            case PortOccupant.OtherProgram() ->
+                    wrong(
+                            step,
+                            "port %d accepts connections, but does not answer like epmd"
+                                    .formatted(port),
+                            "find the program ('ss -ltnp sport = :%d') and stop it; if it is"
+                                            .formatted(port)
+                                    + " systemd with epmesh.socket, 'systemctl status epmesh' says"
+                                    + " why no peer runs");
+            case PortOccupant.Nothing(String reason) ->
+                    wrong(
+                            step,
+                            "nothing answers on port %d: %s".formatted(port, reason),
+                            "start the peer: 'systemctl start epmesh', or 'epmesh start'");
+        }
+    }
+
+    /// Ordinary nodes on other hosts must resolve this host's name to reach its nodes.
+    private void names(PortOccupant occupant) {
+        String host = configuration.host().names().getFirst();
+        List<InetAddress> addresses = inspector.resolve(host);
+        if (addresses.isEmpty() && !hasOtherPeers(occupant)) {
+            ok(
+                    "host name",
+                    "'%s' does not resolve, but nodes on a single host do not need it"
+                            .formatted(host));
+        } else if (addresses.isEmpty()
+                && occupant instanceof PortOccupant.Peer peer
+                && peer.dns().isPresent()) {
+            findings.note(
+                    "host name",
+                    "the system does not resolve '%s', so only the mesh knows it".formatted(host),
+                    "ordinary nodes on other hosts need 'epmesh env', or a line in DNS or their hosts file");
+        } else if (addresses.isEmpty()) {
+            wrong(
+                    "host name",
+                    "'%s' does not resolve".formatted(host),
+                    "start the nodes with 'epmesh env', add it to DNS or to the hosts file on all"
+                            + " hosts, or set host-name to the name that the nodes use");
+        } else if (addresses.stream().noneMatch(inspector::isOwn)) {
+            wrong(
+                    "host name",
+                    "'%s' is %s, which is not an address of this host"
+                            .formatted(host, addresses.getFirst().getHostAddress()),
+                    "correct DNS or the hosts file; behind NAT, set advertise to the outer address"
+                            + " and ignore this");
+        } else {
+            ok("host name", "'%s' is this host".formatted(host));
+        }
+    }
+
+    private static boolean hasOtherPeers(PortOccupant occupant) {
+        return occupant instanceof PortOccupant.Peer peer
+                && peer.peers().stream().anyMatch(each -> !each.self());
+    }
+
+    /// Finds a second peer on this host, or an epmd-port that is also the gossip-port.
+    private void gossipPort() {
+        int port = configuration.gossip().port();
+        int epmd = configuration.epmd().port();
+        Optional<String> other = inspector.otherListener(port, epmd);
+        if (port != 0 && port == epmd) {
+            wrong(
+                    "gossip-port",
+                    "gossip-port and epmd-port are both %d, so this peer cannot join a mesh"
+                            .formatted(port),
+                    "set another gossip-port, the same on all hosts");
+        } else if (other.isPresent()) {
+            wrong(
+                    "gossip-port",
+                    "%s is using port %d, so this peer cannot join a mesh"
+                            .formatted(other.get(), port),
+                    "stop it, or set another gossip-port; a second peer on one host also needs"
+                            + " another epmd-port, http and data-dir");
+        }
+    }
+
+    private void exposure(PortOccupant.Peer peer) {
+        new EpmdExposure(
+                        configuration.epmd(),
+                        inspector.bound(configuration.epmd().port()),
+                        findings)
+                .run(peer);
+        Configuration.Gossip gossip = configuration.gossip();
+        if (gossip.keyFile().isEmpty() && !gossip.address().isLoopbackAddress()) {
+            findings.note(
+                    "insecure-gossip",
+                    "any host that can reach port %d can read and change the names of the mesh"
+                            .formatted(gossip.port()),
+                    "create a key with 'epmesh keys new FILE', copy it to all hosts, and set"
+                            + " key-file");
+        }
+        if (gossip.keyFile().isPresent()) {
+            inspector
+                    .withoutNativeTls()
+                    .ifPresent(reason ->
+                            ok(
+                                    "encryption",
+                                    "by Java, which is slower and needs more memory, since the"
+                                            + " library for 64-bit Linux with glibc did not load: "
+                                            + reason));
+        }
+    }
+
+    /// Mapped hosts without an epmd are reached through the peer even if the relay is off.
+    private void relay() {
+        long cables =
+                inspector.cables(
+                        configuration.epmd().port(), configuration.host().names().getFirst());
+        if (!configuration.relay().isOn() && cables == 0) {
+            return;
+        }
+        findings.note(
+                "relay",
+                "connections between nodes that end if this peer stops: " + cables,
+                "Mnesia, RabbitMQ and ejabberd take that for a partition: stop this host's nodes"
+                        + " before you restart or upgrade the peer");
+    }
+
+    private void hostsFile() {
+        int omitted =
+                inspector
+                        .readiness(configuration.epmd().port())
+                        .map(Readiness::hostsOmitted)
+                        .orElse(0);
+        if (omitted > 0) {
+            findings.note(
+                    "hosts file",
+                    "is full, so nodes with 'epmesh env' may not resolve %d of the mesh's hosts"
+                            .formatted(omitted),
+                    "it leaves out the oldest mappings first: remove those that are not needed, or"
+                            + " start the nodes with -epmd_module epmesh_epmd");
+        }
+    }
+
+    /// A node in another network namespace does not find the peer on its loopback.
+    private void namespaces() {
+        List<Namespaces.Node> elsewhere = inspector.nodesElsewhere();
+        List<String> unknown =
+                elsewhere.stream()
+                        .filter(it ->
+                                it.name().isEmpty()
+                                        || !inspector.isKnown(
+                                                configuration.epmd().port(), it.name()))
+                        .map(it ->
+                                (it.name().isEmpty() ? "without a name" : it.name())
+                                        + " (process "
+                                        + it.process()
+                                        + ")")
+                        .toList();
+        if (!unknown.isEmpty()) {
+            findings.note(
+                    "networks",
+                    "nodes on this host run in a network of their own, as containers do, and no"
+                            + " peer knows them: "
+                            + String.join(", ", unknown),
+                    "ignore this if they do not belong to this mesh. An ordinary node registers"
+                            + " only on its own loopback: run a peer in its"
+                            + " network, or the node in the host's; with epmesh_epmd it can"
+                            + " register here: set register-allow to its network, and EPMESH_PEER"
+                            + " to an address of this host");
+        } else if (!elsewhere.isEmpty()) {
+            ok("networks", "nodes that run in a network of their own are known");
+        }
+    }
+
+    private void ok(String step, String text) {
+        findings.ok(step, text);
+    }
+
+    private void wrong(String step, String text, String advice) {
+        findings.wrong(step, text, advice);
+    }
+}

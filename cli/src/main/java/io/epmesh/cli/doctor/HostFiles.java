@@ -1,0 +1,186 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.Operator;
+import io.epmesh.node.mesh.DataModes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.Optional;
+
+/// Checks the files that the peer's configuration names. Not thread-safe.
+///
+/// The command may run as another user than the peer. While the peer runs, a file that this user
+/// cannot read is therefore not a fault.
+final class HostFiles {
+    private final Configuration configuration;
+    private final Optional<String> running;
+    private final Findings findings;
+
+    /// @param running the peer's id, if it runs
+    HostFiles(Configuration configuration, Optional<String> running, Findings findings) {
+        this.configuration = configuration;
+        this.running = running;
+        this.findings = findings;
+    }
+
+    void run() {
+        running.ifPresentOrElse(this::dataDirectoryOf, this::dataDirectory);
+        modes();
+        operatorFile();
+        configuration.gossip().keyFile().ifPresent(this::key);
+    }
+
+    /// Checks whether the next start could use the directory.
+    private void dataDirectory() {
+        Path directory = configuration.dataDir();
+        if (!Files.isDirectory(directory)) {
+            findings.note(
+                    "data-dir",
+                    directory + " does not exist yet",
+                    "the first start creates it, if the peer's user has permission");
+        } else if (!Files.isWritable(directory)) {
+            wrong(
+                    "data-dir",
+                    "this user cannot write " + directory,
+                    "without it a restart loses names, and mappings are refused: chown it to the"
+                            + " peer's user, or run this command as that user");
+        } else {
+            findings.ok("data-dir", directory + " can be written");
+        }
+    }
+
+    /// A peer that cannot use the directory runs without it, with a new identity in each run.
+    private void dataDirectoryOf(String peer) {
+        Path directory = configuration.dataDir();
+        String advice =
+                "the peer runs without it, so a restart loses names, and mappings are refused:"
+                        + " check its log, then make room or chown -R the directory to its user";
+        try {
+            Optional<String> stored = Identity.storedPeer(directory).map(Object::toString);
+            if (stored.filter(peer::equals).isPresent()) {
+                findings.ok("data-dir", "the peer uses " + directory);
+            } else if (stored.isEmpty() && isUnreadable(directory)) {
+                notChecked("data-dir", directory);
+            } else {
+                wrong("data-dir", "the peer does not use " + directory, advice);
+            }
+        } catch (IOException unreadable) {
+            if (isUnreadable(directory.resolve("identity"))) {
+                notChecked("data-dir", directory);
+            } else {
+                wrong("data-dir", String.valueOf(unreadable.getMessage()), advice);
+            }
+        }
+    }
+
+    /// Without `node-tls` the directory holds no code and no secret, and a container's volume is
+    /// often open to all.
+    private void modes() {
+        try {
+            for (DataModes.Excess excess : DataModes.excesses(configuration.dataDir())) {
+                String advice =
+                        "other users must not change the peer's files or read the nodes' key: chmod"
+                                + " %04o %s".formatted(excess.wanted(), excess.file());
+                if (configuration.nodeTls()) {
+                    wrong("data-dir", excess.toString(), advice);
+                } else {
+                    findings.note("data-dir", excess.toString(), advice);
+                }
+            }
+        } catch (IOException e) {
+            findings.failed(
+                    "data-dir", "the modes of its files were not checked: " + e, "check the disk");
+        }
+    }
+
+    private void operatorFile() {
+        Optional<Path> file = configuration.operatorFile();
+        if (file.isEmpty()) {
+            findings.ok("operator-file", "not configured");
+            return;
+        }
+        try {
+            var _ = Operator.read(file.get());
+            checkReadableByPeer("operator-file", file.get(), "holds a token");
+        } catch (IOException e) {
+            reportReadFailure(
+                    "operator-file", file.get(), e, "see 'Who may write' in docs/configuration.md");
+        }
+    }
+
+    private void key(Path file) {
+        try {
+            var _ = MeshKey.read(file);
+            checkReadableByPeer("key-file", file, "holds an identity");
+        } catch (IOException e) {
+            reportReadFailure(
+                    "key-file",
+                    file,
+                    e,
+                    "make sure that the peer's user can read it; if there is none, copy it from"
+                            + " another host of the mesh, or create one: 'epmesh keys new FILE'");
+        }
+    }
+
+    /// The command may run as root, which can read files that the peer cannot.
+    private void checkReadableByPeer(String step, Path file, String text) throws IOException {
+        Optional<UserPrincipal> user = Optional.empty();
+        if (running.isEmpty() && Files.isDirectory(configuration.dataDir())) {
+            user = Optional.of(Files.getOwner(configuration.dataDir()));
+        }
+        if (user.isPresent()
+                && isReadableOnlyByRoot(file)
+                && !user.get().equals(Files.getOwner(file))) {
+            wrong(
+                    step,
+                    "%s cannot be read by %s, the owner of data-dir".formatted(file, user.get()),
+                    "chgrp it to a group of that user, and chmod g+r");
+        } else {
+            findings.ok(step, file + " " + text);
+        }
+    }
+
+    private static boolean isReadableOnlyByRoot(Path file) throws IOException {
+        PosixFileAttributeView view =
+                Files.getFileAttributeView(file, PosixFileAttributeView.class);
+        if (view == null) {
+            return false;
+        }
+        PosixFileAttributes attributes = view.readAttributes();
+        boolean hasGroup = attributes.permissions().contains(PosixFilePermission.GROUP_READ);
+        return attributes.owner().getName().equals("root")
+                && !(hasGroup && !attributes.group().getName().equals("root"));
+    }
+
+    private void reportReadFailure(String step, Path file, IOException reason, String advice) {
+        if (running.isPresent() && isUnreadable(file)) {
+            notChecked(step, file);
+        } else {
+            String text = String.valueOf(reason.getMessage());
+            wrong(
+                    step,
+                    text.startsWith(step + ": ") ? text.substring(step.length() + 2) : text,
+                    advice);
+        }
+    }
+
+    /// Whether there may be a file that this user cannot read.
+    private static boolean isUnreadable(Path file) {
+        return !Files.isReadable(file) && !Files.notExists(file);
+    }
+
+    private void notChecked(String step, Path file) {
+        findings.skipped(step, "not checked: this user cannot read " + file, "");
+    }
+
+    private void wrong(String step, String text, String advice) {
+        findings.wrong(step, text, advice);
+    }
+}

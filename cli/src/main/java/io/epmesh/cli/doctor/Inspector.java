@@ -1,0 +1,108 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.epmd.EpmdResult;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.node.handshake.Cookie;
+import io.epmesh.node.handshake.CookieResult;
+import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.mesh.Readiness;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// The checks' access to the network and the system, which tests replace. Each call takes a few
+/// seconds at most. Failure reasons are the system's messages, without the address. Questions to
+/// the peer throw [QueryException] if they get no answer.
+interface Inspector {
+    /// Identifies the program at a port of this host.
+    PortOccupant atPort(int port);
+
+    /// Asks the peer at a port of this host for a node.
+    Optional<NodeEntry> lookup(int port, String node);
+
+    /// Asks the peer at a port of this host whether it has joined; empty if it is too old to say.
+    Optional<Readiness> readiness(int port);
+
+    /// Resolves a host name or an address literal; empty if it is not known.
+    List<InetAddress> resolve(String host);
+
+    /// Asks a peer's name server for a host; empty if it does not know it.
+    List<InetAddress> resolveAt(InetSocketAddress server, String host);
+
+    /// Asks the peer at a port of this host for the cuts in force.
+    List<CutEntry> cuts(int port);
+
+    /// Whether an address belongs to this host.
+    boolean isOwn(InetAddress address);
+
+    /// Connects. Returns the system's message if that fails.
+    Optional<String> connect(InetSocketAddress address);
+
+    /// The program that listens on `port`, unless it also listens on `epmdPort`. Empty if there is
+    /// none, or if the system does not show it.
+    Optional<String> otherListener(int port, int epmdPort);
+
+    /// The addresses that listen at a port of this host; none if the system does not say.
+    List<InetAddress> bound(int port);
+
+    /// Asks the peer at a port of this host how many cables the relay of a host has.
+    long cables(int port, String host);
+
+    /// Attempts a TLS handshake with a peer's gossip port, with the mesh key if one is given.
+    KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile);
+
+    /// Asks the peer at a port of this host for its names.
+    List<NodeEntry> nodes(int port, Scope scope);
+
+    /// Finds out what a node speaks, without a certificate and without a line in its log.
+    Transport transport(InetSocketAddress node);
+
+    /// Whether the node at a port of this host is known to run a release without `ssl`.
+    boolean lacksSsl(int port);
+
+    /// Why this host has no native TLS; empty if it has.
+    Optional<String> withoutNativeTls();
+
+    /// Asks an epmd for its names.
+    EpmdResult.OfNames names(InetSocketAddress epmd);
+
+    /// Asks an epmd for a node, by its short name.
+    EpmdResult.OfLookup port(InetSocketAddress epmd, String name);
+
+    /// Starts a distribution handshake to learn a node's name.
+    HandshakeResult identify(InetSocketAddress node);
+
+    /// Completes a distribution handshake with a node that [#identify] has found there.
+    CookieResult checkCookie(InetSocketAddress at, HandshakeResult.Identified node, Cookie cookie);
+
+    /// Whether [#identify] has a certificate for nodes with TLS.
+    boolean hasNodeCertificate();
+
+    /// The Erlang nodes of this host that are in another network namespace.
+    List<Namespaces.Node> nodesElsewhere();
+
+    /// Whether the peer at a port of this host knows a node by that name, full or short, on any
+    /// host.
+    boolean isKnown(int port, String name);
+
+    /// The outcome of [#transport].
+    enum Transport {
+        TLS,
+        CLEAR_TEXT,
+        UNKNOWN
+    }
+
+    /// The outcome of [#checkKey].
+    enum KeyResult {
+        SAME,
+        OTHER,
+        /// The peer accepted the connection, then closed it or timed out: it has no key, or is too
+        /// slow.
+        SILENT,
+        UNREACHABLE
+    }
+}

@@ -1,0 +1,338 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.cli.doctor.Inspector.KeyResult;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.mesh.Status;
+import io.epmesh.node.mesh.Status.Measurement;
+import io.epmesh.node.mesh.Status.PeerRef;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// Checks whether this host's peer can join, reach and agree with the others. Not thread-safe.
+final class PeerCheck {
+    /// Clocks that follow a time server differ by much less.
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
+
+    private final Configuration configuration;
+    private final Inspector inspector;
+    private final Findings findings;
+
+    PeerCheck(Configuration configuration, Inspector inspector, Findings findings) {
+        this.configuration = configuration;
+        this.inspector = inspector;
+        this.findings = findings;
+    }
+
+    /// Checks whether the peers in `join` would accept this one.
+    void seeds() {
+        Optional<Path> key = configuration.gossip().keyFile().filter(Files::isReadable);
+        for (JoinTarget target : configuration.gossip().join()) {
+            switch (target) {
+                case JoinTarget.Peer(String host, int port) -> seed(host, port, key);
+                case JoinTarget.DnsName(String name, int port) -> seed(name, port, key);
+                // Only the peer queries these targets; see joinProblems.
+                case JoinTarget.Service _,
+                        JoinTarget.Directory _,
+                        JoinTarget.Database _,
+                        JoinTarget.Multicast _ -> {}
+            }
+        }
+    }
+
+    private void seed(String host, int port, Optional<Path> key) {
+        String step = "join " + host;
+        List<InetAddress> addresses = inspector.resolve(host);
+        if (addresses.isEmpty()) {
+            wrong(step, "'%s' does not resolve".formatted(host), "correct join, or DNS");
+            return;
+        }
+        InetSocketAddress gossip = new InetSocketAddress(addresses.getFirst(), port);
+        KeyResult answer = inspector.checkKey(gossip, key);
+        if (key.isEmpty() && answer != KeyResult.UNREACHABLE) {
+            if (configuration.gossip().keyFile().isPresent()) {
+                findings.skipped(
+                        step,
+                        "is reachable; its key was not checked, since this user cannot read key-file",
+                        "");
+            } else if (answer == KeyResult.SILENT) {
+                ok(step, "is reachable");
+            } else {
+                wrong(
+                        step,
+                        "has a key-file, but this host has none",
+                        "copy that file to this host, and set key-file to it");
+            }
+            return;
+        }
+        switch (answer) {
+            case SAME -> ok(step, "has the same key");
+            case OTHER ->
+                    wrong(
+                            step,
+                            "has a different key",
+                            "copy one key file to all hosts; for a new one, follow 'Keys' in"
+                                    + " docs/operations.md");
+            case SILENT ->
+                    wrong(
+                            step,
+                            "port %d of %s accepts connections, but does not respond to this key"
+                                    .formatted(port, gossip.getAddress().getHostAddress()),
+                            "try again, since the peer there may be busy; if this persists, it has"
+                                    + " no key-file or hangs: run 'epmesh doctor' there");
+            case UNREACHABLE -> unreachable(step, gossip);
+        }
+    }
+
+    private void unreachable(String step, InetSocketAddress gossip) {
+        wrong(
+                step,
+                "port %d of %s cannot be reached"
+                        .formatted(gossip.getPort(), gossip.getAddress().getHostAddress()),
+                "start the peer there, or open its gossip port to this host; if that host has"
+                        + " several addresses, give it the same join, or set its gossip-address");
+    }
+
+    void run(PortOccupant.Peer peer) {
+        List<PeerEntry> others =
+                peer.peers().stream()
+                        .filter(each -> !each.self() && each.state() != PeerEntry.State.LEFT)
+                        .toList();
+        joinProblems(peer.status());
+        // All at once, since each peer behind a firewall takes seconds.
+        List<CompletableFuture<Optional<String>>> failures =
+                others.stream()
+                        .map(it ->
+                                CompletableFuture.supplyAsync(
+                                        () ->
+                                                literal(it.gossipAddress())
+                                                        .flatMap(inspector::connect),
+                                        Thread::startVirtualThread))
+                        .toList();
+        for (int i = 0; i < others.size(); i++) {
+            checkReachable(others.get(i), failures.get(i).join());
+        }
+        DuplicateHostNames.check(peer.peers(), findings);
+        peer.peers().stream()
+                .filter(PeerEntry::self)
+                .forEach(self ->
+                        checkAdvertised(self, others.stream().anyMatch(PeerCheck::isRemote)));
+        if (others.isEmpty()) {
+            alone();
+        } else {
+            convergence(peer.status());
+            clocks(peer.status());
+        }
+    }
+
+    /// Adds the problems that the peer reports, except for targets that failed in [#seeds].
+    private void joinProblems(Status status) {
+        List<String> faulty =
+                findings.all().stream().filter(it -> !it.isOk()).map(Finding::step).toList();
+        for (JoinProblem problem : status.joinProblems()) {
+            String step = "join " + problem.target();
+            if (!faulty.contains(step)) {
+                wrong(step, problem.text(), problem.advice());
+            }
+        }
+        for (JoinTarget target : configuration.gossip().join()) {
+            String step = "join " + target.label();
+            if (findings.all().stream().map(Finding::step).noneMatch(step::equals)) {
+                ok(step, "the peer reports no problem");
+            }
+        }
+    }
+
+    /// @param failure why its gossip port cannot be reached
+    private void checkReachable(PeerEntry other, Optional<String> failure) {
+        String host = other.hosts().isEmpty() ? other.id() : other.hosts().getFirst();
+        String step = "peer " + host;
+        if (other.state() == PeerEntry.State.QUARANTINED) {
+            wrong(
+                    step,
+                    "exceeds the limits for one peer",
+                    "see 'A peer is quarantined' in docs/troubleshooting.md");
+            return;
+        }
+        if (literal(other.gossipAddress()).isEmpty()) {
+            wrong(step, "advertises no usable address", "correct gossip-advertise there");
+        } else if (failure.isPresent() && other.state() == PeerEntry.State.UP) {
+            findings.note(
+                    step,
+                    "is up, but %s cannot be reached from here: %s"
+                            .formatted(other.gossipAddress(), failure.get()),
+                    "gossip takes the connections that it opens, or goes through other peers; for"
+                            + " a direct way open its gossip port, or correct gossip-advertise");
+        } else if (failure.isPresent()) {
+            wrong(
+                    step,
+                    "%s cannot be reached from here: %s"
+                            .formatted(other.gossipAddress(), failure.get()),
+                    "if it is running, open its gossip port to this host, or correct"
+                            + " gossip-advertise there; if it is gone for good: 'epmesh forget %s'"
+                                    .formatted(other.id().substring(0, 8)));
+        } else if (other.state() == PeerEntry.State.ORPHANED) {
+            wrong(
+                    step,
+                    "is silent, although its port accepts connections",
+                    "run 'epmesh doctor' there to see whether it can reach this host's gossip port;"
+                            + " if it can, the peer hangs: check its log");
+        } else {
+            ok(step, "is up, and reachable at " + other.gossipAddress());
+        }
+    }
+
+    /// Checks the addresses that this host advertises.
+    private void checkAdvertised(PeerEntry self, boolean hasRemotePeers) {
+        if (hasRemotePeers && self.advertise().stream().allMatch(PeerCheck::isLoopback)) {
+            wrong(
+                    "advertise",
+                    "this host advertises a loopback address for its nodes",
+                    "set advertise to the address at which other hosts reach this one");
+        }
+        for (String address : self.advertise()) {
+            address(address)
+                    .map(it -> new InetSocketAddress(it, self.epmdPort()))
+                    .ifPresent(it -> checkAdvertised("advertise", "this host's nodes", it));
+        }
+        literal(self.gossipAddress())
+                .ifPresent(it -> checkAdvertised("gossip-advertise", "this host's peer", it));
+    }
+
+    /// Behind NAT, a foreign address may be correct, so it is only wrong if it does not answer.
+    private void checkAdvertised(String step, String subject, InetSocketAddress at) {
+        Optional<String> failure =
+                inspector.isOwn(at.getAddress()) ? Optional.empty() : inspector.connect(at);
+        failure.ifPresent(reason ->
+                wrong(
+                        step,
+                        "%s, advertised for %s, is not an address of this host, and"
+                                        .formatted(at.getAddress().getHostAddress(), subject)
+                                + " port %d there does not answer: %s"
+                                        .formatted(at.getPort(), reason),
+                        "correct %s, or ignore this if it is an outer address that cannot be"
+                                        .formatted(step)
+                                + " reached from inside"));
+    }
+
+    private void alone() {
+        boolean hasSeeds =
+                configuration.gossip().join().stream()
+                        .anyMatch(target ->
+                                switch (target) {
+                                    case JoinTarget.Peer(String host, int _) -> isRemote(host);
+                                    case JoinTarget.DnsName(String name, int _) -> isRemote(name);
+                                    case JoinTarget.Service _,
+                                            JoinTarget.Directory _,
+                                            JoinTarget.Database _,
+                                            JoinTarget.Multicast _ ->
+                                            true;
+                                });
+        if (hasSeeds) {
+            wrong(
+                    "peers",
+                    "no other peer found, although join is set",
+                    "this takes a few seconds after a start; if join is ok above, make sure that"
+                            + " mesh-name and key-file are the same on all hosts, and that this"
+                            + " host's gossip port is open to them");
+        } else {
+            ok("peers", "this is the only peer, and join names no other host");
+        }
+    }
+
+    private boolean isRemote(String host) {
+        return inspector.resolve(host).stream().noneMatch(inspector::isOwn);
+    }
+
+    private static boolean isRemote(PeerEntry peer) {
+        return peer.advertise().stream().anyMatch(address -> !isLoopback(address));
+    }
+
+    private static boolean isLoopback(String literal) {
+        return address(literal).filter(InetAddress::isLoopbackAddress).isPresent();
+    }
+
+    /// The text comes from other peers, and may not be an address.
+    private static Optional<InetAddress> address(String literal) {
+        try {
+            return Optional.of(InetAddress.ofLiteral(literal));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /// Parses `ADDRESS:PORT`, as a peer advertises it.
+    private static Optional<InetSocketAddress> literal(String text) {
+        int colon = text.lastIndexOf(':');
+        if (colon < 0) {
+            return Optional.empty();
+        }
+        String port = text.substring(colon + 1);
+        return address(text.substring(0, colon).replaceAll("[\\[\\]]", ""))
+                .filter(_ -> port.matches("[0-9]{1,5}") && Integer.parseInt(port) <= 65_535)
+                .map(address -> new InetSocketAddress(address, Integer.parseInt(port)));
+    }
+
+    private void convergence(Status status) {
+        if (status.converged()) {
+            ok("agreement", "all peers that are up agree");
+        } else {
+            wrong(
+                    "agreement",
+                    "the peers disagree, or some do not answer",
+                    "'epmesh status' shows which; a change takes a moment to spread, so try again");
+        }
+    }
+
+    /// If peers that did not know of each other mapped the same node, the later clock wins.
+    private void clocks(Status status) {
+        List<PeerRef> others =
+                status.groups().stream()
+                        .flatMap(group -> group.peers().stream())
+                        .filter(it ->
+                                !it.id().equals(status.self()) && it.measurement().isPresent())
+                        .toList();
+        boolean ok = true;
+        for (PeerRef other : others) {
+            Measurement measurement = other.measurement().orElseThrow();
+            Duration minSkew =
+                    measurement.clockAhead().abs().minus(measurement.roundTrip().dividedBy(2));
+            if (minSkew.compareTo(MAX_CLOCK_SKEW) > 0) {
+                ok = false;
+                wrong(
+                        "clock of " + other.name(),
+                        "is %d ms %s that of this host, give or take %d ms"
+                                .formatted(
+                                        measurement.clockAhead().abs().toMillis(),
+                                        measurement.clockAhead().isNegative()
+                                                ? "behind"
+                                                : "ahead of",
+                                        measurement.roundTrip().toMillis() / 2 + 1),
+                        "synchronize both with one time server: if both sides of a partition map a"
+                                + " node, the later clock wins, and cuts may end early or late");
+            }
+        }
+        if (ok && !others.isEmpty()) {
+            ok(
+                    "clocks",
+                    "all known clocks are within %s s of this one"
+                            .formatted(MAX_CLOCK_SKEW.toSeconds()));
+        }
+    }
+
+    private void ok(String step, String text) {
+        findings.ok(step, text);
+    }
+
+    private void wrong(String step, String text, String advice) {
+        findings.wrong(step, text, advice);
+    }
+}

@@ -1,0 +1,262 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.node.handshake.Cookie;
+import io.epmesh.node.handshake.CookieResult;
+import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.handshake.HandshakeResult.Identified;
+import io.epmesh.node.tls.NodeCertificate;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Checks a node's distribution port: who answers there, and which nodes could connect. Not
+/// thread-safe.
+final class PortCheck {
+    private static final String COOKIE = "cookie";
+    private static final String FAMILY = "address family";
+
+    private final FullName node;
+    private final Optional<Cookie> cookie;
+    private final Inspector inspector;
+    private final Findings findings;
+
+    /// The first port at which the node gave its name.
+    private Optional<Answer> answer = Optional.empty();
+
+    /// Why a node that answered did not give its name.
+    private String obstacle = "the node did not answer";
+
+    /// Why the node must be left alone, if it must.
+    private Optional<String> leftAlone = Optional.empty();
+
+    private record Answer(InetSocketAddress at, Identified identity) {}
+
+    PortCheck(FullName node, Optional<Cookie> cookie, Inspector inspector, Findings findings) {
+        this.node = node;
+        this.cookie = cookie;
+        this.inspector = inspector;
+        this.findings = findings;
+    }
+
+    /// Whether the node has given its name at some port.
+    boolean hasAnswered() {
+        return answer.isPresent();
+    }
+
+    /// Keeps [#identify] from connecting.
+    ///
+    /// @param reason a clause
+    void leaveAlone(String reason) {
+        leftAlone = Optional.of(reason);
+        obstacle = reason;
+    }
+
+    /// Adds one finding about a port.
+    ///
+    /// @param refusedAdvice the advice if the port cannot be reached
+    void identify(String step, InetSocketAddress at, String refusedAdvice) {
+        int port = at.getPort();
+        if (leftAlone.isPresent()) {
+            findings.skipped(
+                    step,
+                    "port %d was not checked, since %s".formatted(port, leftAlone.get()),
+                    "doctor does not connect to such a node: try it from one of your own nodes");
+            return;
+        }
+        switch (inspector.identify(at)) {
+            case Identified found when isNode(found) -> {
+                answer = answer.or(() -> Optional.of(new Answer(at, found)));
+                String hint = "; if a node still cannot connect, check its cookie";
+                findings.ok(step, node + " answers there" + (cookie.isPresent() ? "" : hint));
+            }
+            case Identified found ->
+                    findings.wrong(
+                            step,
+                            "the node on port %d is %s".formatted(port, found.fullName()),
+                            found.fullName().startsWith(node.name() + "@")
+                                    ? "use that name; nodes with -name and nodes with -sname never"
+                                            + " connect to each other"
+                                    : "the name is out of date: remove the mapping, or restart the"
+                                            + " node");
+            case HandshakeResult.Encrypted() -> {
+                obstacle = "this user has no certificate that the node accepts";
+                findings.ok(
+                        step,
+                        "port %d speaks TLS: only nodes with -proto_dist inet_tls can connect"
+                                .formatted(port));
+            }
+            case HandshakeResult.NotAllowed _ -> {
+                obstacle = "the node has an allow list";
+                findings.ok(
+                        step,
+                        "a node answers on port %d, but accepts only those that it was given"
+                                        .formatted(port)
+                                + " with net_kernel:allow/1");
+            }
+            case HandshakeResult.Accepts() ->
+                    findings.wrong(
+                            step,
+                            "port %d accepts connections, but does not answer like a node"
+                                    .formatted(port),
+                            "the node there is suspended or overloaded, or another program is using"
+                                    + " the port ('ss -ltnp sport = :%d' there)".formatted(port));
+            case HandshakeResult.OutOfSockets(String reason) ->
+                    findings.failed(
+                            step,
+                            "port %d was not checked: %s".formatted(port, reason),
+                            "raise the limit of open files, for example with ulimit -n");
+            case HandshakeResult.Refused(String reason) ->
+                    findings.wrong(
+                            step,
+                            "port %d of %s: %s"
+                                    .formatted(port, at.getAddress().getHostAddress(), reason),
+                            familyAdvice(at).orElse(refusedAdvice));
+        }
+    }
+
+    private boolean isNode(Identified found) {
+        return found.fullName().equals(node.toString());
+    }
+
+    /// The advice if the node listens in the other address family.
+    private Optional<String> familyAdvice(InetSocketAddress refused) {
+        Stream<InetSocketAddress> ofHost =
+                inspector.resolve(node.host()).stream()
+                        .map(it -> new InetSocketAddress(it, refused.getPort()));
+        return Stream.of(answer.map(Answer::at).stream(), ofHost, otherLoopback(refused).stream())
+                .flatMap(it -> it)
+                .filter(it -> isIpv6(it.getAddress()) != isIpv6(refused.getAddress()))
+                .findFirst()
+                .filter(it -> inspector.identify(it) instanceof Identified found && isNode(found))
+                .map(it -> isIpv6(it.getAddress()) ? "IPv6" : "IPv4")
+                .map(family ->
+                        "the node answers only over %s: start all nodes with the same -proto_dist,"
+                                        .formatted(family)
+                                + " and give the host an address of that kind");
+    }
+
+    /// The same port at the loopback address of the other family; empty if this is not loopback.
+    static Optional<InetSocketAddress> otherLoopback(InetSocketAddress at) {
+        InetAddress other = InetAddress.ofLiteral(isIpv6(at.getAddress()) ? "127.0.0.1" : "::1");
+        return at.getAddress().isLoopbackAddress()
+                ? Optional.of(new InetSocketAddress(other, at.getPort()))
+                : Optional.empty();
+    }
+
+    private static boolean isIpv6(InetAddress address) {
+        return address instanceof Inet6Address;
+    }
+
+    /// Adds what another node must have in common with this one. Call it once, after [#identify].
+    ///
+    /// @param localNodes the nodes of this host
+    void checkRequirements(List<NodeEntry> localNodes) {
+        answer.ifPresent(it -> {
+            checkNameKind(localNodes);
+            checkFamily();
+            checkTls(it.identity());
+        });
+        cookie.ifPresent(this::checkCookie);
+    }
+
+    private void checkNameKind(List<NodeEntry> localNodes) {
+        List<String> others =
+                localNodes.stream()
+                        .filter(it -> it.hostIs() == NodeEntry.HostIs.VERIFIED)
+                        .filter(it -> it.peer().isPresent() && it.type() == NodeEntry.Type.NORMAL)
+                        .map(NodeEntry::node)
+                        .filter(it -> isLong(it) != isLong(node))
+                        // An IPv6 address is valid in both kinds of name.
+                        .filter(it -> !(it.host() + node.host()).contains(":"))
+                        .map(FullName::toString)
+                        .toList();
+        if (!others.isEmpty()) {
+            findings.note(
+                    "name",
+                    "%s has a %s name, so %s on this host cannot connect to it"
+                            .formatted(
+                                    node,
+                                    isLong(node) ? "long" : "short",
+                                    others.size() == 1
+                                            ? others.getFirst()
+                                            : "%s and %d more"
+                                                    .formatted(
+                                                            others.getFirst(), others.size() - 1)),
+                    "start nodes that must connect all with -sname, or all with -name");
+        }
+    }
+
+    private static boolean isLong(FullName name) {
+        return name.host().contains(".");
+    }
+
+    private void checkFamily() {
+        List<InetAddress> addresses = inspector.resolve(node.host());
+        if (!addresses.isEmpty() && addresses.stream().allMatch(PortCheck::isIpv6)) {
+            findings.ok(
+                    FAMILY,
+                    "%s has only IPv6: only nodes with -proto_dist inet6_tcp or inet6_tls can"
+                                    .formatted(node.host())
+                            + " connect");
+        }
+    }
+
+    private void checkTls(Identified identity) {
+        if (identity.certificate().isEmpty()) {
+            if (inspector.hasNodeCertificate()) {
+                findings.note(
+                        "tls",
+                        "%s uses clear text, so nodes with 'epmesh env --tls' cannot connect to it"
+                                .formatted(node),
+                        "start all nodes of a cluster with 'epmesh env --tls', or none");
+            }
+        } else if (node.host().endsWith(".")) {
+            // The node refuses such a server name. This check has sent none.
+            findings.wrong(
+                    "tls",
+                    "the host '%s' ends in a dot, which Erlang's TLS rejects"
+                            .formatted(node.host()),
+                    "name the node without that dot");
+        } else if (NodeCertificate.covers(identity.certificate().get(), node.host())) {
+            findings.ok("tls", "it uses TLS: only nodes with 'epmesh env --tls' can connect");
+        } else {
+            findings.wrong(
+                    "tls",
+                    "the certificate of %s lacks the host '%s'".formatted(node, node.host()),
+                    "add that name to host-name of the peer there");
+        }
+    }
+
+    private void checkCookie(Cookie given) {
+        CookieResult result =
+                answer.map(it -> inspector.checkCookie(it.at(), it.identity(), given))
+                        .orElse(CookieResult.UNKNOWN);
+        switch (result) {
+            case ACCEPTED -> findings.ok(COOKIE, "%s has the same cookie".formatted(node));
+            case REJECTED ->
+                    findings.wrong(
+                            COOKIE,
+                            "%s has another cookie".formatted(node),
+                            "give all nodes the same one; -setcookie and RELEASE_COOKIE take"
+                                    + " precedence over ~/.erlang.cookie");
+            case WITHHELD ->
+                    findings.failed(
+                            COOKIE,
+                            "not checked, since %s uses clear text and the environment asks for TLS"
+                                    .formatted(node),
+                            "start the node with TLS, or remove the flags for TLS from ERL_AFLAGS"
+                                    + " and Erlang's other variables");
+            case UNKNOWN ->
+                    findings.failed(
+                            COOKIE,
+                            "not checked, since " + obstacle,
+                            "correct that, or run epmesh:diagnose/1 on the node that cannot"
+                                    + " connect");
+        }
+    }
+}

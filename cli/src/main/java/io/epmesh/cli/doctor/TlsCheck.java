@@ -1,0 +1,238 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.cli.doctor.Inspector.Transport;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.RelayMode;
+import io.epmesh.node.tls.NodeCertificate;
+import io.epmesh.node.tls.TlsFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/// Checks how the nodes of this host are protected: which of them speak clear text, and whether
+/// those with TLS can be reached.
+record TlsCheck(Configuration configuration, Inspector inspector, Findings findings) {
+    /// The most nodes to probe on this host, and on all others together.
+    private static final int MAX_NODES = 128;
+
+    private static final int MAX_LISTED = 5;
+
+    private record Probed(NodeEntry entry, Transport transport) {}
+
+    void run() {
+        List<NodeEntry> own = running(Scope.LOCAL);
+        List<Probed> here = probe(own, "on this host");
+        List<NodeEntry> clear = with(Transport.CLEAR_TEXT, here);
+        List<NodeEntry> encrypted = with(Transport.TLS, here);
+        if (configuration.nodeTls()) {
+            certificate(own);
+        }
+        exposure(clear, encrypted);
+        // Other hosts are left alone unless TLS is in use here.
+        if (configuration.nodeTls() || !encrypted.isEmpty()) {
+            List<NodeEntry> others = new ArrayList<>(running(Scope.MESH));
+            others.removeAll(own);
+            List<Probed> all = new ArrayList<>(here);
+            all.addAll(probe(others, "on other hosts"));
+            mixture(with(Transport.CLEAR_TEXT, all), with(Transport.TLS, all));
+        }
+    }
+
+    private List<NodeEntry> running(Scope scope) {
+        return inspector.nodes(configuration.epmd().port(), scope).stream()
+                .filter(it ->
+                        it.source() == NodeEntry.Source.LIVE
+                                || it.source() == NodeEntry.Source.ADOPTED)
+                .filter(it -> it.port() != 0)
+                .toList();
+    }
+
+    /// All at once, since each may take seconds.
+    private List<Probed> probe(List<NodeEntry> all, String where) {
+        List<NodeEntry> nodes = all.stream().filter(NodeEntry::mayAsk).toList();
+        if (nodes.size() < all.size()) {
+            findings.skipped(
+                    "node-tls",
+                    "not checked %s, since they are not the BEAM or ask-nodes is false: %s"
+                            .formatted(
+                                    where, list(all.stream().filter(it -> !it.mayAsk()).toList())),
+                    "");
+        }
+        if (nodes.size() > MAX_NODES) {
+            findings.skipped(
+                    "node-tls",
+                    "checked only %d of %d nodes %s".formatted(MAX_NODES, nodes.size(), where),
+                    "");
+        }
+        List<CompletableFuture<Probed>> probes =
+                nodes.stream()
+                        .limit(MAX_NODES)
+                        .map(node ->
+                                CompletableFuture.supplyAsync(
+                                        () -> new Probed(node, transport(node)),
+                                        Thread::startVirtualThread))
+                        .toList();
+        List<Probed> probed = probes.stream().map(CompletableFuture::join).toList();
+        List<NodeEntry> silent = with(Transport.UNKNOWN, probed);
+        if (!silent.isEmpty()) {
+            findings.skipped(
+                    "node-tls",
+                    "not checked %s, since they do not answer here: %s"
+                            .formatted(where, list(silent)),
+                    "");
+        }
+        return probed;
+    }
+
+    private Transport transport(NodeEntry node) {
+        Optional<InetAddress> address =
+                listening(node).stream()
+                        .filter(it -> !it.isAnyLocalAddress())
+                        .findFirst()
+                        .or(() -> inspector.resolve(node.address()).stream().findFirst());
+        return address.map(it -> inspector.transport(new InetSocketAddress(it, node.port())))
+                .orElse(Transport.UNKNOWN);
+    }
+
+    /// Where a node listens; nowhere known if it runs in another network.
+    private List<InetAddress> listening(NodeEntry node) {
+        return inspector.resolve(node.address()).stream().anyMatch(inspector::isOwn)
+                ? inspector.bound(node.port())
+                : List.of();
+    }
+
+    private boolean isExposed(NodeEntry node) {
+        List<InetAddress> addresses = listening(node);
+        return configuration.relay().mode() == RelayMode.ALL
+                || addresses.isEmpty()
+                || !addresses.stream().allMatch(InetAddress::isLoopbackAddress);
+    }
+
+    private void exposure(List<NodeEntry> clear, List<NodeEntry> encrypted) {
+        List<NodeEntry> exposed = clear.stream().filter(this::isExposed).toList();
+        if (!exposed.isEmpty()) {
+            findings.note(
+                    "clear text",
+                    "nodes that accept clear text from other hosts: " + list(exposed),
+                    "anybody with the cookie can run code there, and the network sees all"
+                            + " messages: %sstart them with 'epmesh env --tls'"
+                                    .formatted(
+                                            configuration.nodeTls()
+                                                    ? ""
+                                                    : "set key-file and node-tls = true, and "));
+        } else if (!encrypted.isEmpty()) {
+            findings.ok("node-tls", "nodes of this host with TLS: " + list(encrypted));
+        }
+        for (NodeEntry node : configuration.nodeTls() ? clear : exposed) {
+            if (!listening(node).isEmpty() && inspector.lacksSsl(node.port())) {
+                findings.note(
+                        "release",
+                        "the release of %s lacks the application ssl, so it cannot start with TLS"
+                                .formatted(node.node()),
+                        "add ssl to extra_applications in mix.exs, or to the release in"
+                                + " rebar.config, and build it again");
+            }
+        }
+    }
+
+    private void mixture(List<NodeEntry> clear, List<NodeEntry> encrypted) {
+        // Nodes of one name are usually one cluster, so such a node has lost its flags.
+        Set<String> names =
+                encrypted.stream().map(it -> it.node().name()).collect(Collectors.toSet());
+        List<NodeEntry> open =
+                clear.stream()
+                        .filter(it -> names.contains(it.node().name()) && isExposed(it))
+                        .toList();
+        if (configuration.nodeTls() && !open.isEmpty()) {
+            findings.wrong(
+                    "mixed nodes",
+                    "nodes accept clear text from other hosts while others of the same name use"
+                            + " TLS: "
+                            + list(open),
+                    "restart them with -args_file tls/vm.args of data-dir, see docs/tls.md, and"
+                            + " check that no script overwrites ERL_AFLAGS");
+        } else if (!clear.isEmpty() && !encrypted.isEmpty()) {
+            findings.note(
+                    "mixed nodes",
+                    "nodes with TLS (%s) and without (%s) cannot connect to each other"
+                            .formatted(list(encrypted), list(clear)),
+                    "if they belong to one cluster, restart the others with 'epmesh env --tls'");
+        }
+    }
+
+    private void certificate(List<NodeEntry> nodes) {
+        TlsFiles files = new TlsFiles(configuration.dataDir());
+        if (!Files.isReadable(files.node()) && !Files.notExists(files.node())) {
+            findings.skipped(
+                    "certificate", "not checked: this user cannot read " + files.node(), "");
+            return;
+        }
+        try {
+            NodeCertificate own = files.read();
+            List<NodeEntry> uncovered =
+                    nodes.stream()
+                            .filter(it -> it.hostIs() == NodeEntry.HostIs.VERIFIED)
+                            .filter(it ->
+                                    !NodeCertificate.covers(own.certificate(), it.node().host()))
+                            .toList();
+            if (uncovered.isEmpty()) {
+                findings.ok("certificate", files.node() + " names the hosts of all nodes here");
+            } else {
+                findings.wrong(
+                        "certificate",
+                        "lacks the host of %s, so no node can connect there with TLS"
+                                .formatted(list(uncovered)),
+                        "add '%s' to host-name, and restart the peer and the node"
+                                .formatted(uncovered.getFirst().node().host()));
+            }
+            keyGroup(files.node());
+        } catch (IOException e) {
+            findings.wrong("certificate", String.valueOf(e.getMessage()), "check the peer's log");
+        }
+    }
+
+    private void keyGroup(Path nodeKey) throws IOException {
+        Optional<Path> meshKey = configuration.gossip().keyFile().filter(Files::exists);
+        if (meshKey.isEmpty()) {
+            return;
+        }
+        PosixFileAttributes mesh = Files.readAttributes(meshKey.get(), PosixFileAttributes.class);
+        PosixFileAttributes node = Files.readAttributes(nodeKey, PosixFileAttributes.class);
+        if (mesh.permissions().contains(PosixFilePermission.GROUP_READ)
+                && mesh.group().equals(node.group())) {
+            findings.note(
+                    "certificate",
+                    "the group %s can read the mesh's key as well as the nodes' key"
+                            .formatted(node.group().getName()),
+                    "so its members can act as a peer: give %s to the peer's user, and chmod 600 it"
+                            .formatted(meshKey.get()));
+        }
+    }
+
+    private static List<NodeEntry> with(Transport transport, List<Probed> nodes) {
+        return nodes.stream().filter(it -> it.transport() == transport).map(Probed::entry).toList();
+    }
+
+    private static String list(List<NodeEntry> nodes) {
+        String first =
+                nodes.stream()
+                        .limit(MAX_LISTED)
+                        .map(it -> it.node().toString())
+                        .collect(Collectors.joining(", "));
+        return nodes.size() > MAX_LISTED
+                ? "%s and %d more".formatted(first, nodes.size() - MAX_LISTED)
+                : first;
+    }
+}

@@ -1,0 +1,15 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.node.disk.UnwrittenFile;
+import io.epmesh.node.mesh.Readiness;
+import java.util.List;
+
+/// Reports the files that the peer cannot write. Only the peer knows what they should hold.
+record UnwrittenFiles(int epmdPort, Inspector inspector, Findings findings) {
+    void run() {
+        for (UnwrittenFile file :
+                inspector.readiness(epmdPort).map(Readiness::unwritten).orElse(List.of())) {
+            findings.wrong(file.kind(), file.text(), UnwrittenFile.ADVICE);
+        }
+    }
+}

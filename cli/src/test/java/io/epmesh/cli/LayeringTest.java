@@ -1,0 +1,32 @@
+package io.epmesh.cli;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Test;
+
+class LayeringTest {
+    private static final JavaClasses CLASSES =
+            new ClassFileImporter()
+                    .withImportOption(new ImportOption.DoNotIncludeTests())
+                    .importPackages("io.epmesh.cli");
+
+    @Test
+    void packages_haveNoCycles() {
+        slices().matching("io.epmesh.(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    @Test
+    void commands_knowNoNetty() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.epmesh.cli")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.netty..", "org.jgroups..")
+                .check(CLASSES);
+    }
+}

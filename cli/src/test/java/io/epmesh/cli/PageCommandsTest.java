@@ -1,0 +1,115 @@
+package io.epmesh.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Checks that tests run every command in the pages' code blocks. `PagesTest`, `RecipesTest` and
+/// `ApplicationsTest` run those after a prompt as they stand; `commands-run-elsewhere.txt` names
+/// the tests of the others.
+final class PageCommandsTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path LIST =
+            ROOT.resolve("cli/src/test/resources/commands-run-elsewhere.txt");
+    private static final Path CHAOS = ROOT.resolve("chaos-tests/src/test/java/io/epmesh/chaos");
+
+    /// Run by `bin/bench`, and by `epmesh_recipes_SUITE`.
+    private static final Set<String> RUN_ELSEWHERE = Set.of("performance.md", "erlang-client.md");
+
+    private static final Pattern PROMPT = Pattern.compile("(?m)^ *h\\d\\$ ");
+    private static final Pattern SECTION = Pattern.compile("(?m)^## ");
+
+    private static final Pattern COMMAND =
+            Pattern.compile(
+                    "([A-Z_]+=\\S+ )*(sudo )?(bin/\\w+|\\(?umask|cat|ch(grp|mod|own)|apt|docker|"
+                            + "dpkg|ejabberdctl|elixir|epmd|epmesh|erl|erl_call|head|iex|kill|"
+                            + "helm|kubectl|man|mix|printf|rabbitmq\\S+|rebar3|scp|ssh|"
+                            + "systemctl)( .*|$)");
+
+    @Test
+    void everyPageWithPrompts_isFollowed() throws IOException {
+        String tests =
+                Files.readString(CHAOS.resolve("PagesTest.java"))
+                        + Files.readString(CHAOS.resolve("RecipesTest.java"))
+                        + Files.readString(CHAOS.resolve("Application.java"))
+                        + Files.readString(CHAOS.resolve("Applications.java"));
+        List<String> missing = new ArrayList<>();
+        for (Path page : pages()) {
+            String name = ROOT.relativize(page).toString();
+            String text = Files.readString(page);
+            if (!PROMPT.matcher(text).find() || tests.contains("read(\"" + name + "\")")) {
+                continue;
+            }
+            SECTION.splitAsStream(text)
+                    .filter(section -> PROMPT.matcher(section).find())
+                    .map(section -> section.lines().findFirst().orElse(""))
+                    .filter(heading -> !tests.contains("\"" + heading + "\""))
+                    .forEach(heading -> missing.add(name + ": " + heading));
+            assertThat(tests).contains("\"" + name + "\"");
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void everyOtherCommand_isListed_andNoOther() throws IOException {
+        List<String> shown = new ArrayList<>();
+        for (Path page : pages()) {
+            blocks(Files.readString(page))
+                    .map(line -> line.replaceFirst("\\s+#.*", "").strip())
+                    .filter(line -> COMMAND.matcher(line).matches())
+                    .forEach(shown::add);
+        }
+        assertThat(shown).isNotEmpty();
+        assertThat(list().map(row -> row.getFirst()).toList())
+                .containsExactlyInAnyOrderElementsOf(shown.stream().distinct().toList());
+    }
+
+    @Test
+    void whatRunsThem_isThere() throws IOException {
+        for (List<String> row : list().toList()) {
+            assertThat(row).as("%s", row).hasSize(3);
+            assertThat(Files.readString(ROOT.resolve(row.get(1))))
+                    .as("%s", row)
+                    .contains(row.get(2));
+        }
+    }
+
+    private static Stream<List<String>> list() throws IOException {
+        return Files.readString(LIST)
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> List.of(line.split("\t+", -1)));
+    }
+
+    /// The lines of a page's code blocks, fenced or indented.
+    private static Stream<String> blocks(String text) {
+        List<String> lines = new ArrayList<>();
+        boolean isFenced = false;
+        for (String line : text.split("\n", -1)) {
+            if (line.startsWith("```")) {
+                isFenced = !isFenced;
+            } else if (isFenced || line.startsWith("    ")) {
+                lines.add(line);
+            }
+        }
+        return lines.stream();
+    }
+
+    private static List<Path> pages() throws IOException {
+        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
+        try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
+            files.filter(file -> file.toString().endsWith(".md"))
+                    .filter(file -> !RUN_ELSEWHERE.contains("" + file.getFileName()))
+                    .forEach(pages::add);
+        }
+        return pages;
+    }
+}

@@ -1,0 +1,179 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.epmd.EpmdResult;
+import io.epmesh.epmd.NamedPort;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.node.handshake.Cookie;
+import io.epmesh.node.handshake.CookieResult;
+import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.mesh.Readiness;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Inspector that a test sets up. All else is unknown and cannot be reached.
+final class FakeInspector implements Inspector {
+    PortOccupant atPort = new PortOccupant.Nothing("Connection refused");
+    final Map<String, NodeEntry> nodes = new HashMap<>();
+    final Map<String, InetAddress> hosts = new HashMap<>();
+    final Map<String, InetAddress> meshHosts = new HashMap<>();
+    final List<CutEntry> cuts = new ArrayList<>();
+    final Set<InetAddress> own = new HashSet<>();
+    final Set<InetSocketAddress> open = new HashSet<>();
+    final Map<Integer, String> holders = new HashMap<>();
+    final Map<InetSocketAddress, KeyResult> keys = new HashMap<>();
+    final Map<InetSocketAddress, EpmdResult.OfLookup> ports = new HashMap<>();
+    final Map<InetSocketAddress, List<NamedPort>> names = new HashMap<>();
+    final List<Namespaces.Node> elsewhere = new ArrayList<>();
+    final Map<InetSocketAddress, HandshakeResult> handshakes = new HashMap<>();
+    final Map<Scope, List<NodeEntry>> listed = new EnumMap<>(Scope.class);
+    final Map<InetSocketAddress, Transport> transports = new HashMap<>();
+    final Map<Integer, List<InetAddress>> bound = new HashMap<>();
+    final Set<Integer> withoutSsl = new HashSet<>();
+    CookieResult cookieResult = CookieResult.UNKNOWN;
+    boolean hasNodeCertificate;
+    boolean isSlow;
+    Optional<String> withoutNativeTls = Optional.empty();
+    Optional<Readiness> readiness = Optional.empty();
+
+    static InetSocketAddress at(String address, int port) {
+        return new InetSocketAddress(InetAddress.ofLiteral(address), port);
+    }
+
+    @Override
+    public PortOccupant atPort(int port) {
+        return atPort;
+    }
+
+    @Override
+    public Optional<NodeEntry> lookup(int port, String node) {
+        return answer(Optional.ofNullable(nodes.get(node)));
+    }
+
+    @Override
+    public Optional<Readiness> readiness(int port) {
+        return readiness;
+    }
+
+    @Override
+    public List<Namespaces.Node> nodesElsewhere() {
+        return elsewhere;
+    }
+
+    @Override
+    public boolean isKnown(int port, String name) {
+        return nodes.keySet().stream()
+                .anyMatch(node -> node.equals(name) || node.startsWith(name + "@"));
+    }
+
+    @Override
+    public List<InetAddress> resolve(String host) {
+        return Optional.ofNullable(hosts.get(host)).stream().toList();
+    }
+
+    @Override
+    public List<InetAddress> resolveAt(InetSocketAddress server, String host) {
+        return Optional.ofNullable(meshHosts.get(host)).stream().toList();
+    }
+
+    @Override
+    public List<CutEntry> cuts(int port) {
+        return answer(cuts);
+    }
+
+    @Override
+    public boolean isOwn(InetAddress address) {
+        return own.contains(address);
+    }
+
+    @Override
+    public Optional<String> connect(InetSocketAddress address) {
+        return open.contains(address) ? Optional.empty() : Optional.of("Connection refused");
+    }
+
+    @Override
+    public Optional<String> otherListener(int port, int epmdPort) {
+        return Optional.ofNullable(holders.get(port));
+    }
+
+    @Override
+    public KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile) {
+        boolean isPlain = keyFile.isEmpty() && open.contains(gossip);
+        return keys.getOrDefault(gossip, isPlain ? KeyResult.SILENT : KeyResult.UNREACHABLE);
+    }
+
+    @Override
+    public List<NodeEntry> nodes(int port, Scope scope) {
+        return answer(listed.getOrDefault(scope, List.of()));
+    }
+
+    private <T> T answer(T value) {
+        if (isSlow) {
+            throw new QueryException("no answer in time");
+        }
+        return value;
+    }
+
+    @Override
+    public Transport transport(InetSocketAddress node) {
+        return transports.getOrDefault(node, Transport.UNKNOWN);
+    }
+
+    @Override
+    public boolean lacksSsl(int port) {
+        return withoutSsl.contains(port);
+    }
+
+    @Override
+    public Optional<String> withoutNativeTls() {
+        return withoutNativeTls;
+    }
+
+    @Override
+    public EpmdResult.OfNames names(InetSocketAddress epmd) {
+        return names.containsKey(epmd)
+                ? new EpmdResult.Listed(epmd.getPort(), names.get(epmd))
+                : new EpmdResult.Unavailable("Connection refused");
+    }
+
+    @Override
+    public EpmdResult.OfLookup port(InetSocketAddress epmd, String name) {
+        return ports.getOrDefault(epmd, new EpmdResult.Unavailable("Connection refused"));
+    }
+
+    @Override
+    public HandshakeResult identify(InetSocketAddress node) {
+        return handshakes.getOrDefault(node, new HandshakeResult.Refused("Connection refused"));
+    }
+
+    @Override
+    public CookieResult checkCookie(
+            InetSocketAddress at, HandshakeResult.Identified node, Cookie cookie) {
+        return cookieResult;
+    }
+
+    @Override
+    public boolean hasNodeCertificate() {
+        return hasNodeCertificate;
+    }
+
+    @Override
+    public List<InetAddress> bound(int port) {
+        return bound.getOrDefault(port, List.of());
+    }
+
+    @Override
+    public long cables(int port, String host) {
+        return 0;
+    }
+}

@@ -1,0 +1,442 @@
+package io.epmesh.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.epmesh.epmd.EpmdResult;
+import io.epmesh.epmd.NamedPort;
+import io.epmesh.epmd.PortInfo;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodePattern;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.cuts.Effect;
+import io.epmesh.names.cuts.NodePair;
+import io.epmesh.node.config.Setting;
+import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.Status;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class NodeCheckTest {
+    private static final InetSocketAddress EPMD = FakeInspector.at("192.0.2.2", 4369);
+    private static final InetSocketAddress PORT = FakeInspector.at("192.0.2.2", 9100);
+
+    private final FakeInspector inspector = new FakeInspector();
+
+    @BeforeEach
+    void aNodeThatIsReached() {
+        inspector.atPort =
+                new PortOccupant.Peer(
+                        List.of(),
+                        List.of(),
+                        new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP));
+        inspector.hosts.put("h2", EPMD.getAddress());
+        inspector.hosts.put("192.0.2.2", EPMD.getAddress());
+        inspector.ports.put(EPMD, found(9100));
+        inspector.handshakes.put(PORT, new HandshakeResult.Identified("b@h2", OptionalLong.of(1)));
+    }
+
+    @Test
+    void run_allIsOk_saysSo() {
+        assertThat(findings()).allMatch(Finding::isOk);
+        assertThat(findings())
+                .extracting(it -> it.step() + ": " + it.text())
+                .containsExactly(
+                        "mesh: b@h2 is at 192.0.2.2 port 9100",
+                        "host: h2 is 192.0.2.2",
+                        "epmd: its host's epmd says port 9100",
+                        "distribution port: b@h2 answers there; if a node still cannot connect,"
+                                + " check its cookie");
+    }
+
+    @Test
+    void run_peerDoesNotAnswerTheLookup_isNotChecked() {
+        inspector.isSlow = true;
+        assertThat(findings())
+                .extracting(Finding::isOk, Finding::isChecked, Finding::text)
+                .containsExactly(tuple(false, false, "not checked: no answer in time"));
+    }
+
+    @Test
+    void run_nodeOfAHostWithoutAPeer_isNotWrong() {
+        inspector.nodes.clear();
+        assertThat(wrong()).isEmpty();
+        assertThat(findings().getFirst().text()).isEqualTo("no peer knows b@h2");
+    }
+
+    @Test
+    void run_nodeThatListensOnLoopbackAndIsNamedSo_isNotWrong() {
+        InetSocketAddress epmd = FakeInspector.at("127.0.0.1", 4369);
+        inspector.nodes.put("b@localhost", entry(9100, NodeEntry.State.UP));
+        inspector.hosts.put("localhost", epmd.getAddress());
+        inspector.ports.put(epmd, found(9100));
+        inspector.handshakes.clear();
+        inspector.handshakes.put(
+                FakeInspector.at("127.0.0.1", 9100),
+                new HandshakeResult.Identified("b@localhost", OptionalLong.of(1)));
+
+        assertThat(
+                        new NodeCheck(
+                                        FullName.parse("b@localhost"),
+                                        4369,
+                                        Optional.empty(),
+                                        inspector)
+                                .run())
+                .allMatch(Finding::isOk);
+    }
+
+    @Test
+    void run_noPeerHere_goesOnByEpmd() {
+        inspector.atPort = new PortOccupant.Nothing("Connection refused");
+        assertThat(wrong()).containsExactly("mesh: no peer answers on port 4369 of this host");
+        assertThat(findings()).last().extracting(Finding::step).isEqualTo("port by epmd");
+    }
+
+    @Test
+    void run_notRunning_listsOtherNodesOfItsHost() {
+        inspector.nodes.clear();
+        inspector.ports.put(EPMD, new EpmdResult.NotFound());
+        inspector.names.put(
+                EPMD, List.of(new NamedPort(new io.epmesh.epmd.NodeName("rabbit"), 25672)));
+        assertThat(wrong())
+                .containsExactly(
+                        "mesh: no peer knows b@h2",
+                        "epmd: node 'b' is not running on h2; other nodes there: rabbit");
+        inspector.names.clear();
+        assertThat(wrong()).last().asString().endsWith("other nodes there: it does not say");
+        inspector.names.put(EPMD, List.of());
+        assertThat(wrong()).last().asString().endsWith("other nodes there: none");
+    }
+
+    @Test
+    void run_orphaned_isSaid() {
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.ORPHANED));
+        assertThat(wrong())
+                .containsExactly("mesh: b@h2 is known, but the peer of its host is silent");
+    }
+
+    @Test
+    void run_hostUnknown_isSaid() {
+        inspector.hosts.remove("h2");
+        assertThat(wrong()).containsExactly("host: 'h2' does not resolve on this host");
+    }
+
+    @Test
+    void run_epmdClosedOrHidden_isSaid() {
+        inspector.ports.clear();
+        assertThat(wrong()).containsExactly("epmd: port 4369 of h2: Connection refused");
+        inspector.ports.put(EPMD, new EpmdResult.Ignored());
+        assertThat(wrong()).containsExactly("epmd: the epmd of h2 does not answer this host");
+    }
+
+    @Test
+    void run_distributionPortClosed_isSaid() {
+        inspector.handshakes.clear();
+        assertThat(wrong())
+                .containsExactly("distribution port: port 9100 of 192.0.2.2: Connection refused");
+    }
+
+    /// It is registered over an open connection, so it runs: in another network or bound elsewhere.
+    @Test
+    void run_closedThoughRegisteredHere_saysThatItsNetworkIsAnother() {
+        PeerEntry self = self();
+        inspector.atPort =
+                new PortOccupant.Peer(
+                        List.of(),
+                        List.of(self),
+                        new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
+        inspector.handshakes.clear();
+        assertThat(findings()).last().extracting(Finding::advice).asString().contains("open the");
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP, Optional.of(self.id())));
+        assertThat(findings())
+                .last()
+                .extracting(Finding::advice)
+                .asString()
+                .contains("in another network");
+    }
+
+    private static PeerEntry self() {
+        return new PeerEntry(
+                "0".repeat(32),
+                List.of("h2"),
+                PeerEntry.State.UP,
+                List.of("192.0.2.2"),
+                4369,
+                "192.0.2.2:4370",
+                "1",
+                1,
+                0,
+                Optional.of(Duration.ZERO),
+                true);
+    }
+
+    @Test
+    void run_anotherNodeThere_isSaid() {
+        inspector.handshakes.put(
+                PORT, new HandshakeResult.Identified("c@h2", OptionalLong.empty()));
+        assertThat(wrong()).containsExactly("distribution port: the node on port 9100 is c@h2");
+        inspector.handshakes.put(
+                PORT, new HandshakeResult.Identified("b@h2.example", OptionalLong.empty()));
+        assertThat(findings()).last().extracting(Finding::advice).asString().contains("-sname");
+    }
+
+    @Test
+    void run_tls_isOk() {
+        inspector.handshakes.put(PORT, new HandshakeResult.Encrypted());
+        assertThat(findings()).allMatch(Finding::isOk);
+        assertThat(findings()).last().asString().contains("inet_tls");
+    }
+
+    @Test
+    void run_nodeWithAnAllowList_isOk() {
+        inspector.handshakes.put(PORT, new HandshakeResult.NotAllowed(false));
+        assertThat(findings()).allMatch(Finding::isOk);
+        assertThat(findings()).last().asString().contains("net_kernel:allow/1");
+    }
+
+    /// It is still registered, because its connection is open, but the node does not run.
+    @Test
+    void run_stoppedNode_isWrong() {
+        inspector.handshakes.put(PORT, new HandshakeResult.Accepts());
+        assertThat(wrong())
+                .containsExactly(
+                        "distribution port: port 9100 accepts connections, but does not answer like"
+                                + " a node");
+    }
+
+    @Test
+    void run_mappingToAClosedPort_advisesToCorrectIt() {
+        inspector.nodes.put(
+                "b@h2",
+                entry(NodeEntry.Source.MAPPING, NodeEntry.Type.NORMAL, NodeEntry.Protocol.MODERN));
+        inspector.handshakes.clear();
+        assertThat(findings())
+                .filteredOn(it -> it.step().equals("distribution port"))
+                .singleElement()
+                .satisfies(it -> assertThat(it.advice()).contains("epmesh remove-node b@h2"));
+    }
+
+    @Test
+    void run_severalEntries_isWrong() {
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP).as(NodeEntry.Standing.WINNER));
+        assertThat(wrong())
+                .containsExactly(
+                        "conflict: several entries have that name; lookups return this one");
+    }
+
+    @Test
+    void run_hiddenOrOld_isTold() {
+        inspector.nodes.put(
+                "b@h2",
+                entry(
+                        NodeEntry.Source.LIVE,
+                        NodeEntry.Type.HIDDEN,
+                        new NodeEntry.Protocol(5, 5, 0)));
+        assertThat(findings())
+                .first()
+                .extracting(Finding::text)
+                .asString()
+                .contains("hidden", "OTP 22 or older");
+    }
+
+    /// Only the other peers have this name configured as a mesh host.
+    @Test
+    void run_hostOfAnotherNodeLeadsHere_asksForMeshHost() {
+        inspector.own.add(EPMD.getAddress());
+        inspector.ports.put(EPMD, new EpmdResult.NotFound());
+        assertThat(wrong())
+                .containsExactly("epmd: 'h2' resolves to this host, but b@h2 is on another");
+        inspector.nodes.clear();
+        assertThat(wrong()).last().asString().contains("is not running on h2");
+    }
+
+    @Test
+    void run_meshHostUnknown_advisesTheHostsFile() {
+        inspector.hosts.remove("h2");
+        assertThat(findings())
+                .filteredOn(it -> !it.isOk())
+                .singleElement()
+                .satisfies(it -> assertThat(it.advice()).contains("DNS"));
+        inspector.atPort =
+                new PortOccupant.Peer(
+                        List.of(new Setting("mesh-host", "h2,h2.local", "flag")),
+                        List.of(),
+                        new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
+        assertThat(findings())
+                .filteredOn(it -> !it.isOk())
+                .singleElement()
+                .satisfies(it -> assertThat(it.advice()).contains("127.77.0.1 h2"));
+    }
+
+    @Test
+    void run_meshAndEpmdDiffer_isSaid() {
+        inspector.nodes.put("b@h2", entry(9200, NodeEntry.State.ORPHANED));
+        assertThat(wrong())
+                .containsExactly(
+                        "mesh: b@h2 is known, but the peer of its host is silent",
+                        "distribution port: port 9200 of 192.0.2.2: Connection refused",
+                        "agreement: the mesh says port 9200, but the epmd on its host 9100");
+    }
+
+    /// The firewall between the hosts opens the relay's ports, but not the node's own.
+    @Test
+    void run_ordinaryNodeBehindTheRelayOfItsHost_isOk_orAdvisesCablePorts() {
+        inspector.nodes.put("b@h2", entry(9200, NodeEntry.State.UP));
+        assertThat(findings()).allMatch(Finding::isOk);
+        inspector.handshakes.clear();
+        assertThat(wrong()).containsExactly("relay: port 9100 of 192.0.2.2: Connection refused");
+        assertThat(findings()).last().asString().contains("cable-ports");
+    }
+
+    /// The node listens on its own loopback, and the epmd here leads to it through the relay.
+    @Test
+    void run_nodeBehindTheRelay_isOk() {
+        InetSocketAddress relayed = FakeInspector.at("127.77.0.1", 40000);
+        inspector.hosts.put("h2", relayed.getAddress());
+        inspector.ports.put(FakeInspector.at("127.77.0.1", 4369), found(40000));
+        inspector.handshakes.put(relayed, inspector.handshakes.remove(PORT));
+        assertThat(findings()).allMatch(Finding::isOk);
+        assertThat(findings()).last().extracting(Finding::step).isEqualTo("relay");
+    }
+
+    @Test
+    void run_cutInForce_isWrong() {
+        for (String other : List.of("h2", "h3")) {
+            inspector.cuts.add(
+                    new CutEntry(
+                            NodePair.of(NodePattern.parse("h1"), NodePattern.parse(other)),
+                            Effect.open(),
+                            Effect.stall(),
+                            Optional.empty(),
+                            "h1",
+                            Instant.EPOCH));
+        }
+        assertThat(wrong())
+                .containsExactly("cut: an order from h1 applies between *@h1 and *@h2: stall");
+    }
+
+    @Test
+    void run_mappingBehindARelay_isOk() {
+        map();
+        inspector.ports.put(EPMD, found(40000));
+        inspector.handshakes.put(
+                FakeInspector.at("192.0.2.2", 40000), inspector.handshakes.get(PORT));
+        assertThat(wrong()).isEmpty();
+    }
+
+    @Test
+    void run_answersButEpmdDoesNotKnowIt_neverSaysThatItIsNotRunning() {
+        inspector.ports.put(EPMD, new EpmdResult.NotFound());
+        assertThat(findings().toString()).contains("answers there").doesNotContain("not running");
+        map();
+        assertThat(findings().toString())
+                .contains("only nodes with -epmd_module")
+                .doesNotContain("not running");
+    }
+
+    @Test
+    void run_aliasWhereThePeerDoesNotListen_namesTheKey() {
+        map();
+        inspector.hosts.remove("h2");
+        inspector.meshHosts.put("h2", InetAddress.ofLiteral("127.200.0.1"));
+        inspector.atPort =
+                new PortOccupant.Peer(
+                        List.of(new Setting("dns", "127.0.0.1:4373", "default")),
+                        List.of(),
+                        new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
+        assertThat(findings().toString()).contains("epmesh env", "when it ends", "epmd-address");
+    }
+
+    @Test
+    void run_nodeInAContainerWithoutEpmd_isOk() {
+        PeerEntry owner =
+                new PeerEntry(
+                        self().id(),
+                        List.of("machine"),
+                        PeerEntry.State.UP,
+                        List.of("192.0.2.9"),
+                        4369,
+                        "192.0.2.9:4370",
+                        "1",
+                        1,
+                        1,
+                        Optional.empty(),
+                        false);
+        inspector.atPort =
+                new PortOccupant.Peer(
+                        List.of(), List.of(owner), ((PortOccupant.Peer) inspector.atPort).status());
+        inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP, Optional.of(owner.id())));
+        inspector.ports.clear();
+        assertThat(wrong()).isEmpty();
+    }
+
+    private void map() {
+        inspector.nodes.put(
+                "b@h2",
+                entry(NodeEntry.Source.MAPPING, NodeEntry.Type.NORMAL, NodeEntry.Protocol.MODERN));
+    }
+
+    private List<String> wrong() {
+        return findings().stream()
+                .filter(it -> !it.isOk())
+                .map(it -> it.step() + ": " + it.text())
+                .toList();
+    }
+
+    private List<Finding> findings() {
+        return new NodeCheck(FullName.parse("b@h2"), 4369, Optional.empty(), inspector).run();
+    }
+
+    private static EpmdResult.Found found(int port) {
+        return new EpmdResult.Found(new io.epmesh.epmd.NodeName("b"), PortInfo.ofErlangNode(port));
+    }
+
+    private static NodeEntry entry(int port, NodeEntry.State state) {
+        return entry(port, state, Optional.empty());
+    }
+
+    private static NodeEntry entry(
+            NodeEntry.Source source, NodeEntry.Type type, NodeEntry.Protocol protocol) {
+        NodeEntry entry = entry(9100, NodeEntry.State.UP);
+        return new NodeEntry(
+                entry.node(),
+                entry.hostIs(),
+                entry.address(),
+                entry.port(),
+                type,
+                source,
+                entry.state(),
+                entry.peer(),
+                entry.creation(),
+                entry.since(),
+                protocol,
+                entry.standing());
+    }
+
+    private static NodeEntry entry(int port, NodeEntry.State state, Optional<String> peer) {
+        return new NodeEntry(
+                FullName.parse("b@h2"),
+                NodeEntry.HostIs.VERIFIED,
+                InetAddress.ofLiteral("192.0.2.2").getHostAddress(),
+                port,
+                NodeEntry.Type.NORMAL,
+                NodeEntry.Source.LIVE,
+                state,
+                peer,
+                OptionalLong.empty(),
+                Instant.EPOCH,
+                NodeEntry.Protocol.MODERN,
+                NodeEntry.Standing.SOLE);
+    }
+}

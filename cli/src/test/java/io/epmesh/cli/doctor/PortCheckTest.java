@@ -1,0 +1,79 @@
+package io.epmesh.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.names.FullName;
+import io.epmesh.node.handshake.Cookie;
+import io.epmesh.node.handshake.CookieResult;
+import io.epmesh.node.handshake.HandshakeResult;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `PangTest` of the chaos tests has the same causes with real nodes.
+final class PortCheckTest {
+    private static final InetSocketAddress PORT = FakeInspector.at("192.0.2.2", 9100);
+    private static final HandshakeResult NODE =
+            new HandshakeResult.Identified("b@h2", OptionalLong.of(1));
+
+    private final FakeInspector inspector = new FakeInspector();
+    @TempDir private Path directory;
+
+    @Test
+    void cookie_sameOrAnother_isTheLastFinding() throws IOException {
+        inspector.handshakes.put(PORT, NODE);
+        inspector.cookieResult = CookieResult.ACCEPTED;
+        assertThat(findings())
+                .containsExactly(
+                        new Finding("port", true, "b@h2 answers there", ""),
+                        new Finding("cookie", true, "b@h2 has the same cookie", ""));
+        inspector.cookieResult = CookieResult.REJECTED;
+        assertThat(wrong()).containsExactly("b@h2 has another cookie");
+    }
+
+    @Test
+    void cookie_cannotBeChecked_isNotOk() throws IOException {
+        inspector.cookieResult = CookieResult.ACCEPTED;
+        inspector.handshakes.put(PORT, new HandshakeResult.NotAllowed(false));
+        assertThat(wrong()).containsExactly("not checked, since the node has an allow list");
+        inspector.handshakes.put(PORT, new HandshakeResult.Encrypted());
+        assertThat(wrong()).singleElement().asString().contains("no certificate");
+    }
+
+    @Test
+    void refused_nodeAnswersInTheOtherFamily_saysSo() throws IOException {
+        InetSocketAddress six = FakeInspector.at("2001:db8::2", 9100);
+        inspector.hosts.put("h2", six.getAddress());
+        assertThat(findings().getFirst().advice()).isEqualTo("open it");
+        inspector.handshakes.put(six, NODE);
+        assertThat(findings().getFirst().advice()).startsWith("the node answers only over IPv6");
+    }
+
+    @Test
+    void clearText_onlyAHostWithACertificateGetsANote() throws IOException {
+        inspector.handshakes.put(PORT, NODE);
+        assertThat(findings()).extracting(Finding::step).doesNotContain("tls");
+        inspector.hasNodeCertificate = true;
+        assertThat(findings()).extracting(Finding::step).contains("tls");
+    }
+
+    private List<String> wrong() throws IOException {
+        return findings().stream().filter(it -> !it.isOk()).map(Finding::text).toList();
+    }
+
+    private List<Finding> findings() throws IOException {
+        Cookie cookie = Cookie.read(Files.writeString(directory.resolve("cookie"), "s3cret"));
+        Findings findings = new Findings();
+        PortCheck check =
+                new PortCheck(FullName.parse("b@h2"), Optional.of(cookie), inspector, findings);
+        check.identify("port", PORT, "open it");
+        check.checkRequirements(List.of());
+        return findings.all();
+    }
+}

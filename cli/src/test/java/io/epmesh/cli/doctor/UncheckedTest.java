@@ -1,0 +1,69 @@
+package io.epmesh.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.Sources;
+import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.Status;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// The check of a host once reported what it could not find out as a fact, or not at all.
+final class UncheckedTest {
+    private final FakeInspector inspector = new FakeInspector();
+
+    @Test
+    void peerThatDoesNotListItsNodes_failsTheCheckOfTls() throws Exception {
+        inspector.atPort =
+                new PortOccupant.Peer(
+                        List.of(),
+                        List.of(),
+                        new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
+        inspector.isSlow = true;
+
+        assertThat(finding("node-tls", Map.of()))
+                .returns(false, Finding::isChecked)
+                .returns(false, Finding::isOk);
+    }
+
+    @Test
+    void keyThatThisUserCannotRead_isNotCompared() throws Exception {
+        InetSocketAddress seed = FakeInspector.at("192.0.2.2", 4370);
+        inspector.hosts.put("h2", seed.getAddress());
+        inspector.keys.put(seed, Inspector.KeyResult.OTHER);
+
+        assertThat(
+                        finding(
+                                "join h2",
+                                Map.of(
+                                        ConfigurationKey.JOIN,
+                                        "h2",
+                                        ConfigurationKey.KEY_FILE,
+                                        "/dev/null/key")))
+                .returns(false, Finding::isChecked)
+                .returns(true, Finding::isOk);
+    }
+
+    @Test
+    void epmdOfAnotherProgram_isNotOfferedForATakeover() throws Exception {
+        inspector.atPort = new PortOccupant.Epmd(1, Optional.of("ergo (pid 7)"));
+
+        Finding finding = finding("epmd port", Map.of());
+        assertThat(finding.text()).isEqualTo("ergo (pid 7) is using port 4369 with its own epmd");
+        assertThat(finding.advice()).doesNotContain("epmesh takeover");
+    }
+
+    private Finding finding(String step, Map<ConfigurationKey, String> flags) throws Exception {
+        Configuration configuration =
+                Configuration.of(
+                        Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
+        return new HostCheck(configuration, List.of(), inspector)
+                .run().stream().filter(it -> it.step().equals(step)).findFirst().orElseThrow();
+    }
+}

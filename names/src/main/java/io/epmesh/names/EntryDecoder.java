@@ -1,0 +1,87 @@
+package io.epmesh.names;
+
+import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.Mapping;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.names.NodeEntry.HostIs;
+import io.epmesh.names.NodeEntry.Source;
+import io.epmesh.names.NodeEntry.Standing;
+import io.epmesh.names.NodeEntry.State;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.pcollections.PMap;
+
+/// Turns replicated values into entries, as one peer sees them.
+///
+/// @param descriptions the decoded descriptions of the snapshot's peers
+record EntryDecoder(PeerId self, Snapshot snapshot, PMap<PeerId, PeerDescription> descriptions) {
+    /// The entry of a value; empty if it is missing, withdrawn, another host's `localhost`, or of a
+    /// layout or name that this version does not know.
+    Optional<RankedEntry> at(RankedEntry.Ref ref) {
+        if (ref.owner().isEmpty()) {
+            return Optional.ofNullable(snapshot.mappings().get(ref.key()))
+                    .flatMap(mapping -> mapped(ref, mapping));
+        }
+        return Optional.ofNullable(snapshot.owners().get(ref.owner().get()))
+                .filter(owner -> owner.findings().get(ref.key()) != Finding.GONE)
+                .flatMap(owner ->
+                        Optional.ofNullable(owner.entries().get(ref.key()))
+                                .flatMap(value -> NodeRegistration.decode(ref.key(), value))
+                                .flatMap(node -> registered(node, owner)))
+                .map(entry -> new RankedEntry(ref, entry, false, false));
+    }
+
+    /// Whether an address literal belongs to a peer's host.
+    boolean isAddressOf(PeerId peer, String address) {
+        PeerDescription description = descriptions.get(peer);
+        return description != null
+                && (description.advertise().contains(address)
+                        || description.hosts().contains(address)
+                        || (peer.equals(self) && Hosts.isLoopback(address)));
+    }
+
+    /// This host's names, the canonical one first.
+    List<String> hostsHere() {
+        return Optional.ofNullable(descriptions.get(self))
+                .map(PeerDescription::hosts)
+                .orElse(List.of());
+    }
+
+    private Optional<NodeEntry> registered(NodeRegistration node, OwnerView owner) {
+        PeerDescription description = descriptions.get(owner.id());
+        if (description == null || (Hosts.isLoopback(node.host()) && !owner.id().equals(self))) {
+            return Optional.empty();
+        }
+        return node.entry(
+                owner.id(), owner.phase() == Phase.LIVING ? State.UP : State.ORPHANED, description);
+    }
+
+    private Optional<RankedEntry> mapped(RankedEntry.Ref ref, Mapping mapping) {
+        return NodeMapping.decode(ref.key(), mapping.winner().value())
+                .filter(node ->
+                        !Hosts.isLoopback(node.node().host())
+                                || hostsHere().contains(node.writer()))
+                .map(node -> new RankedEntry(ref, entry(node, mapping), node.override(), false));
+    }
+
+    private static NodeEntry entry(NodeMapping node, Mapping mapping) {
+        return new NodeEntry(
+                node.node(),
+                HostIs.VERIFIED,
+                node.address(),
+                node.port(),
+                NodeEntry.Type.NORMAL,
+                Source.MAPPING,
+                State.UP,
+                Optional.empty(),
+                OptionalLong.empty(),
+                Instant.ofEpochMilli(mapping.winner().wallMillis()),
+                NodeEntry.Protocol.UNREGISTERED,
+                Standing.SOLE);
+    }
+}

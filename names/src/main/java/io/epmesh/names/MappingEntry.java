@@ -1,0 +1,76 @@
+package io.epmesh.names;
+
+import io.epmesh.gossip.Mapping;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// One mapping: an entry that a person or program added.
+///
+/// @param host the host as it was given, if any
+/// @param address where the node is reached, as resolved by the adding peer
+/// @param port distribution port, 1..65535
+/// @param writer canonical host name of the peer where it was added; empty if no longer known
+/// @param when when it was added, by that peer's clock
+/// @param conflicts concurrent puts of the same name that lost, in the order in which they would
+///   win
+/// @param override whether other hosts prefer it to the node's registration
+public record MappingEntry(
+        FullName node,
+        Optional<String> host,
+        String address,
+        int port,
+        Optional<String> writer,
+        Instant when,
+        List<Rival> conflicts,
+        boolean override) {
+
+    public MappingEntry {
+        Ranges.check("port", port, 1, 0xffff);
+        conflicts = List.copyOf(conflicts);
+    }
+
+    /// Reads a replicated mapping; empty if this version cannot. Concurrent puts that agree with
+    /// the winner are no conflicts.
+    static Optional<MappingEntry> of(Mapping mapping) {
+        return NodeMapping.decode(mapping.key(), mapping.winner().value())
+                .map(winner ->
+                        new MappingEntry(
+                                winner.node(),
+                                winner.host(),
+                                winner.address(),
+                                winner.port(),
+                                writer(winner),
+                                Instant.ofEpochMilli(mapping.winner().wallMillis()),
+                                rivals(mapping, winner),
+                                winner.override()));
+    }
+
+    private static List<Rival> rivals(Mapping mapping, NodeMapping winner) {
+        List<Rival> rivals = new ArrayList<>();
+        for (Mapping.Candidate put : mapping.candidates().subList(1, mapping.candidates().size())) {
+            Instant when = Instant.ofEpochMilli(put.wallMillis());
+            NodeMapping.decode(mapping.key(), put.value())
+                    .filter(it -> !it.agreesWith(winner))
+                    .map(it -> new Rival(it.address(), it.port(), writer(it), when))
+                    .ifPresent(rivals::add);
+        }
+        return rivals;
+    }
+
+    private static Optional<String> writer(NodeMapping mapping) {
+        return Optional.of(mapping.writer()).filter(writer -> !writer.isEmpty());
+    }
+
+    /// A concurrent put that lost.
+    ///
+    /// @param port distribution port, 1..65535
+    /// @param writer canonical host name of the peer where it was added; empty if no longer known
+    /// @param when when it was added, by that peer's clock
+    public record Rival(String address, int port, Optional<String> writer, Instant when) {
+        public Rival {
+            Ranges.check("port", port, 1, 0xffff);
+        }
+    }
+}

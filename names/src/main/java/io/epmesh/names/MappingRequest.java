@@ -1,0 +1,59 @@
+package io.epmesh.names;
+
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// A mapping that a person or program wants to add.
+///
+/// @param host name or address where the node listens; empty: the host of the node's name
+/// @param address the IP address of that host, as in a backup; empty: the peer finds it
+/// @param port distribution port, 1..65535
+/// @param override whether other hosts prefer it to the node's registration
+public record MappingRequest(
+        FullName node,
+        Optional<String> host,
+        Optional<String> address,
+        int port,
+        boolean override) {
+    private static final Pattern SHORT_ADDRESS = Pattern.compile("[0-9]{1,10}(\\.[0-9]+){0,2}");
+
+    public MappingRequest {
+        host = host.map(it -> new FullName("x", it).host()); // must be valid as a host part
+        host.ifPresent(it -> refuseShortAddress("host", it));
+        address.ifPresent(it -> refuseShortAddress("address", it));
+        address = address.map(MappingRequest::canonical);
+        Ranges.check("port", port, 1, 0xffff);
+    }
+
+    /// {@return the same request with an address}
+    public MappingRequest at(String resolved) {
+        return new MappingRequest(node, host, Optional.of(resolved), port, override);
+    }
+
+    /// Whether a host is an IPv4 address with fewer than four numbers. Java would take `10` for
+    /// 0.0.0.10 and `10.1.8` for 10.1.0.8, but people write those only by mistake.
+    ///
+    /// @param host a name or an address
+    /// @return whether it must not be resolved
+    public static boolean isShortAddress(String host) {
+        return SHORT_ADDRESS.matcher(host).matches();
+    }
+
+    private static void refuseShortAddress(String what, String text) {
+        if (isShortAddress(text)) {
+            throw new IllegalArgumentException(
+                    "%s: '%s' is an incomplete address (expected: four numbers, as in 10.0.0.8)"
+                            .formatted(what, text));
+        }
+    }
+
+    private static String canonical(String address) {
+        try {
+            return InetAddress.ofLiteral(address).getHostAddress();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "address: '%s' (expected: an IPv4 or IPv6 address)".formatted(address), e);
+        }
+    }
+}

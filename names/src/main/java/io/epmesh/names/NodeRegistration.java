@@ -1,0 +1,270 @@
+package io.epmesh.names;
+
+import io.epmesh.base.bytes.Bytes;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.NodeEntry.HostIs;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// A registration, as its peer publishes it under a key of kind [#KIND] and the short name. A
+/// *namesake*, a node in a container whose short name another node of the same peer has, is
+/// published under its full name. Peers that predate namesakes pass it on without showing it.
+///
+/// ```
+/// | port 16 | nodeType 8 | protocol 8 | highestVersion 16 | lowestVersion 16 | creation 64 |
+/// | since, ms since 1970, 64 | flags 8: 1 host verified, 2 adopted, 4 creation verified,
+///   8 declined |
+/// | host: length 16, UTF-8 | address: the same, empty for the peer's own |
+/// | Extra: length 16, bytes |
+/// ```
+///
+/// @param name short name, or the full name of a namesake
+/// @param host part of the full name
+/// @param hostIs how the host part is known
+/// @param address where the node is reached, if not at its peer's address
+/// @param port 0..65535; 0 takes no connections
+/// @param nodeType EPMD's NodeType
+/// @param protocol EPMD's versions and protocol
+/// @param creation 0..2^32-1: the node's own if known, otherwise the one from its peer
+/// @param creationVerified whether the node's own is known
+/// @param since when it registered, on the peer's clock
+/// @param extra EPMD's Extra field
+/// @param adopted whether it registered before its peer started, and holds no connection
+/// @param declined whether it has refused to give its name, and would log each further question
+public record NodeRegistration(
+        String name,
+        String host,
+        HostIs hostIs,
+        Optional<String> address,
+        int port,
+        int nodeType,
+        NodeEntry.Protocol protocol,
+        long creation,
+        boolean creationVerified,
+        Instant since,
+        Bytes extra,
+        boolean adopted,
+        boolean declined) {
+    public static final int KIND = 1;
+
+    private static final int HOST_VERIFIED = 1;
+    private static final int ADOPTED = 2;
+    private static final int CREATION_VERIFIED = 4;
+    private static final int DECLINED = 8;
+
+    public NodeRegistration {
+        Ranges.check("port", port, 0, 0xffff);
+        Ranges.check("nodeType", nodeType, 0, 0xff);
+        Ranges.check("creation", creation, 0, 0xffff_ffffL);
+    }
+
+    /// Creates the registration of a connected node.
+    public NodeRegistration(
+            String name,
+            String host,
+            HostIs hostIs,
+            Optional<String> address,
+            int port,
+            int nodeType,
+            NodeEntry.Protocol protocol,
+            long creation,
+            boolean creationVerified,
+            Instant since,
+            Bytes extra) {
+        this(
+                name,
+                host,
+                hostIs,
+                address,
+                port,
+                nodeType,
+                protocol,
+                creation,
+                creationVerified,
+                since,
+                extra,
+                false,
+                false);
+    }
+
+    /// {@return the key of a registration}
+    ///
+    /// @param name short name, or the full name of a namesake
+    public static Key key(String name) {
+        return new Key(KIND, Bytes.utf8(name));
+    }
+
+    public Key key() {
+        return key(name);
+    }
+
+    /// {@return the part of the node's name before the `@`}
+    public String shortName() {
+        return name.endsWith("@" + host) ? name.substring(0, name.indexOf('@')) : name;
+    }
+
+    /// {@return a copy with the host part and creation that the node reported}
+    public NodeRegistration verified(String verifiedHost, Optional<Long> verifiedCreation) {
+        return new NodeRegistration(
+                name,
+                verifiedHost,
+                HostIs.VERIFIED,
+                address,
+                port,
+                nodeType,
+                protocol,
+                verifiedCreation.orElse(creation),
+                verifiedCreation.isPresent(),
+                since,
+                extra,
+                adopted,
+                false);
+    }
+
+    /// {@return a copy for a node that is reached at an address literal}
+    public NodeRegistration at(String literal) {
+        return new NodeRegistration(
+                name,
+                host,
+                hostIs,
+                Optional.of(literal),
+                port,
+                nodeType,
+                protocol,
+                creation,
+                creationVerified,
+                since,
+                extra,
+                adopted,
+                declined);
+    }
+
+    /// {@return a copy, adopted or not}
+    ///
+    /// @param nowAdopted whether it holds no connection from now on
+    public NodeRegistration adopted(boolean nowAdopted) {
+        return new NodeRegistration(
+                name,
+                host,
+                hostIs,
+                address,
+                port,
+                nodeType,
+                protocol,
+                creation,
+                creationVerified,
+                since,
+                extra,
+                nowAdopted,
+                declined);
+    }
+
+    /// {@return a copy for a node that has refused to give its name, unless that is known}
+    public NodeRegistration asDeclined() {
+        return new NodeRegistration(
+                name,
+                host,
+                hostIs,
+                address,
+                port,
+                nodeType,
+                protocol,
+                creation,
+                creationVerified,
+                since,
+                extra,
+                adopted,
+                hostIs == HostIs.ASSUMED);
+    }
+
+    /// Whether peers may connect to the node by themselves.
+    ///
+    /// @param owner the description of its peer
+    public boolean mayAsk(PeerDescription owner) {
+        return nodeType == 'M' && owner.asksNodes();
+    }
+
+    /// The entry for this registration.
+    ///
+    /// @param owner its peer
+    /// @param state of the owner
+    /// @param description of the owner
+    /// @return empty if no node can have this name, which then stays on its host
+    public Optional<NodeEntry> entry(
+            PeerId owner, NodeEntry.State state, PeerDescription description) {
+        try {
+            return Optional.of(
+                    new NodeEntry(
+                            new FullName(shortName(), host),
+                            hostIs,
+                            address.orElse(description.advertise().getFirst()),
+                            port,
+                            nodeType == 'M' ? NodeEntry.Type.NORMAL : NodeEntry.Type.HIDDEN,
+                            adopted ? NodeEntry.Source.ADOPTED : NodeEntry.Source.LIVE,
+                            state,
+                            Optional.of(owner.toString()),
+                            OptionalLong.of(creation),
+                            since,
+                            protocol,
+                            NodeEntry.Standing.SOLE,
+                            mayAsk(description)));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    public Bytes encode() {
+        int flags =
+                (hostIs == HostIs.VERIFIED ? HOST_VERIFIED : 0)
+                        | (adopted ? ADOPTED : 0)
+                        | (creationVerified ? CREATION_VERIFIED : 0)
+                        | (declined ? DECLINED : 0);
+        return new ValueWriter()
+                .u16(port)
+                .u8(nodeType)
+                .u8(protocol.protocol())
+                .u16(protocol.highestVersion())
+                .u16(protocol.lowestVersion())
+                .i64(creation)
+                .i64(since.toEpochMilli())
+                .u8(flags)
+                .text(host)
+                .text(address.orElse(""))
+                .bytes(extra.toArray())
+                .toBytes();
+    }
+
+    /// {@return the registration under a key, if it is one that this version can read}
+    public static Optional<NodeRegistration> decode(Key key, Bytes value) {
+        if (key.kind() != KIND) {
+            return Optional.empty();
+        }
+        return ValueReader.read(value, in -> read(key.name().toUtf8(), in));
+    }
+
+    private static NodeRegistration read(String name, ValueReader in) {
+        int port = in.u16();
+        int nodeType = in.u8();
+        int protocol = in.u8();
+        NodeEntry.Protocol versions = new NodeEntry.Protocol(in.u16(), in.u16(), protocol);
+        long creation = in.i64();
+        Instant since = Instant.ofEpochMilli(in.i64());
+        int flags = in.u8();
+        return new NodeRegistration(
+                name,
+                in.text(),
+                (flags & HOST_VERIFIED) != 0 ? HostIs.VERIFIED : HostIs.ASSUMED,
+                Optional.of(in.text()).filter(text -> !text.isEmpty()),
+                port,
+                nodeType,
+                versions,
+                creation,
+                (flags & CREATION_VERIFIED) != 0,
+                since,
+                Bytes.copyOf(in.bytes()),
+                (flags & ADOPTED) != 0,
+                (flags & DECLINED) != 0);
+    }
+}

@@ -1,0 +1,130 @@
+package io.epmesh.names;
+
+import io.epmesh.base.bytes.Bytes;
+import io.epmesh.gossip.Key;
+import java.util.List;
+import java.util.Optional;
+
+/// A peer's description of itself: the value under [#KEY].
+///
+/// ```
+/// | epmdPort 16 | version | gossipAddress | hosts: count 16, texts | advertise: the same |
+/// | relayPort 16 | flags 8: 1 do not ask the nodes |
+/// ```
+///
+/// A text is a 16-bit length and UTF-8. Fields after `advertise` are absent if the rest is zero.
+///
+/// @param epmdPort of its EPMD server, 1..65535
+/// @param version of its software
+/// @param gossipAddress `host:port`
+/// @param hosts host parts of its nodes, the first one canonical
+/// @param advertise where its nodes are reached: address literals, at least one
+/// @param relayPort of its relay's tunnel, on the host of `gossipAddress`; 0: none
+/// @param asksNodes whether peers may connect to its Erlang nodes by themselves
+public record PeerDescription(
+        int epmdPort,
+        String version,
+        String gossipAddress,
+        List<String> hosts,
+        List<String> advertise,
+        int relayPort,
+        boolean asksNodes) {
+    public static final Key KEY = Key.DESCRIPTION;
+
+    private static final int DO_NOT_ASK = 1;
+
+    public PeerDescription {
+        hosts = List.copyOf(hosts);
+        advertise = List.copyOf(advertise);
+        if (hosts.isEmpty() || advertise.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "hosts: %s, advertise: %s (expected: at least one of each)"
+                            .formatted(hosts, advertise));
+        }
+    }
+
+    /// Describes a peer without a relay.
+    public PeerDescription(
+            int epmdPort,
+            String version,
+            String gossipAddress,
+            List<String> hosts,
+            List<String> advertise) {
+        this(epmdPort, version, gossipAddress, hosts, advertise, 0, true);
+    }
+
+    /// {@return a copy with another EPMD port}
+    ///
+    /// @param port 1..65535
+    public PeerDescription withEpmdPort(int port) {
+        return new PeerDescription(
+                port, version, gossipAddress, hosts, advertise, relayPort, asksNodes);
+    }
+
+    /// {@return a copy with a relay}
+    ///
+    /// @param port of its tunnel, 1..65535
+    public PeerDescription withRelayPort(int port) {
+        return new PeerDescription(
+                epmdPort, version, gossipAddress, hosts, advertise, port, asksNodes);
+    }
+
+    /// {@return a copy whose nodes may be asked, or not}
+    public PeerDescription withAsksNodes(boolean asks) {
+        return new PeerDescription(
+                epmdPort, version, gossipAddress, hosts, advertise, relayPort, asks);
+    }
+
+    /// {@return the address literal at which other peers reach this one}
+    public String gossipHost() {
+        return gossipAddress.replaceFirst("^\\[?(.*?)\\]?:[0-9]+$", "$1");
+    }
+
+    /// {@return a copy with another gossip address}
+    ///
+    /// @param address `host:port`
+    public PeerDescription withGossipAddress(String address) {
+        return new PeerDescription(
+                epmdPort, version, address, hosts, advertise, relayPort, asksNodes);
+    }
+
+    /// {@return a copy with other names or addresses of the host}
+    ///
+    /// @param names host parts of its nodes, the first one canonical
+    /// @param addresses where its nodes are reached: address literals, at least one
+    public PeerDescription withHost(List<String> names, List<String> addresses) {
+        return new PeerDescription(
+                epmdPort, version, gossipAddress, names, addresses, relayPort, asksNodes);
+    }
+
+    public Bytes encode() {
+        ValueWriter out =
+                new ValueWriter()
+                        .u16(epmdPort)
+                        .text(version)
+                        .text(gossipAddress)
+                        .texts(hosts)
+                        .texts(advertise);
+        if (!asksNodes) {
+            return out.u16(relayPort).u8(DO_NOT_ASK).toBytes();
+        }
+        return (relayPort == 0 ? out : out.u16(relayPort)).toBytes();
+    }
+
+    /// {@return the description, if it is one that this version can read}
+    ///
+    /// @param value the value under [#KEY]
+    public static Optional<PeerDescription> decode(Bytes value) {
+        return ValueReader.read(
+                value,
+                in ->
+                        new PeerDescription(
+                                in.u16(),
+                                in.text(),
+                                in.text(),
+                                in.texts(),
+                                in.texts(),
+                                in.hasMore() ? in.u16() : 0,
+                                !in.hasMore() || (in.u8() & DO_NOT_ASK) == 0));
+    }
+}

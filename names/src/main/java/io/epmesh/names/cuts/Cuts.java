@@ -1,0 +1,21 @@
+package io.epmesh.names.cuts;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/// What the mesh session and the HTTP interface can do with cables. Any thread may call, and the
+/// stages may complete on any thread.
+public interface Cuts {
+    /// {@return the orders for cables, and the cables of all peers, within about 1 s}
+    CompletionStage<CableList> cables();
+
+    /// Cuts or slows the cables between two groups of nodes, including future ones.
+    ///
+    /// @param request which nodes, and how
+    CompletionStage<CutResult> cut(CutRequest request);
+
+    /// Opens the cables between two groups of nodes.
+    ///
+    /// @param sides the groups, which must cover whole cuts; empty: all that is cut or slowed
+    CompletionStage<CutResult> fix(Optional<CutSides> sides);
+}

@@ -1,0 +1,101 @@
+package io.epmesh.names.cuts;
+
+import io.epmesh.names.Ranges;
+import java.time.Duration;
+import java.util.Comparator;
+
+/// What happens to the data that one node sends to another over a cable. Ordered by severity: if
+/// several orders apply to a cable, the most severe counts.
+public sealed interface Effect extends Comparable<Effect> {
+    /// {@return the effect that lets data pass}
+    static Effect open() {
+        return new Open();
+    }
+
+    /// {@return the effect that holds back the data and the end of the connection}
+    static Effect stall() {
+        return new Stall();
+    }
+
+    /// {@return the effect that resets the cable and new ones}
+    static Effect reset() {
+        return new Reset();
+    }
+
+    /// The data passes.
+    record Open() implements Effect {
+        @Override
+        public String toString() {
+            return "open";
+        }
+    }
+
+    /// The data passes later, in the same order.
+    ///
+    /// @param latency 0..[#LONGEST]
+    /// @param jitter the longest random addition, 0..[#LONGEST]
+    record Slow(Duration latency, Duration jitter) implements Effect {
+        /// The upper limit of both.
+        public static final Duration LONGEST = Duration.ofSeconds(60);
+
+        public Slow {
+            Ranges.check("latency in ms", latency.toMillis(), 0, LONGEST.toMillis());
+            Ranges.check("jitter in ms", jitter.toMillis(), 0, LONGEST.toMillis());
+        }
+
+        @Override
+        public String toString() {
+            return jitter.isZero()
+                    ? "slow %d ms".formatted(latency.toMillis())
+                    : "slow %d ms, jitter %d ms".formatted(latency.toMillis(), jitter.toMillis());
+        }
+    }
+
+    /// The data and the end of the connection are held back.
+    record Stall() implements Effect {
+        @Override
+        public String toString() {
+            return "stall";
+        }
+    }
+
+    /// The cable is reset, and so are new ones.
+    record Reset() implements Effect {
+        @Override
+        public String toString() {
+            return "reset";
+        }
+    }
+
+    /// {@return the more severe one}
+    default Effect or(Effect other) {
+        return compareTo(other) >= 0 ? this : other;
+    }
+
+    @Override
+    default int compareTo(Effect other) {
+        return Comparator.comparingInt(Effect::rank)
+                .thenComparing(Effect::latency)
+                .thenComparing(Effect::jitter)
+                .compare(this, other);
+    }
+
+    private int rank() {
+        return switch (this) {
+            case Open _ -> 0;
+            case Slow _ -> 1;
+            case Stall _ -> 2;
+            case Reset _ -> 3;
+        };
+    }
+
+    /// {@return the latency of a slow effect, otherwise zero}
+    default Duration latency() {
+        return this instanceof Slow slow ? slow.latency : Duration.ZERO;
+    }
+
+    /// {@return the jitter of a slow effect, otherwise zero}
+    default Duration jitter() {
+        return this instanceof Slow slow ? slow.jitter : Duration.ZERO;
+    }
+}

@@ -1,5 +1,0 @@
-/// `epmesh demo`: a mesh on this machine's loopback addresses, and a tour of it.
-@NullMarked
-package io.epmesh.node.demo;
-
-import org.jspecify.annotations.NullMarked;

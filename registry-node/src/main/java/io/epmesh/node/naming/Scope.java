@@ -1,9 +1,0 @@
-package io.epmesh.node.naming;
-
-/// Selects the names of a listing.
-public enum Scope {
-    /// All names.
-    MESH,
-    /// Only those of this peer's host.
-    LOCAL
-}

@@ -1,5 +1,0 @@
-/// Single-threaded executors that report failed tasks.
-@NullMarked
-package io.epmesh.node.tasks;
-
-import org.jspecify.annotations.NullMarked;
