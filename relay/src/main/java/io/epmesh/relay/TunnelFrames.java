@@ -10,7 +10,6 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.CorruptedFrameException;
-import org.jspecify.annotations.Nullable;
 
 /// The frames of a joined tunnel: `length:32 bytes[length]`. Length 0 ends the data of one side.
 /// TLS has no half-close, and without that mark a lost relay would look like one.
@@ -20,10 +19,14 @@ final class TunnelFrames extends ChannelDuplexHandler {
     /// Far more than one read.
     static final int MAX_FRAME_BYTES = 1 << 20;
 
+    /// Up to this size, copying the data is cheaper than writing its length separately.
+    private static final int MAX_COPIED_BYTES = 4 << 10;
+
     private static final Object END = new Object();
 
-    private @Nullable ByteBuf unread; // part of a length
-    private int remaining;
+    private int nextLength; // complete once lengthBytes is 4
+    private int lengthBytes;
+    private int remaining; // of the current frame
 
     /// Ends the data for a channel, after all that was written before: with a frame in a tunnel,
     /// otherwise with TCP's FIN.
@@ -64,23 +67,36 @@ final class TunnelFrames extends ChannelDuplexHandler {
 
     private static void writeFrame(
             ChannelHandlerContext context, ByteBuf bytes, ChannelPromise promise) {
-        ByteBuf length = context.alloc().ioBuffer(Integer.BYTES).writeInt(bytes.readableBytes());
-        var _ = context.write(length, context.voidPromise());
-        var _ = context.write(bytes, promise);
+        int length = bytes.readableBytes();
+        if (length <= MAX_COPIED_BYTES) {
+            ByteBuf frame = context.alloc().ioBuffer(Integer.BYTES + length);
+            frame.writeInt(length).writeBytes(bytes);
+            bytes.release();
+            var _ = context.write(frame, promise);
+        } else {
+            ByteBuf header = context.alloc().ioBuffer(Integer.BYTES).writeInt(length);
+            var _ = context.write(header, context.voidPromise());
+            var _ = context.write(bytes, promise);
+        }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         try {
-            while (in.isReadable()) {
+            while (in.readableBytes() > remaining) {
                 if (remaining > 0) {
-                    int length = Math.min(remaining, in.readableBytes());
-                    remaining -= length;
-                    context.fireChannelRead(in.readRetainedSlice(length));
+                    ByteBuf data = in.readRetainedSlice(remaining);
+                    remaining = 0;
+                    context.fireChannelRead(data);
                 } else {
                     readLength(context, in);
                 }
+            }
+            if (in.isReadable()) {
+                // The last part is not a slice, so that the whole buffer counts as held memory.
+                remaining -= in.readableBytes();
+                context.fireChannelRead(in.retain());
             }
         } finally {
             in.release();
@@ -88,34 +104,22 @@ final class TunnelFrames extends ChannelDuplexHandler {
     }
 
     private void readLength(ChannelHandlerContext context, ByteBuf in) {
-        ByteBuf part = unread;
-        if (part == null) {
-            part = context.alloc().buffer(Integer.BYTES, Integer.BYTES);
-            unread = part;
+        while (lengthBytes < Integer.BYTES) {
+            if (!in.isReadable()) {
+                return;
+            }
+            nextLength = nextLength << Byte.SIZE | in.readUnsignedByte();
+            lengthBytes++;
         }
-        part.writeBytes(in, Math.min(part.writableBytes(), in.readableBytes()));
-        if (part.isWritable()) {
-            return;
-        }
-        int length = part.readInt();
-        part.release();
-        unread = null;
-        if (length < 0 || length > MAX_FRAME_BYTES) {
-            in.skipBytes(in.readableBytes());
+        lengthBytes = 0;
+        if (nextLength < 0 || nextLength > MAX_FRAME_BYTES) {
             throw new CorruptedFrameException(
-                    "tunnel frame: %d bytes (expected: 0..%d)".formatted(length, MAX_FRAME_BYTES));
+                    "tunnel frame: %d bytes (expected: 0..%d)"
+                            .formatted(nextLength, MAX_FRAME_BYTES));
         }
-        remaining = length;
-        if (length == 0) {
+        remaining = nextLength;
+        if (remaining == 0) {
             context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
-        }
-    }
-
-    @Override
-    public void handlerRemoved(ChannelHandlerContext context) {
-        if (unread != null) {
-            unread.release();
-            unread = null;
         }
     }
 }
