@@ -2,6 +2,8 @@ package io.epmesh.relay;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -116,8 +118,8 @@ final class Direction {
         if (receiver != null && !withheld && queue.isEmpty() && passage instanceof Passage.Open) {
             hold(cost(bytes));
             pass(receiver, bytes);
-            if (held.isFull()) {
-                receiver.flush(); // the sender is read again only once this is sent
+            if (held.isFull() || !receiver.isWritable()) {
+                receiver.flush(); // if the kernel takes it all, reading need not be switched off
             }
             updateReading();
         } else if (isStalled() && queuedBytes > MAX_HELD_BYTES) {
@@ -221,8 +223,22 @@ final class Direction {
 
     private void pass(Channel receiver, ByteBuf bytes) {
         passedBytes += bytes.readableBytes();
-        long cost = cost(bytes);
-        receiver.write(bytes).addListener(write -> sent(receiver, cost, write.isSuccess()));
+        Sent sent = new Sent(cost(bytes));
+        receiver.write(bytes).addListener(sent);
+    }
+
+    /// Not a lambda: C1 allocates those by a slow call into the virtual machine.
+    private final class Sent implements ChannelFutureListener {
+        private final long cost;
+
+        Sent(long cost) {
+            this.cost = cost;
+        }
+
+        @Override
+        public void operationComplete(ChannelFuture write) {
+            sent(write.channel(), cost, write.isSuccess());
+        }
     }
 
     private void sent(Channel receiver, long cost, boolean isSuccess) {

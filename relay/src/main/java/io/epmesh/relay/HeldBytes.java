@@ -4,7 +4,7 @@ package io.epmesh.relay;
 /// taken for its receiver. Owned by the event loop.
 ///
 /// At the limit, a direction that holds data waits until that is gone. One that holds none goes on
-/// in [small reads][SmallReads]. So no cable waits for another, and a receiver that stalls then
+/// in [small reads][ReadSizes]. So no cable waits for another, and a receiver that stalls then
 /// costs only one small read.
 ///
 /// Not every read can be put off: Netty reads all that the kernel has when a sender closes, and TLS
@@ -20,6 +20,12 @@ final class HeldBytes {
     /// @param change negative if data was sent or dropped
     void add(long change) {
         bytes += change;
+    }
+
+    /// Whether busy cables may use large buffers. A cable that stalls keeps its buffer, so they get
+    /// only the first quarter of the limit. Otherwise a few of them would slow down all others.
+    boolean hasRoomForLargeReads() {
+        return bytes < limit / 4;
     }
 
     /// Whether cables that hold data must wait with reading more.

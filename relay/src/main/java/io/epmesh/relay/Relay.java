@@ -101,7 +101,7 @@ public final class Relay implements AutoCloseable {
             throws IOException {
         RelayLoop loop = new RelayLoop();
         HeldBytes held = new HeldBytes(limits.heldBytes());
-        SmallReads reads = new SmallReads(held);
+        ReadSizes reads = new ReadSizes(held);
         ServerBootstrap accepting =
                 loop.accepting().childOption(ChannelOption.RECVBUF_ALLOCATOR, reads);
         Bootstrap connecting =
