@@ -4,6 +4,7 @@ import {CONDITIONS, cablesNow} from '/conditions.js';
 import {h, show} from '/dom.js';
 import {count, duration, plural} from '/format.js';
 import {anyRelay, hasRelay, isCut, mesh, order} from '/mesh.js';
+import {compare} from '/order.js';
 import {confirmDialog} from '/write.js';
 
 const TIMES = [['30s', '30 seconds'], ['2m', '2 minutes'], ['10m', '10 minutes'], ['1h', '1 hour'],
@@ -115,7 +116,9 @@ export function cablesPanel(sides, choose, onRelay) {
   let last = '';
 
   function showOrders() {
-    const {cuts, silent, at} = mesh.cables;
+    const {at} = mesh.cables;
+    const cuts = mesh.cables.cuts.toSorted((a, b) => compare(a.low, b.low) || compare(a.high, b.high));
+    const silent = mesh.cables.silent.toSorted(compare);
     const cables = summary();
     const left = (cut) => (cut.remainingMs === undefined ? 'until fixed'
       : `${duration(cut.remainingMs - (Date.now() - at))} left`);

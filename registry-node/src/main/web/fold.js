@@ -1,6 +1,6 @@
 // Folds the events of short-lived nodes. Tools such as rabbitmqctl start a node for each command.
 
-const SHORT_MILLIS = 30_000;
+export const SHORT_MILLIS = 30_000;
 
 /** Changes this close to an event of their peer belong to it: it appeared, returned or left. */
 const WITH_PEER_MILLIS = 1000;

@@ -1,14 +1,18 @@
 // What the map shows: hosts with their names, gossip with this peer, and cables.
 
-import {cablesNow, worst} from '/conditions.js';
+import {worst} from '/conditions.js';
+import {isAlarming} from '/dom.js';
 import {plural} from '/format.js';
+import {MAX_LINES} from '/layout.js';
 import {hasRelay, hostOf, isCut, mesh, stateOf} from '/mesh.js';
+import {compare, first} from '/order.js';
 
 /** The hosts of the mesh, this peer's first, and then hosts known only from mappings. */
 export function hostsNow() {
+  const gossipOf = gossip();
   const hosts = mesh.peers.filter((peer) => peer.state !== 'left').map((peer) => ({
     name: hostOf(peer), names: peer.hosts, id: peer.id, state: peer.state, self: peer.self,
-    relay: hasRelay(peer), nodes: [], mappings: 0,
+    relay: hasRelay(peer), gossip: gossipOf(peer), nodes: [], mappings: 0,
   }));
   const byId = new Map(hosts.map((host) => [host.id, host]));
   const byName = new Map(hosts.flatMap((host) => host.names.map((name) => [name, host])));
@@ -20,40 +24,66 @@ export function hostsNow() {
       byName.set(node.host, host);
     }
     host.nodes.push({node: node.node, name: node.name, host: node.host, state: stateOf(node),
-      address: node.address, port: node.port});
+      address: node.address, port: node.port, since: node.since});
     if (node.source === 'mapping') host.mappings++;
   }
-  hosts.forEach((host) => host.nodes.sort((a, b) => (a.node < b.node ? -1 : 1)));
+  for (const host of hosts) {
+    host.lines = first(MAX_LINES, host.nodes,
+      (a, b) => isAlarming(b.state) - isAlarming(a.state) || compare(a.node, b.node));
+    host.more = host.nodes.length - host.lines.length;
+  }
   return hosts.sort((a, b) => b.self - a.self
-    || (a.state === 'elsewhere') - (b.state === 'elsewhere') || (a.name < b.name ? -1 : 1));
+    || (a.state === 'elsewhere') - (b.state === 'elsewhere') || compare(a.name, b.name));
 }
 
-/** Returns a function that finds the index of the host of a node, a pattern or a host name. */
-export function locator(hosts) {
-  const byNode = new Map(hosts.flatMap((host, i) => host.nodes.map((node) => [node.node, i])));
-  const byName = new Map(hosts.flatMap((host, i) => host.names.map((name) => [name, i])));
+/** Returns a function that says how a peer answers this one: a key of GOSSIP, or null if not asked. */
+function gossip() {
+  const groups = new Map(mesh.status?.groups.flatMap((group, i) => group.peers.map((peer) => [peer.id, i])));
+  const silent = new Set(mesh.status?.silent.map((peer) => peer.id));
+  return (peer) => {
+    if (!mesh.status || peer.self) return null;
+    if (peer.state === 'quarantined') return 'ignored';
+    if (peer.state !== 'up' || silent.has(peer.id)) return 'silent';
+    if (!groups.has(peer.id)) return null;
+    return groups.get(peer.id) === 0 ? 'in sync' : 'out of sync';
+  };
+}
+
+/** A card of the map is a host, or a group of hosts. */
+const hostsOf = (card) => card.hosts ?? [card];
+
+/** Returns a function that finds the index of the card of a node, a pattern or a host name. */
+export function locator(cards) {
+  const [byNode, byName] = [new Map(), new Map()];
+  cards.forEach((card, i) => hostsOf(card).forEach((host) => {
+    host.nodes.forEach((node) => byNode.set(node.node, i));
+    host.names.forEach((name) => byName.set(name, i));
+  }));
   return (what) => byNode.get(what) ?? byName.get(what.slice(what.lastIndexOf('@') + 1));
 }
 
-// A link is {ends: the indexes of two hosts, kind: its classes, words: its label}.
+// A link is {ends: the indexes of two cards, kind: its classes, words: its label}.
 
-/** How each other peer answers this one. This peer does not know how they hear each other. */
-export function gossipLinks(hosts) {
-  if (!mesh.status || !hosts[0]?.self) return [];
-  const groups = new Map(mesh.status.groups.flatMap((group, i) => group.peers.map((peer) => [peer.id, i])));
-  return hosts.flatMap((host, i) => {
-    const link = (kind, words) => [{ends: [0, i], kind: 'gossip ' + kind, words}];
-    if (host.self || !host.id) return [];
-    if (host.state === 'quarantined') return link('silent', 'ignored');
-    if (host.state !== 'up' || mesh.status.silent.some((it) => it.id === host.id)) return link('silent', 'silent');
-    if (!groups.has(host.id)) return []; // not asked yet
-    return groups.get(host.id) === 0 ? link('agree', 'gossip, in sync') : link('differ', 'gossip, out of sync');
+/** The class of each answer, the worst first. */
+const GOSSIP = {ignored: 'silent', silent: 'silent', 'out of sync': 'differ', 'in sync': 'agree'};
+
+/** How the peers of each card answer this one. This peer does not know how they hear each other. */
+export function gossipLinks(cards) {
+  if (!cards[0]?.self) return [];
+  return cards.flatMap((card, i) => {
+    const answers = hostsOf(card).map((host) => host.gossip).filter(Boolean);
+    const answer = Object.keys(GOSSIP).find((it) => answers.includes(it));
+    if (!answer) return [];
+    const some = answers.filter((it) => it === answer).length;
+    const words = some < answers.length ? `${some} of ${answers.length} ${answer}`
+      : GOSSIP[answer] === 'silent' ? answer : 'gossip, ' + answer;
+    return [{ends: [0, i], kind: 'gossip ' + GOSSIP[answer], words}];
   });
 }
 
-/** Cables and orders, counted for each pair of hosts. Both ends may be the same host. */
-export function cableLinks(hosts) {
-  const locate = locator(hosts);
+/** Counts cables and orders for each pair of cards. Sets `inside` on a card that has both ends. */
+export function cableLinks(cards, cablesOfMesh) {
+  const locate = locator(cards);
   const links = new Map();
   const link = (one, other) => {
     const ends = [locate(one), locate(other)].sort((a, b) => a - b);
@@ -61,12 +91,14 @@ export function cableLinks(hosts) {
     if (!links.has(String(ends))) links.set(String(ends), {ends, cables: [], orders: []});
     return links.get(String(ends));
   };
-  cablesNow().forEach((cable) => link(cable.source, cable.target)?.cables.push(cable.condition));
+  cablesOfMesh.forEach((cable) => link(cable.source, cable.target)?.cables.push(cable.condition));
   mesh.cables.cuts.forEach((cut) =>
     link(cut.low, cut.high)?.orders.push(isCut(cut.lowToHigh) || isCut(cut.highToLow) ? 'cut' : 'slowed'));
   return [...links.values()].map(({ends, cables, orders}) => {
     const condition = worst([...cables, ...orders]);
-    return {ends, kind: 'cable ' + condition, words: label(condition, cables)};
+    const counted = {ends, condition, kind: 'cable ' + condition, words: label(condition, cables)};
+    if (ends[0] === ends[1]) cards[ends[0]].inside = counted;
+    return counted;
   });
 }
 

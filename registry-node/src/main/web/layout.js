@@ -1,50 +1,79 @@
-// Places hosts on the map, and routes links between them. They run through the gaps between rows
-// and columns, so that none seems to belong to a host that it only passes.
+// Places cards on the map, and routes links between them. They run through the gaps between rows
+// and columns, so that none seems to belong to a card that it only passes.
 
 export const HEAD_HEIGHT = 44;
 export const LINE_HEIGHT = 24;
-export const MAX_NODES = 9;
+export const MAX_LINES = 9;
 const MAX_WIDTH = 220;
 const MIN_WIDTH = 130;
 const GAP = 76;
 const MARGIN = 6;
-/** The gap that two neighbouring hosts need for a straight line with a tag. */
+/** The space around an open group, and between its hosts. */
+const PADDING = 10;
+/** The gap that two neighbouring cards need for a straight line with a tag. */
 const STRAIGHT_GAP = 120;
 const TAG_HEIGHT = 20;
 
-const heightOf = (host) => HEAD_HEIGHT + 4
-  + (Math.min(host.nodes.length, MAX_NODES) + (host.nodes.length > MAX_NODES ? 1 : 0)) * LINE_HEIGHT;
+/** A group has one more line for the cables inside it. */
+const heightOf = (card) => HEAD_HEIGHT + 4
+  + (card.lines.length + (card.more ? 1 : 0) + (card.hosts && card.inside ? 1 : 0)) * LINE_HEIGHT;
+
+const columnsIn = (width) => Math.max(width < 2 * MIN_WIDTH ? 1 : 2, Math.floor(width / 200));
 
 /**
- * Places the first host on top, and the others below it in up to four columns. Two hosts are side
- * by side even on a phone. Returns {rows, height}.
+ * Places the first card on top, and the others below it in up to four columns. Two cards are side
+ * by side even on a phone. An open group has a row to itself. Returns {rows, height}.
  */
-export function place(hosts, links, width) {
-  const others = hosts.length - 1;
+export function place(cards, links, width) {
+  const others = cards.length - 1;
   const most = others <= 3 ? Math.max(1, others) : others === 4 ? 2 : others <= 6 ? 3 : 4;
-  const columns = Math.min(most, Math.max(width < 2 * MIN_WIDTH ? 1 : 2, Math.floor(width / 200)));
+  const columns = Math.min(most, columnsIn(width));
   const box = Math.min(MAX_WIDTH, Math.floor((width - (columns + 1) * 10) / columns));
   const rows = [];
   let top = MARGIN;
-  for (let at = 0; at < hosts.length; at += at ? columns : 1) {
-    const row = hosts.slice(at, at ? at + columns : 1);
-    const size = row.length === 1 ? Math.min(MAX_WIDTH, width - 20) : box;
+  for (const row of [[cards[0]], ...rowsOf(cards.slice(1), columns)]) {
+    const size = row[0].isOpen ? width - 2 * PADDING : row.length === 1 ? Math.min(MAX_WIDTH, width - 20) : box;
     const gap = (width - row.length * size) / (row.length + 1);
-    row.forEach((host, i) => Object.assign(host, {
-      x: gap + i * (size + gap), y: top, width: size, height: heightOf(host), row: rows.length, column: i, gap,
+    row.forEach((card, i) => Object.assign(card, {
+      x: gap + i * (size + gap), y: top, width: size, height: heightOf(card), row: rows.length, column: i, gap,
     }));
-    const bottom = top + Math.max(...row.map((host) => host.height));
-    rows.push({top, bottom, gaps: [...row.map((host) => host.x - gap / 2), width - gap / 2]});
+    if (row[0].isOpen) placeHosts(row[0]);
+    const bottom = top + Math.max(...row.map((card) => card.height));
+    rows.push({top, bottom, gaps: [...row.map((card) => card.x - gap / 2), width - gap / 2]});
     top = bottom + GAP;
   }
   const arc = links.some(([a, b]) => a.row === rows.length - 1 && b.row === a.row && !isStraight(a, b));
   return {rows, height: top - GAP + (arc ? GAP : MARGIN)};
 }
 
+function rowsOf(cards, columns) {
+  const rows = [];
+  for (const card of cards) {
+    const row = rows.at(-1);
+    if (row && row.length < columns && !row[0].isOpen && !card.isOpen) row.push(card);
+    else rows.push([card]);
+  }
+  return rows;
+}
+
+/** Places the hosts of an open group close together, since its links end at its edge. */
+function placeHosts(group) {
+  const columns = columnsIn(group.width - 3 * PADDING);
+  const step = (group.width - PADDING) / columns;
+  let top = group.y + HEAD_HEIGHT;
+  for (const row of rowsOf(group.hosts, columns)) {
+    const height = Math.max(...row.map(heightOf));
+    row.forEach((host, i) =>
+      Object.assign(host, {x: group.x + PADDING + i * step, y: top, width: step - PADDING, height}));
+    top += height + PADDING;
+  }
+  group.height = top - group.y;
+}
+
 const isStraight = (a, b) =>
   a.row === b.row && Math.abs(a.column - b.column) === 1 && a.gap >= STRAIGHT_GAP;
 
-/** Routes links between placed hosts. A route is a start and three points for each curve. */
+/** Routes links between placed cards. A route is a start and three points for each curve. */
 export function routeLinks(links, rows) {
   const ordered = links.map(([a, b]) => (a.row < b.row || (a.row === b.row && a.x < b.x) ? [a, b] : [b, a]));
   const ports = portsOf(ordered);
@@ -83,14 +112,14 @@ function bend(route, x, y) {
   route.push([from, (top + y) / 2], [x, (top + y) / 2], [x, y]);
 }
 
-/** Where links end on their hosts' edges: side by side, in the order of the other hosts. */
+/** Where links end on their cards' edges: side by side, in the order of the other cards. */
 function portsOf(links) {
   const edges = new Map();
   links.forEach(([a, b], i) => {
     if (isStraight(a, b)) return;
-    const end = (host, other, at) => {
-      const edge = host.name + (host.row > other.row ? ' top' : ' bottom');
-      edges.set(edge, [...edges.get(edge) ?? [], {i, at, host, x: other.x}]);
+    const end = (card, other, at) => {
+      const edge = `${card.row} ${card.column} ${card.row > other.row ? 'top' : 'bottom'}`;
+      edges.set(edge, [...edges.get(edge) ?? [], {i, at, card, x: other.x}]);
     };
     end(a, b, 0);
     end(b, a, 1);
@@ -98,7 +127,7 @@ function portsOf(links) {
   const ports = links.map(() => [0, 0]);
   for (const ends of edges.values()) {
     ends.sort((one, other) => one.x - other.x);
-    ends.forEach(({i, at, host}, n) => { ports[i][at] = host.x + host.width * (n + 1) / (ends.length + 1); });
+    ends.forEach(({i, at, card}, n) => { ports[i][at] = card.x + card.width * (n + 1) / (ends.length + 1); });
   }
   return ports;
 }
@@ -111,7 +140,7 @@ export function tagPlace(route, width, taken, always) {
   for (const t of [0.5, 0.36, 0.64, 0.24, 0.76]) {
     for (let i = 0; i + 3 < route.length; i += 3) {
       const [a, b, c, d] = route.slice(i, i + 4);
-      if (b[1] === a[1] && a[1] !== d[1]) continue; // passes a host
+      if (b[1] === a[1] && a[1] !== d[1]) continue; // passes a card
       const u = 1 - t;
       const [x, y] = [0, 1].map((k) => u ** 3 * a[k] + 3 * u * u * t * b[k] + 3 * u * t * t * c[k] + t ** 3 * d[k]);
       const tag = {x, y, width};

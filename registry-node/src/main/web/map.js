@@ -1,12 +1,14 @@
 // The map of hosts, gossip and cables. With a relay, selected hosts and nodes form the two sides of
 // an order.
 
-import {box} from '/box.js';
+import {groupBox, hostBox} from '/box.js';
 import {cablesPanel} from '/cables.js';
+import {cablesNow} from '/conditions.js';
 import {h, s, show} from '/dom.js';
+import {SMALL_MESH, cardsOf} from '/groups.js';
 import {cableLinks, gossipLinks, hostsNow, locator} from '/hosts.js';
 import {joining} from '/joining.js';
-import {MAX_NODES, path, place, tagPlace, routeLinks} from '/layout.js';
+import {path, place, tagPlace, routeLinks} from '/layout.js';
 import {anyRelay, mesh} from '/mesh.js';
 import {sharedPanel} from '/shared.js';
 
@@ -15,6 +17,8 @@ const PAUSE_MILLIS = 250;
 export function mapView() {
   /** 'A' or 'B' for each selected host or full node name. */
   const sides = new Map();
+  /** The keys of the groups that show their hosts. */
+  const opened = new Set();
   const join = joining();
   const drawing = h('div', {});
   const shared = sharedPanel(highlight);
@@ -37,6 +41,11 @@ export function mapView() {
       else sides.delete(what);
     }
     update(new Set(['all']));
+  }
+
+  function toggle(key) {
+    if (!opened.delete(key)) opened.add(key);
+    redraw();
   }
 
   /** Whether any of these hosts, or of the hosts of these nodes, has a relay. */
@@ -69,13 +78,19 @@ export function mapView() {
     shared.update();
     const choice = anyRelay() ? {sides, choose} : null;
     if (!choice) sides.clear();
-    const links = [...cableLinks(hosts), ...gossipLinks(hosts)];
+    const cablesOfMesh = cablesNow();
+    const betweenHosts = cableLinks(hosts, cablesOfMesh);
+    const cards = cardsOf(hosts, betweenHosts, opened);
+    const betweenCards = cards === hosts ? betweenHosts : cableLinks(cards, cablesOfMesh);
+    // Among many cards, lines that say that all is well would hide the others.
+    const isCrowded = cards.length > SMALL_MESH;
+    const links = [...betweenCards, ...gossipLinks(cards)].filter((link) => !isCrowded || link.kind !== 'gossip agree');
     const width = drawing.clientWidth;
-    const text = JSON.stringify([width, links, choice && [...sides],
-      hosts.map((host) => [{...host, nodes: host.nodes.slice(0, MAX_NODES)}, host.nodes.length])]);
+    const text = JSON.stringify([width, links, choice && [...sides], cards],
+      (key, value) => (key === 'nodes' ? undefined : value)); // cards show only their lines
     if (text === last) return;
     last = text;
-    show(drawing, mesh.peers.length ? [draw(hosts, links, width, choice), legend(hosts, links)]
+    show(drawing, mesh.peers.length ? [draw(cards, links, width, choice, toggle), legend(hosts, links, isCrowded)]
       : h('p', {class: 'empty'}, 'Asking the peer…'));
     highlight(highlighted);
   }
@@ -88,16 +103,18 @@ export function mapView() {
   return {element, update, close, showsCables: true};
 }
 
-function draw(hosts, links, width, choice) {
+function draw(cards, links, width, choice, toggle) {
   const between = links.filter(({ends}) => ends[0] !== ends[1]).sort((a, b) => isQuiet(a) - isQuiet(b));
-  const pairs = between.map(({ends}) => ends.map((i) => hosts[i]));
-  const {rows, height} = place(hosts, pairs, width);
+  const pairs = between.map(({ends}) => ends.map((i) => cards[i]));
+  const {rows, height} = place(cards, pairs, width);
   const routes = routeLinks(pairs, rows);
   const title = (i) => s('title', {}, `${pairs[i][0].name} and ${pairs[i][1].name}: ${between[i].words}`);
+  const line = (link, i) => s('path', {class: link.kind, d: path(routes[i])}, title(i));
   return s('svg', {class: 'map', viewBox: `0 0 ${width} ${height}`, role: 'group',
     'aria-label': 'Hosts and their names'},
-  between.map((link, i) => s('path', {class: link.kind, d: path(routes[i])}, title(i))),
-  hosts.map((host, i) => box(host, links.find(({ends}) => ends[0] === i && ends[1] === i), choice)),
+  between.map((link, i) => isQuiet(link) && line(link, i)),
+  between.map((link, i) => !isQuiet(link) && line(link, i)), // on top, where lines share a gap
+  cards.map((card) => (card.hosts ? groupBox(card, choice, toggle) : hostBox(card, choice))),
   tags(between, routes, title));
 }
 
@@ -123,12 +140,12 @@ function tags(links, routes, title) {
   });
 }
 
-function legend(hosts, links) {
+function legend(hosts, links, isCrowded) {
   const has = (kind) => links.some((link) => link.kind.startsWith(kind));
   const item = (mark, words) => h('li', {}, mark, ' ', words);
   return h('ul', {class: 'legend'},
     hosts.some((host) => host.nodes.length > host.mappings) && item('●', 'registered node'),
     hosts.some((host) => host.mappings) && item('◇', 'mapping'),
-    has('gossip') && item(h('i', {class: 'of-gossip'}), 'gossip with this peer'),
+    has('gossip') && item(h('i', {class: 'of-gossip'}), 'gossip with this peer' + (isCrowded ? ', unless in sync' : '')),
     has('cable') && item(h('i', {}), 'cables: connections between nodes through a relay'));
 }

@@ -3,6 +3,7 @@
 import {h, nodeLink, show} from '/dom.js';
 import {address, age, count, plural} from '/format.js';
 import {get, mesh} from '/mesh.js';
+import {compare} from '/order.js';
 import {rows} from '/rows.js';
 import {confirmDialog, write} from '/write.js';
 
@@ -62,7 +63,7 @@ export function mappingsView(argument, {search}) {
   async function load() {
     try {
       const response = await get('/api/v1/mappings', 30000);
-      mappings = (await response.json()).mappings;
+      mappings = (await response.json()).mappings.sort((a, b) => compare(a.node, b.node));
       filter();
     } catch {
       total.textContent = 'No answer from the peer, trying again…';

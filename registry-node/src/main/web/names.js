@@ -3,6 +3,7 @@
 import {h, show, state} from '/dom.js';
 import {address, age, count, plural} from '/format.js';
 import {hostOf, mesh, stateOf} from '/mesh.js';
+import {compare} from '/order.js';
 import {rows} from '/rows.js';
 
 const peerHost = (id) => {
@@ -17,7 +18,7 @@ const COLUMNS = [
   {key: 'state', title: 'State', of: stateOf},
   {key: 'peer', title: 'Host', classes: 'clip', of: (n) => peerHost(n.peer)},
   {key: 'type', title: 'Type', of: (n) => n.type},
-  {key: 'since', title: 'Age', of: (n) => n.since},
+  {key: 'since', title: 'Age', of: (n) => n.since, sortKey: (n) => String(Date.parse(n.since))},
 ];
 
 const FILTERS = [
@@ -84,9 +85,8 @@ export function namesView(argument, {search}) {
     const filter = wanted.value;
     shown = inLastOrder().filter((node) => matches(node, text, filter));
     const column = COLUMNS.find((it) => it.key === sort.key);
-    const keyed = shown.map((node) => [column.of(node), node]);
-    keyed.sort(([a, x], [b, y]) =>
-      (a < b ? -1 : a > b ? 1 : x.node < y.node ? -1 : 1) * (sort.down ? -1 : 1));
+    const keyed = shown.map((node) => [(column.sortKey ?? column.of)(node), node]);
+    keyed.sort(([a, x], [b, y]) => (compare(a, b) || compare(x.node, y.node)) * (sort.down ? -1 : 1));
     shown = keyed.map(([, node]) => node);
     COLUMNS.forEach((it, i) => {
       if (it.key === sort.key) heads[i].setAttribute('aria-sort', sort.down ? 'descending' : 'ascending');

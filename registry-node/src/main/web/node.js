@@ -6,6 +6,7 @@ import {eventList} from '/events.js';
 import {effectOf} from '/cables.js';
 import {cablesNow} from '/conditions.js';
 import {get, hostOf, mesh, stateOf} from '/mesh.js';
+import {compare, first} from '/order.js';
 import {dnsName} from '/shared.js';
 
 const MAX_NAMESAKES = 20;
@@ -91,18 +92,19 @@ function showFacts(element, name) {
 
 function namesakes({node, name}) {
   const others = [...mesh.names.values()]
-    .filter((it) => it.node !== node && it.name.toLowerCase() === name.toLowerCase()).map((it) => it.node).sort();
+    .filter((it) => it.node !== node && it.name.toLowerCase() === name.toLowerCase()).map((it) => it.node);
   return others.length > 0 && ['Same name', [
-    others.slice(0, MAX_NAMESAKES).map((it, i) => [i > 0 && ', ', h('a', {id: 'to-' + it, href: nodePage(it)}, it)]),
+    first(MAX_NAMESAKES, others).map((it, i) => [i > 0 && ', ', h('a', {id: 'to-' + it, href: nodePage(it)}, it)]),
     others.length > MAX_NAMESAKES && ` and ${count(others.length - MAX_NAMESAKES)} more`]];
 }
 
 function showCables(element, name) {
-  const cables = cablesNow().filter((it) => it.source === name || it.target === name);
+  const otherEnd = (cable) => (cable.source === name ? cable.target : cable.source);
+  const cables = cablesNow().filter((it) => it.source === name || it.target === name)
+    .sort((a, b) => compare(otherEnd(a), otherEnd(b)));
   show(element, cables.length > 0 && [h('h2', {}, 'Cables'), h('ul', {class: 'plain'}, cables.map((it) => {
-    const other = it.source === name ? it.target : it.source;
     const effect = effectOf({low: it.source, high: it.target, lowToHigh: it.toTarget, highToLow: it.toSource});
-    return h('li', {}, h('span', {class: 'node'}, nodeLink(other)), ' ', state(it.condition),
+    return h('li', {}, h('span', {class: 'node'}, nodeLink(otherEnd(it))), ' ', state(it.condition),
       it.condition === 'unknown' && h('span', {class: 'soft'}, ' the peer at one end is silent'),
       effect !== 'open' && effect !== it.condition && h('span', {class: 'soft'}, ' ' + effect));
   }))]);

@@ -4,6 +4,7 @@ import {h, show, state} from '/dom.js';
 import {bytes, count, duration, plural} from '/format.js';
 import {joining} from '/joining.js';
 import {differing, hostOf, mesh} from '/mesh.js';
+import {compare} from '/order.js';
 
 export function peersView() {
   const join = joining();
@@ -81,10 +82,11 @@ const millis = (it) => (it === undefined ? null : it < 10 ? `${it.toFixed(1)} ms
 function peers() {
   if (!mesh.peers.length) return h('p', {class: 'empty'}, 'Asking the peer…');
   const byPeer = answers();
+  const sorted = mesh.peers.toSorted((a, b) => b.self - a.self || compare(hostOf(a), hostOf(b)));
   return h('div', {class: 'wide'}, h('table', {},
     h('thead', {}, h('tr', {}, COLUMNS.map((column) =>
       h('th', {scope: 'col', title: column.about}, column.title)))),
-    h('tbody', {}, mesh.peers.map((peer) => {
+    h('tbody', {}, sorted.map((peer) => {
       const its = byPeer.get(peer.id) ?? {};
       return h('tr', {}, COLUMNS.map((column) =>
         h('td', {class: column.mono && 'mono', title: column.tip?.(peer, its), 'data-title': column.title},
@@ -93,6 +95,7 @@ function peers() {
 }
 
 const nameOf = (peer) => peer.host || peer.id.slice(0, 8);
+const namesOf = (some) => some.map(nameOf).sort(compare).join(', ');
 
 let lastAgreement = '';
 
@@ -117,16 +120,16 @@ function showAgreement(element) {
         + ' partition has healed, they agree again within seconds.') + ' ' + spells(status.spells)),
     status.groups.map((group, i) => h('div', {class: 'group'},
       h('span', {class: 'mono'}, group.digest.slice(0, 8), ' ', group.digest.slice(16, 24)),
-      h('div', {}, h('span', {}, group.peers.map(nameOf).join(', '),
+      h('div', {}, h('span', {}, namesOf(group.peers),
         i > 0 && h('span', {class: 'alarm'}, ' ◐ ' + difference(status.groups[0], group))),
       lags(group)))),
     status.silent.length > 0 && h('div', {class: 'group'},
       h('span', {class: 'alarm'}, '◐ silent'),
-      h('span', {}, status.silent.map(nameOf).join(', '),
+      h('span', {}, namesOf(status.silent),
         h('span', {class: 'soft'}, ' did not answer within 1.5 s'))),
     status.orphaned.length > 0 && h('div', {class: 'group'},
       h('span', {class: 'alarm'}, '◐ orphaned'),
-      h('span', {}, status.orphaned.map(nameOf).join(', '), h('span', {class: 'soft'}, ' not asked'))));
+      h('span', {}, namesOf(status.orphaned), h('span', {class: 'soft'}, ' not asked'))));
 }
 
 function agreed({groups, orphaned}) {
@@ -146,7 +149,8 @@ function spells({count: times, lastMs, p99Ms}) {
 
 /** Which peers lack which changes. */
 function lags(group) {
-  const items = group.peers.flatMap((peer) => peer.lags.map((lag) => {
+  const sorted = group.peers.toSorted((a, b) => compare(nameOf(a), nameOf(b)));
+  const items = sorted.flatMap((peer) => peer.lags.map((lag) => {
     const what = lag.owner ? `names of ${lag.host || lag.owner.slice(0, 8)}` : 'mappings and cuts';
     const parts = [lag.missing && `lacks ${plural(lag.missing, 'change')}`,
       lag.ahead && `is ${plural(lag.ahead, 'change')} ahead`].filter(Boolean);

@@ -3,6 +3,7 @@
 import {h, show} from '/dom.js';
 import {count, plural} from '/format.js';
 import {mesh} from '/mesh.js';
+import {compare, first} from '/order.js';
 
 const MAX_NAMES = 8;
 const MAX_HOSTS = 6;
@@ -20,8 +21,9 @@ export function sharedPanel(highlight) {
   let last = '';
 
   function update() {
-    const all = [...byName()].sort(([a, x], [b, y]) => y.length - x.length || (a < b ? -1 : 1));
-    const shown = all.slice(0, MAX_NAMES).map(([name, nodes]) => ({name, dns: dnsName(name), hosts: hosts(nodes)}));
+    const all = [...byName()];
+    const shown = first(MAX_NAMES, all, ([a, x], [b, y]) => y.length - x.length || compare(a, b))
+      .map(([name, nodes]) => ({name, dns: dnsName(name), hosts: hosts(nodes)}));
     const text = JSON.stringify([shown, all.length, mesh.namesKnown]);
     if (text === last) return;
     last = text;
@@ -42,7 +44,7 @@ export function sharedPanel(highlight) {
 }
 
 function hosts(nodes) {
-  const all = nodes.map((node) => node.host).sort();
-  return all.slice(0, MAX_HOSTS).join(', ')
+  const all = nodes.map((node) => node.host);
+  return first(MAX_HOSTS, all).join(', ')
     + (all.length > MAX_HOSTS ? ` and ${count(all.length - MAX_HOSTS)} more` : '');
 }

@@ -30,6 +30,8 @@ final class Dashboard {
                     Map.entry("/strip.js", SCRIPT),
                     Map.entry("/map.js", SCRIPT),
                     Map.entry("/hosts.js", SCRIPT),
+                    Map.entry("/groups.js", SCRIPT),
+                    Map.entry("/order.js", SCRIPT),
                     Map.entry("/box.js", SCRIPT),
                     Map.entry("/shared.js", SCRIPT),
                     Map.entry("/conditions.js", SCRIPT),

@@ -126,6 +126,20 @@ final class Browser implements AutoCloseable {
         open("http://127.0.0.1:%d/#%s".formatted(peer.httpPort(), view));
     }
 
+    /// Changes to another view of the page that is open, as its links do.
+    void go(String view) throws Exception {
+        eval(
+                """
+                new Promise((done) => {
+                  const hash = '#' + %s;
+                  if (location.hash === hash) return done();
+                  addEventListener('hashchange', () => done(), {once: true});
+                  location.hash = hash;
+                })
+                """
+                        .formatted(Json.quote(view)));
+    }
+
     /// Hides the page behind a new tab, until the result is closed.
     AutoCloseable hide() throws Exception {
         Object tab = ask("Target.createTarget", "\"url\":\"about:blank\"");

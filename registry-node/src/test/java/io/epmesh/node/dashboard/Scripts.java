@@ -74,5 +74,52 @@ final class Scripts {
               .map(e => e.outerHTML).join('\\n')
             """;
 
+    /// Shows the page a mesh with relays, which the script in place of `%s` builds. The first host
+    /// is the page's own. Each node is also listed as a mapping. Ends when the page has it all.
+    static final String FLEET =
+            """
+            import('/mesh.js').then(({mesh, listen}) => {
+              const [peers, cables, groups] = [[], [], [{digest: 'a'.repeat(32), peers: []}]];
+              const status = {joined: true, converged: true, groups, silent: [], orphaned: [], spells: {}};
+              const peer = (name) => peers.find((it) => it.host === name);
+              const node = (full) => {
+                const [name, host] = full.split('@');
+                return mesh.names.set(full, {node: full, name, host, peer: peer(host).id, state: 'up',
+                  source: 'live', type: 'normal', address: '192.0.2.1', port: 25672,
+                  since: '2020-01-01T00:00:00Z'}).get(full);
+              };
+              const host = (name, ...nodes) => {
+                peers.push({id: 'id-' + name, host: name, hosts: [name], state: 'up', self: !peers.length,
+                  names: nodes.length, advertise: [], lags: []});
+                groups[0].peers.push(peers.at(-1));
+                nodes.forEach((it) => node(`${it}@${name}`));
+              };
+              const hosts = (prefix, count, ...nodes) => {
+                for (let i = 1; i <= count; i++) host(`${prefix}-${i}`, ...nodes);
+              };
+              const differs = (name) => {
+                groups[0].peers = groups[0].peers.filter((it) => it.host !== name);
+                groups.push({digest: 'b'.repeat(32), peers: [peer(name)]});
+              };
+              const cable = (source, target, effect = 'open') =>
+                cables.push({source, target, state: 'joined', toTarget: {effect}, toSource: {effect}});
+              const cluster = (name, isCut) => {
+                const all = [...mesh.names.keys()].filter((it) => it.startsWith(name + '@'));
+                all.forEach((a, i) => all.slice(0, i).forEach((b) => cable(a, b, isCut(a, b) ? 'stall' : 'open')));
+              };
+              mesh.names.clear();
+              %s;
+              const answers = {
+                peers: {peers}, status, services: {relays: peers.map((it) => it.id)},
+                cables: {cables, cuts: [], silent: []},
+                mappings: {mappings: [...mesh.names.values()].map((it) => ({...it, when: it.since, conflicts: []}))},
+              };
+              window.fetch = async (path) => ({ok: true, text: () => '', json: () => answers[path.split('/').at(-1)]});
+              document.dispatchEvent(new Event('visibilitychange'));
+              return new Promise((done) => listen(() => mesh.peers === peers && mesh.services === answers.services
+                && mesh.status?.groups === groups && mesh.cables.cables === cables && done()));
+            })
+            """;
+
     private Scripts() {}
 }

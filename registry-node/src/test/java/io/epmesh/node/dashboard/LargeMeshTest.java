@@ -1,0 +1,215 @@
+package io.epmesh.node.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.node.RunningPeer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the dashboard with more hosts than a test can start. One peer serves the page, and
+/// [Scripts#FLEET] answers its requests.
+@Tag("integration")
+class LargeMeshTest {
+    private static final String FORTY = "hosts('mq', 30, 'rabbit'); hosts('web', 10, 'shop');";
+
+    @TempDir private static Path temp;
+
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static RunningPeer peer;
+
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static Browser browser;
+
+    @BeforeAll
+    static void start() throws Exception {
+        browser = Browser.startOrSkip(temp);
+        peer = RunningPeer.start(temp.resolve("data"), Map.of());
+        browser.load(peer, "/events");
+        browser.awaitText("#strip dl", "Names0");
+    }
+
+    @AfterAll
+    static void stop() {
+        if (browser != null) {
+            browser.close();
+        }
+        if (peer != null) {
+            peer.close();
+        }
+    }
+
+    @AfterEach
+    void nothingWasComplainedOf() {
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    /// Opens a view of a new mesh.
+    private static void show(String view, String fleet) throws Exception {
+        browser.go("/events");
+        browser.eval(Scripts.FLEET.formatted(fleet));
+        browser.go(view);
+    }
+
+    private static void assertCards(String titles) throws Exception {
+        assertThat(browser.texts(".map .title")).isEqualTo(titles);
+    }
+
+    @Test
+    void smallMesh_hasACardForEachHost_inTheOrderOfItsNumber() throws Exception {
+        show(
+                "/",
+                "hosts('mq', 3, 'app9', 'app10'); host('mq-10'); peer('mq-3').state = 'orphaned'");
+        assertCards("mq-1|mq-2|mq-3|mq-10");
+        assertThat(browser.texts(".map .name")).startsWith("app9|app10|");
+    }
+
+    @Test
+    void healthyHosts_foldByTheNamesOfTheirNodes() throws Exception {
+        show(
+                "/",
+                FORTY
+                        + """
+                        for (let i = 1; i <= 5; i++) host('job-' + i, 'worker' + i);
+                        node('rabbitmqcli-7-rabbit@mq-5').since = new Date().toISOString();
+                        host('db', 'mnesia');
+                        """);
+        assertCards("mq-1|29 hosts|10 hosts|5 hosts|db");
+        assertThat(browser.texts(".map .folded .name"))
+                .isEqualTo("rabbit|rabbitmqcli-7-rabbit|shop|worker*");
+        assertThat(browser.texts(".map .folded .note")).contains("mq-2 … mq-30", "×29");
+        assertThat(browser.texts(".map .gossip title"))
+                .contains("mq-1 and 29 hosts: gossip, in sync");
+    }
+
+    @Test
+    void hostsWithNothingInCommon_takeFewCards() throws Exception {
+        show("/", "for (const it of 'abcdefghijklmnopqrstuvwxyz') host(it, it)");
+        assertCards("a|b|c|d|e|f|g|h|18 other hosts");
+    }
+
+    @Test
+    void whatIsWrong_comesFirst() throws Exception {
+        show(
+                "/",
+                FORTY
+                        + """
+                        peer('web-9').state = 'orphaned';
+                        status.silent.push(peer('web-7'));
+                        for (let i = 1; i <= 10; i++) node(`a${i}@mq-20`);
+                        node('z@mq-20').conflicting = true;
+                        cable('rabbit@mq-9', 'rabbit@mq-10', 'stall');
+                        """);
+        assertCards("mq-1|web-9|web-7|mq-20|mq-9|mq-10|26 hosts|8 hosts");
+        assertThat(browser.texts(".map .tagtext")).contains("✂ cut 1 of 1", "silent");
+        assertThat(browser.texts(".map .gossip.agree")).as("the map is crowded").isEmpty();
+        assertThat(browser.texts(".map title")).contains("z@mq-20: conflict");
+    }
+
+    @Test
+    void hostThatIsCutFromAll_standsOutAlone() throws Exception {
+        show("/", FORTY + "cluster('rabbit', (...ends) => ends.includes('rabbit@mq-7'))");
+        assertCards("mq-1|mq-7|28 hosts|10 hosts");
+        assertThat(browser.texts(".map title"))
+                .contains("mq-7 and 28 hosts: ✂ cut 28 of 28", "378 cables inside");
+    }
+
+    /// On a busy mesh most surveys find a change that is still on its way.
+    @Test
+    void hostOutOfSync_leavesItsGroup_onlyIfThatLasts() throws Exception {
+        String differs = FORTY + "differs('mq-7'); status.spells.differingMs = ";
+        show("/", differs + 0);
+        assertCards("mq-1|29 hosts|10 hosts");
+        assertThat(browser.texts(".map .gossip title")).contains("1 of 29 out of sync");
+        show("/", differs + 9_000);
+        assertCards("mq-1|mq-7|28 hosts|10 hosts");
+    }
+
+    @Test
+    void group_opensByKeyboard_andItsHostsAndNodesCanBeChosen() throws Exception {
+        show("/", FORTY);
+        browser.eval("document.querySelector('.map [aria-expanded=false]').focus()");
+        browser.press("Enter");
+        assertThat(browser.texts(".map .title")).startsWith("mq-1|29 hosts|mq-2|mq-3|");
+        browser.click("#pick-mq-10");
+        browser.click("[id='pick-rabbit@mq-2']");
+        browser.click("[id='pick-rabbit@mq-2']");
+        browser.press(" ");
+        assertCards("mq-1|29 hosts|10 hosts");
+        assertThat(browser.texts(".map .folded .badgetext")).isEqualTo("A|B");
+        browser.click("#give");
+        assertThat(browser.texts("dialog p")).contains("between mq-10 and rabbit@mq-2");
+        browser.click("dialog button");
+    }
+
+    @Test
+    void fiveHundredHosts_halfOfThemGone_areReadableAtEachWidth() throws Exception {
+        show(
+                "/",
+                """
+                hosts('mq', 12, 'rabbit'); hosts('web', 488, 'shop', '<img/src=x>');
+                peers.slice(250).forEach((it) => { it.state = 'orphaned'; });
+                cluster('rabbit', (...ends) => ends.includes('rabbit@mq-7'));
+                cable('shop@web-1', 'rabbit@mq-2');
+                """);
+        assertCards("mq-1|250 hosts|mq-7|238 hosts|10 hosts");
+        assertThat(browser.texts(".map .folded .name")).contains("<img/src=x>");
+        browser.click("[aria-label^='10 hosts']");
+        try {
+            for (int width : List.of(1280, 390, 320)) {
+                browser.size(width, 800);
+                browser.click("#pick-mq-2"); // redraws the map
+                assertThat(browser.eval(Scripts.UNREADABLE)).as("%d pixels", width).isEqualTo("");
+                assertThat(browser.eval(Scripts.BEHIND)).as("%d pixels", width).isEqualTo("");
+            }
+        } finally {
+            browser.size(1280, 800);
+        }
+    }
+
+    @Test
+    void tablesAndLists_sortNumbersAsNumbers() throws Exception {
+        show("/names", "for (const i of [1, 10, 9]) host('mq-' + i, 'a')");
+        String inOrder = "a@mq-1|a@mq-9|a@mq-10";
+        assertThat(rows()).isEqualTo(inOrder);
+        browser.click("th:nth-child(5) button");
+        assertThat(rows()).as("by host").isEqualTo(inOrder);
+        browser.go("/mappings");
+        browser.awaitText(".bar", "3 mappings");
+        assertThat(rows()).isEqualTo(inOrder);
+        browser.go("/peers");
+        assertThat(browser.texts("td:first-child")).isEqualTo("mq-1 this peer|mq-9|mq-10");
+        assertThat(browser.texts(".group")).contains("mq-1, mq-9, mq-10");
+        browser.go("/node/a@mq-1");
+        assertThat(browser.texts(".facts")).contains("a@mq-9, a@mq-10");
+        browser.go("/");
+        assertThat(browser.texts(".shared li")).contains("mq-1, mq-9, mq-10");
+    }
+
+    /// The peer writes fractions of a second with three, six or nine digits.
+    @Test
+    void ages_sortByTime() throws Exception {
+        show(
+                "/names",
+                """
+                host('h');
+                node('a@h').since = '2026-01-01T00:00:00.900Z';
+                node('b@h').since = '2026-01-01T00:00:00.123456Z';
+                """);
+        browser.click("th:nth-child(7) button");
+        assertThat(rows()).isEqualTo("b@h|a@h");
+        browser.click("th button"); // the page remembers the column
+    }
+
+    /// The nodes of a table, after the frame that paints them.
+    private static String rows() throws Exception {
+        browser.eval("new Promise(requestAnimationFrame)");
+        return browser.texts("tr:not([hidden]) td.node");
+    }
+}
