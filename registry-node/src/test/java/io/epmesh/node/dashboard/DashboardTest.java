@@ -30,6 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the dashboard of a mesh of three peers in a real browser.
+///
+/// Each load of the page asks for the status and the cables, and after five such requests a peer
+/// answers only every 2 s. So tests load it once, and at h2 if they need neither.
 @Tag("integration")
 class DashboardTest {
     private static final String HOSTILE = "<img/src=x/onerror=\"window.pwned=1\">'&amp;";
@@ -64,10 +67,9 @@ class DashboardTest {
     }
 
     @BeforeEach
-    void open() throws Exception {
+    void reset() throws Exception {
         browser.forgive();
         browser.theme("light");
-        show("/");
     }
 
     @AfterEach
@@ -75,13 +77,14 @@ class DashboardTest {
         assertThat(browser.complaints()).isEmpty();
     }
 
-    private static void show(String hash) throws Exception {
-        browser.load(mesh.peer(0), hash);
+    private static void show(String host, String view) throws Exception {
+        browser.load(mesh.peerOf(host), view);
         browser.until("document.querySelector('#strip dl')");
     }
 
     @Test
     void overview_showsAMeshOfThree_atRest() throws Exception {
+        show("h1", "/");
         browser.awaitText("#strip dl", "Hosts3 up");
         browser.awaitText("#strip dl", "Convergedyes");
         browser.until(
@@ -94,24 +97,25 @@ class DashboardTest {
 
     @Test
     void names_comeAndGo_withoutReload() throws Exception {
-        show("/names");
+        show("h2", "/names");
         browser.awaitText("td.node", "a@h1");
         EpmdResult.OfAlive alive =
-                mesh.peer(1).epmd().alive(new NodeName("fresh"), PortInfo.ofErlangNode(9_100));
+                mesh.peer(2).epmd().alive(new NodeName("fresh"), PortInfo.ofErlangNode(9_100));
         AliveConnection fresh = ((EpmdResult.Registered) alive).connection();
-        browser.awaitText("td.node", "fresh@h2");
+        browser.awaitText("td.node", "fresh@h3");
         fresh.close();
         browser.until(
                 "![...document.querySelectorAll('tr:not([hidden]) td.node')]"
-                        + ".some(e => e.textContent === 'fresh@h2')");
-        show("/events");
+                        + ".some(e => e.textContent === 'fresh@h3')");
+        browser.go("/events");
         browser.click("ol.events summary");
-        browser.awaitText("ol.events li", "registeredfresh@h2");
-        browser.awaitText("ol.events li", "lostfresh@h2");
+        browser.awaitText("ol.events li", "registeredfresh@h3");
+        browser.awaitText("ol.events li", "lostfresh@h3");
     }
 
     @Test
     void search_byKey_filters_andSortsByHeader() throws Exception {
+        show("h2", "/");
         browser.awaitText("#strip dl", "Converged");
         browser.eval("document.activeElement.blur()");
         browser.press("/");
@@ -130,7 +134,7 @@ class DashboardTest {
 
     @Test
     void peers_tellHowTheyAre_andThatTheyAgree() throws Exception {
-        show("/peers");
+        show("h3", "/peers");
         browser.until(
                 """
                 [...document.querySelectorAll('section[aria-label=Peers] tbody tr')].filter(row =>
@@ -145,8 +149,10 @@ class DashboardTest {
     void narrowScreen_needsNoScrollingToTheSide() throws Exception {
         browser.size(390, 844);
         try {
+            show("h2", "/");
+            browser.awaitText(".map .title", "h3");
             for (String view : List.of("/", "/names", "/peers", "/events", "/node/a@h1")) {
-                show(view);
+                browser.go(view);
                 browser.awaitText("#strip dl", "Converged");
                 assertThat((Double) browser.eval("document.documentElement.scrollWidth"))
                         .as(view)
@@ -169,11 +175,11 @@ class DashboardTest {
                 MeshClient.connect("127.0.0.1", mesh.peer(0).epmdPort(), TIMEOUT)) {
             String node = HOSTILE + "@h1";
             session.addMapping(node, Optional.of("127.0.0.1"), 8_001);
-            show("/names");
+            show("h2", "/names");
             browser.awaitText("td.node", HOSTILE);
-            show("/");
+            browser.go("/");
             browser.awaitText(".map title", "<img");
-            show("/events");
+            browser.go("/events");
             browser.awaitText("ol.events .what", HOSTILE);
             browser.eval(
                     "location.hash = '#/node/' + encodeURIComponent(%s)"
@@ -188,9 +194,9 @@ class DashboardTest {
     @Test
     void partition_isMadeAndHealed_fromTheMap() throws Exception {
         try (MeshOfThree.Connection cable = mesh.connect("a@h1", "c@h3")) {
-            cutAndHeal(cable);
+            cutAndHeal(cable, "h1");
         }
-        show("/events");
+        browser.go("/events");
         browser.awaitText("ol.events li", "cut*@h1 — *@h3");
         browser.awaitText("ol.events li", "fixed*@h1 — *@h3");
     }
@@ -198,13 +204,15 @@ class DashboardTest {
     @Test
     void partition_ofOrdinaryNodes_isMadeAndHealedToo() throws Exception {
         try (MeshOfThree.Connection cable = mesh.dial("a@h1", "c@h3")) {
-            cutAndHeal(cable);
+            cutAndHeal(cable, "h3");
         }
     }
 
     /// @param cable the only one, between h1 and h3
-    private static void cutAndHeal(MeshOfThree.Connection cable) throws Exception {
+    /// @param host where the dashboard is opened
+    private static void cutAndHeal(MeshOfThree.Connection cable, String host) throws Exception {
         assertThat(cable.carries()).isTrue();
+        show(host, "/");
         browser.awaitText(".map .tagtext", "1 cable");
         browser.click("#pick-h1");
         browser.click("#pick-h3");
@@ -217,7 +225,7 @@ class DashboardTest {
         assertThat(cable.isSilent()).isTrue();
         browser.awaitText(".map .tagtext", "✂ cut 1 of 1");
         browser.awaitText("#strip dd.alarm", "✂ 1");
-        browser.awaitText(".orders small", "left, by h1");
+        browser.awaitText(".orders small", "left, by " + host);
 
         browser.click("#fixall");
         browser.awaitText("#said", "Fixed.");
@@ -227,6 +235,8 @@ class DashboardTest {
 
     @Test
     void cable_thatTwoRelaysList_countsOnce() throws Exception {
+        show("h1", "/");
+        browser.awaitText("#strip dl", "Cut0"); // only a poll can find the cable now
         try (MeshOfThree.Connection _ = mesh.connect("a@h1", "b@h2")) {
             browser.awaitText(".panel", "1 cable, all open");
             assertThat(browser.texts(".panel")).doesNotContain("epmesh.internal"); // dns is off
@@ -237,6 +247,7 @@ class DashboardTest {
     @Test
     void cable_toASilentHost_isNotShownAsOpen() throws Exception {
         try (MeshOfThree.Connection _ = mesh.dial("x@h6", "a@h1")) {
+            show("h1", "/");
             try (RunningPeer _ = mesh.another("h6", Map.of())) {
                 browser.awaitTexts(".map .tagtext:not(.of-gossip)", "1 cable");
             }
@@ -245,7 +256,7 @@ class DashboardTest {
             browser.awaitText(".panel", "1 unknown");
             assertThat(browser.texts(".panel")).doesNotContain("open");
             browser.awaitText("#strip dl", "Convergedyes without 1 orphaned");
-            show("/node/a@h1");
+            browser.go("/node/a@h1");
             browser.awaitText("section[aria-label=Cables] li", "x@h6 ?unknown");
         } finally {
             session(it -> it.forget("h6"));
@@ -261,6 +272,7 @@ class DashboardTest {
             for (String other : others) {
                 session(it -> it.addMapping(other, Optional.of("192.0.2.1"), 8_001));
             }
+            show("h2", "/");
             browser.awaitText(".map .title", "far4");
             String cuts =
                     """
@@ -302,6 +314,7 @@ class DashboardTest {
 
     @Test
     void orderThatIsRefused_saysWhy() throws Exception {
+        show("h1", "/");
         browser.awaitText(".map .title", "h3");
         browser.click("#pick-h1");
         browser.click("[id='pick-a@h1']");
@@ -314,7 +327,7 @@ class DashboardTest {
 
     @Test
     void events_thatComeIn_doNotMoveWhatIsRead() throws Exception {
-        show("/events");
+        show("h2", "/events");
         browser.awaitText("ol.events li", "started");
         String more =
                 """
@@ -348,6 +361,7 @@ class DashboardTest {
                         CutRequest.lasts("30s"));
         session(it -> it.cut(cut));
         try {
+            show("h1", "/");
             String left = "document.querySelector('.orders small')?.textContent";
             browser.until(left + "?.includes('left')");
             browser.eval("document.querySelector('.orders button').focus()");
@@ -361,7 +375,7 @@ class DashboardTest {
 
     @Test
     void tenThousandNames_areAFewRows() throws Exception {
-        show("/names");
+        show("h2", "/names");
         browser.awaitText("td.node", "a@h1");
         Object names =
                 browser.eval(
@@ -421,6 +435,7 @@ class DashboardTest {
 
     @Test
     void bothThemes_haveContrast() throws Exception {
+        show("h2", "/");
         for (String theme : List.of("light", "dark")) {
             browser.theme(theme);
             Object worst = browser.eval(Scripts.CONTRAST);
@@ -430,8 +445,10 @@ class DashboardTest {
 
     @Test
     void landmarksAndNames_areThere() throws Exception {
+        show("h2", "/");
+        browser.awaitText(".map .title", "h3");
         for (String view : List.of("/", "/names", "/peers", "/events", "/node/a@h1")) {
-            show(view);
+            browser.go(view);
             browser.awaitText("#strip dl", "Converged");
             assertThat(
                             browser.eval(
@@ -444,6 +461,7 @@ class DashboardTest {
 
     @Test
     void page_isStrict() throws Exception {
+        show("h2", "/");
         assertThat(browser.eval("fetch('/').then(r => r.headers.get('content-security-policy'))"))
                 .asString()
                 .startsWith("default-src 'none'; script-src 'self';");

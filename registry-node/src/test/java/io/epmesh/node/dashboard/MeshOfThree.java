@@ -115,8 +115,9 @@ final class MeshOfThree implements AutoCloseable {
         return closed.getLocalPort();
     }
 
-    private RunningPeer peerOf(String node) {
-        return peers.get(node.charAt(node.length() - 1) - '1');
+    /// @param name of a host or of one of its nodes
+    RunningPeer peerOf(String name) {
+        return peers.get(name.charAt(name.length() - 1) - '1');
     }
 
     /// Connects two nodes through the relays of their hosts.

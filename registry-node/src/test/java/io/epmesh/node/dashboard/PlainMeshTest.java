@@ -66,6 +66,8 @@ class PlainMeshTest {
         return MeshClient.connect("127.0.0.1", peer.epmdPort(), Duration.ofMinutes(1));
     }
 
+    /// Waits for the status. After five in a row a peer answers only every 2 s, so tests load the
+    /// page once where they can.
     private static void show(RunningPeer peer, String hash) throws Exception {
         browser.load(peer, hash);
         browser.until("/Converged[^–]/.test(document.querySelector('#strip')?.textContent)");
@@ -81,7 +83,7 @@ class PlainMeshTest {
         browser.eval("document.querySelector('.shared li').dispatchEvent(new Event('mouseenter'))");
         browser.awaitTexts(".map .lit .name", "rabbit|rabbit|rabbit");
         assertThat(browser.texts(".map .cable")).isEmpty();
-        show(mesh.peer(1), "/node/rabbit@h1");
+        browser.go("/node/rabbit@h1");
         browser.awaitText(".facts", "rabbit.epmesh.internal");
         browser.awaitText(".facts", "rabbit@h2, rabbit@h3");
     }
@@ -112,12 +114,12 @@ class PlainMeshTest {
 
     @Test
     void mapping_isNeverCalledUp() throws Exception {
-        show(mesh.peer(0), "/");
+        show(mesh.peer(2), "/");
         browser.awaitText(".map title", "db@h3: mapped to 127.0.0.1:");
         browser.awaitText(".map .note", "1 node, 1 mapping");
-        show(mesh.peer(0), "/names");
+        browser.go("/names");
         browser.awaitTexts("tr:not([hidden]) .state", "◇mapped|◇mapped|●up|●up|●up|●up");
-        show(mesh.peer(0), "/node/db@h3");
+        browser.go("/node/db@h3");
         browser.awaitTexts(".facts .state", "◇mapped");
         assertThat(browser.texts(".facts dt")).doesNotContain("Versions", "Type", "Host part");
     }
@@ -125,14 +127,16 @@ class PlainMeshTest {
     @Test
     void phone_showsTheMapInFullSize_andPeersWithoutScrolling() throws Exception {
         try {
+            show(mesh.peer(0), "/peers");
             for (int width : List.of(1280, 390, 320)) {
+                browser.go("/peers");
                 browser.size(width, 800);
-                show(mesh.peer(0), "/");
+                browser.go("/");
                 browser.awaitText(".map title", LONG);
                 assertThat(browser.eval(Scripts.UNREADABLE)).as("%d pixels", width).isEqualTo("");
                 assertThat(browser.eval(Scripts.BEHIND)).as("%d pixels", width).isEqualTo("");
             }
-            show(mesh.peer(0), "/peers");
+            browser.go("/peers");
             browser.awaitText("tbody", "h3");
             assertThat(
                             browser.eval(
@@ -169,7 +173,7 @@ class PlainMeshTest {
     /// A node counts as short-lived only if this peer saw it start, and saw it end soon after.
     @Test
     void otherNodes_areNotFolded() throws Exception {
-        show(mesh.peer(0), "/events");
+        show(mesh.peer(1), "/events");
         String script =
                 """
                 import('/fold.js').then(({shortLives}) => [
@@ -191,7 +195,7 @@ class PlainMeshTest {
             assertThat(browser.texts("#strip")).contains("not joined").doesNotContain("yes");
             browser.awaitText("main .joining", nobody);
             assertThat(browser.texts(".panel > :not([hidden])")).doesNotContain("No peer has");
-            show(alone, "/peers");
+            browser.go("/peers");
             browser.awaitText("main .joining", nobody);
             assertThat(browser.texts("main")).doesNotContain("agree");
             browser.open("about:blank");

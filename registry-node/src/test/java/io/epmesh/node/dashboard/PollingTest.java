@@ -11,9 +11,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Counts the dashboard's requests in a real browser. The page used to request the status every
 /// half second while peers differed, and after each event, even in a hidden tab.
+///
+/// Each test has its own peer, because a peer slows its answers down after five requests.
 @Tag("integration")
 class PollingTest {
-    /// Records the path of each request, and makes each status say that the peers differ.
+    /// Records the path of each request, and makes each status say that the peers differ. The event
+    /// makes the page ask at once.
     private static final String RECORD_ON_A_SICK_MESH =
             """
             window.requests = [];
@@ -24,6 +27,7 @@ class PollingTest {
               return path.endsWith('/status')
                 ? Response.json({...await response.json(), converged: false}) : response;
             };
+            document.dispatchEvent(new Event('visibilitychange'));
             """;
 
     @TempDir private static Path temp;
@@ -52,7 +56,7 @@ class PollingTest {
 
     @Test
     void hiddenTab_requestsNothing_andCatchesUpWhenShown() throws Exception {
-        show("/");
+        showSick("h1", "/");
         try (var _ = browser.hide()) {
             browser.eval("requests.length = 0");
             mesh.register("late@h2");
@@ -66,7 +70,7 @@ class PollingTest {
 
     @Test
     void visibleTab_onASickAndBusyMesh_keepsItsPace() throws Exception {
-        show("/names");
+        showSick("h2", "/names");
         browser.eval("requests.length = 0; window.since = performance.now()");
         for (int i = 0; i < 6; i++) {
             mesh.register("busy%d@h3".formatted(i));
@@ -83,7 +87,7 @@ class PollingTest {
     /// each request would wait for a survey of its own, and the last ones would time out.
     @Test
     void requestsThatComeTogether_areAllAnswered() throws Exception {
-        show("/names");
+        show("h3", "/names");
 
         Object failed =
                 browser.eval(
@@ -97,9 +101,15 @@ class PollingTest {
         assertThat(failed).isEqualTo(0.0);
     }
 
-    private static void show(String hash) throws Exception {
-        browser.load(mesh.peer(0), hash);
-        browser.until("/Converged[^–]/.test(document.querySelector('#strip')?.textContent)");
+    private static void show(String host, String view) throws Exception {
+        browser.load(mesh.peerOf(host), view);
+        // While the mesh forms, each new peer makes the page ask again.
+        browser.awaitText("#strip dl", "Hosts3 up");
+        browser.awaitText("#strip dl", "Convergedyes");
+    }
+
+    private static void showSick(String host, String view) throws Exception {
+        show(host, view);
         browser.eval(RECORD_ON_A_SICK_MESH);
         browser.awaitText("#strip", "◐ no");
     }
