@@ -42,7 +42,7 @@ final class ApplicationHosts implements AutoCloseable {
         }
         hosts.host(2).dropFrom(laptop());
         List.of(4369, 4370).forEach(port -> hosts.host(1).dropPortFrom(laptop(), port));
-        Workplace.of(laptop()).compileClient();
+        Workplace.of(laptop()).installClient();
         follow(
                 "h1$ epmesh keys new mesh.pem",
                 "h1$ scp mesh.pem h2:",

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// Waits, for a bounded time, until an assertion holds.
 final class Await {
     private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
     private Await() {}
 
@@ -15,20 +16,24 @@ final class Await {
         void check() throws Exception;
     }
 
-    /// Tries `assertion` until it passes.
+    /// Tries `assertion` until it passes. The pause between two tries grows to an eighth of the
+    /// time so far, since a try costs processor time, and often starts a virtual machine.
     ///
     /// @throws AssertionError with its last message if it does not pass within `bound`
     static void within(Duration bound, Assertion assertion) {
-        long end = System.nanoTime() + bound.toNanos();
+        long start = System.nanoTime();
         while (true) {
             Throwable last = failure(assertion);
             if (last == null) {
                 return;
             }
-            if (System.nanoTime() > end) {
+            long passed = System.nanoTime() - start;
+            long left = bound.toNanos() - passed;
+            if (left < 0) {
                 throw new AssertionError("not within " + bound + ": " + last.getMessage(), last);
             }
-            LockSupport.parkNanos(PAUSE.toNanos());
+            long pause = Math.clamp(passed / 8, PAUSE.toNanos(), LONGEST_PAUSE.toNanos());
+            LockSupport.parkNanos(Math.min(pause, left));
         }
     }
 

@@ -61,7 +61,13 @@ final class ConstantLookups implements AutoCloseable {
     static List<String> inJava(Class<?> program) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classes = Path.of("target", "test-classes").toAbsolutePath().toString();
-        return List.of(java, "-XX:+UseSerialGC", "-cp", classes, program.getName());
+        return List.of(
+                java,
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classes,
+                program.getName());
     }
 
     /// Ends the look-ups, and returns their result.

@@ -159,7 +159,7 @@ final class DropInTest {
                 .orFail();
         assertThat(verifier().epmesh("doctor", node).out()).contains("was not checked, since");
         Workplace workplace = Workplace.of(verifier());
-        workplace.compileClient();
+        workplace.installClient();
         try (ErlangNode caller =
                 ErlangNode.shell(
                         workplace,

@@ -1,23 +1,27 @@
 package io.epmesh.chaos;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
 
-/// The Erlang client of the source tree.
+/// The Erlang client of the source tree: the applications `epmesh` and `epmdless`.
 final class ErlangClient {
+    private static final String COMPILE =
+            """
+            for app in epmesh epmdless; do
+                mkdir -p $app/ebin
+                cp "$1/$app/src/$app.app.src" $app/ebin/$app.app
+                erlc -o $app/ebin "$1/$app"/src/*.erl
+            done
+            """;
+
     private ErlangClient() {}
 
-    /// Compiles its modules into a new directory, for `erl -pa`.
-    static void compile(Path ebin) throws IOException {
-        Files.createDirectory(ebin);
-        List<String> command = new ArrayList<>(List.of("erlc", "-o", ebin.toString()));
-        try (Stream<Path> all = Files.list(Peer.ROOT.resolve("erlang-client/apps/epmesh/src"))) {
-            all.map(Path::toString).filter(it -> it.endsWith(".erl")).forEach(command::add);
-        }
-        Commands.run(command.toArray(String[]::new)).orFail();
+    /// Copies the compiled applications into a directory for `ERL_LIBS`, which it creates.
+    ///
+    /// @return the directory with the modules of `epmesh`, for `erl -pa`
+    static Path install(Path libraries) {
+        Path sources = Peer.ROOT.resolve("erlang-client/apps").toAbsolutePath();
+        Path compiled = Compiled.once("erlang-client", COMPILE, sources.toString());
+        Commands.run("cp", "-RT", compiled.toString(), libraries.toString()).orFail();
+        return libraries.resolve("epmesh/ebin");
     }
 }

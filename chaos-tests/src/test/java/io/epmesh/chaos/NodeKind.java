@@ -87,24 +87,8 @@ enum NodeKind {
         Path erlang = Path.of("/usr/lib/erlang/usr");
         assumeTrue(isInstalled("gcc"), "gcc is not installed");
         assumeTrue(Files.exists(erlang.resolve("include/ei.h")), "erlang-dev is not installed");
-        String program =
-                Path.of("target", "cnode-" + ProcessHandle.current().pid())
-                        .toAbsolutePath()
-                        .toString();
-        if (Files.notExists(Path.of(program))) {
-            Path.of(program).toFile().deleteOnExit();
-            Commands.run(
-                            "gcc",
-                            "-o",
-                            program,
-                            "-I" + erlang.resolve("include"),
-                            resource("cnode.c"),
-                            "-L" + erlang.resolve("lib"),
-                            "-lei",
-                            "-pthread")
-                    .orFail();
-        }
-        return program;
+        String gcc = "gcc -o cnode -I\"$1/include\" \"$2\" -L\"$1/lib\" -lei -pthread";
+        return Compiled.once("cnode", gcc, erlang.toString(), resource("cnode.c")) + "/cnode";
     }
 
     /// The command for `JNode.java`. Skips the calling test without JInterface.
@@ -113,10 +97,12 @@ enum NodeKind {
         Path fetched = OTHERS.resolve("jinterface").resolve(inDebian);
         Path jar = Files.exists(fetched) ? fetched : Path.of("/", inDebian);
         assumeTrue(Files.exists(jar), "erlang-jinterface is not installed");
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String program = resource("JNode.java");
+        String bin = System.getProperty("java.home") + "/bin";
+        String javac = "\"$1/javac\" -d . -cp \"$2\" \"$3\"";
+        Path classes = Compiled.once("jnode", javac, bin, jar.toString(), resource("JNode.java"));
+        String path = jar + ":" + classes;
         return Stream.concat(
-                        Stream.of(java, "-XX:TieredStopAtLevel=1", "-cp", jar.toString(), program),
+                        Stream.of(bin + "/java", "-XX:TieredStopAtLevel=1", "-cp", path, "JNode"),
                         Stream.of(arguments))
                 .toList();
     }

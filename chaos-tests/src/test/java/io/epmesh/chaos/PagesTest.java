@@ -121,14 +121,14 @@ final class PagesTest {
 
     @Test
     void fromEpmdless() throws Exception {
-        Workplace.of(hosts.host(1)).compileClient();
+        Workplace.of(hosts.host(1)).installClient();
         startPeers("");
         follow("docs/migrating.md", "From epmdless");
     }
 
     @Test
     void fromEpmdpxy() throws Exception {
-        Workplace.of(hosts.host(1)).compileClient();
+        Workplace.of(hosts.host(1)).installClient();
         follow("docs/migrating.md", "From epmdpxy");
     }
 
@@ -142,7 +142,7 @@ final class PagesTest {
         follow("docs/applications.md", "CouchDB");
     }
 
-    /// None of the nodes has a cable, so each order answers "no", exit code 1, but still stands.
+    /// None of the nodes has a cable, so `cut` and `slow` say that and exit with 1.
     @Test
     void cuts() throws Exception {
         startPeers("--relay module");
@@ -166,7 +166,9 @@ final class PagesTest {
         assertThat(commands).hasSize(7);
         for (String command : commands) {
             Finished done = Commands.run(here.shell(command));
-            assertThat(done.exit()).as("%s", done).isBetween(0, 1);
+            boolean isOrder = command.matches("epmesh (cut|slow) .*");
+            assertThat(done.exit()).as("%s", done).isEqualTo(isOrder ? 1 : 0);
+            assertThat(done.out().contains("no cable: ")).as("%s", done).isEqualTo(isOrder);
             assertThat(done.err()).as("%s", done).isEmpty();
         }
     }

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,8 +24,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// of real nodes that are generated from seeds. `-Depmesh.doctor.seeds=FIRST..LAST` selects them.
 @SuppressWarnings("NullAway.Init")
 final class PangTest {
-    private static final String LONG = "epmesh.doctor.long";
-
     private static TwoHosts hosts;
     private static Path client;
     private static ErlangNode plain;
@@ -37,8 +34,7 @@ final class PangTest {
                 Files.exists(TlsMesh.NEWEST_PREFIX.resolve("fetched")),
                 "the newest OTP: fetched by bin/verify, with micromamba");
         hosts = TwoHosts.start();
-        client = hosts.here().directory().resolve("ebin");
-        ErlangClient.compile(client);
+        client = ErlangClient.install(hosts.here().directory().resolve("lib"));
     }
 
     @AfterAll
@@ -49,7 +45,7 @@ final class PangTest {
     }
 
     static LongStream seeds() {
-        String usual = Boolean.getBoolean(LONG) ? "1..300" : "1..4";
+        String usual = Boolean.getBoolean("epmesh.doctor.long") ? "1..300" : "1..4";
         String[] ends = System.getProperty("epmesh.doctor.seeds", usual).split("\\.\\.", -1);
         return LongStream.rangeClosed(
                 Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]));
@@ -167,10 +163,6 @@ final class PangTest {
 
     /// The words of `doctor`, for each reason why a ping fails.
     @Nested
-    @EnabledIfSystemProperty(
-            named = LONG,
-            matches = "true",
-            disabledReason = "takes half a minute: run by bin/verify --long")
     final class Wording {
         @BeforeAll
         static void startNode() throws Exception {

@@ -27,6 +27,7 @@ final class RemoteAccessTest {
             "epmesh: cannot reach %s through EPMESH_VIA=" + SshForward.VIA + ": %s";
 
     @TempDir private static Path files;
+    private static Path client;
     private static Hosts hosts;
     private static Host gateway;
     private static Host laptop;
@@ -62,7 +63,7 @@ final class RemoteAccessTest {
                                 mesh,
                                 "mesh-host = mesh",
                                 "mesh-read-allow = peers"));
-        ErlangClient.compile(files.resolve("ebin"));
+        client = ErlangClient.install(files.resolve("lib"));
         Files.setPosixFilePermissions(files, PosixFilePermissions.fromString("rwx--x--x"));
         forward =
                 SshForward.serve(
@@ -108,7 +109,7 @@ final class RemoteAccessTest {
     @ParameterizedTest
     @CsvSource({"system, erl", "newest, erl", "newest, iex"})
     void remoteShell_runsOnTheNode(String otp, String shell) throws Exception {
-        String flags = "-pa %s -start_epmd false %s".formatted(files.resolve("ebin"), CLIENT);
+        String flags = "-pa %s -start_epmd false %s".formatted(client, CLIENT);
         String command =
                 shell.equals("erl")
                         ? "erl -name shell@127.0.0.1 -setcookie chaos %s -remsh %s"
@@ -236,7 +237,7 @@ final class RemoteAccessTest {
                                             "erl",
                                             "-noinput",
                                             "-pa",
-                                            files + "/ebin",
+                                            client.toString(),
                                             "-eval",
                                             "epmesh_epmd:start(), io:format(\"~0p\", [epmesh:names()]), halt().")
                                     .out())
@@ -321,14 +322,14 @@ final class RemoteAccessTest {
     private static Finished ping(Host host, String via, String... nodes) {
         String command =
                 "env EPMESH_VIA=%s erl -noinput -sname pings -start_epmd false -pa %s %s -eval"
-                                .formatted(via, files.resolve("ebin"), CLIENT)
+                                .formatted(via, client, CLIENT)
                         + " [pang=net_adm:ping(N)||N<-[%s]],halt()."
                                 .formatted(String.join(",", nodes));
         return host.run(command.split(" ", -1)).orFail();
     }
 
     private static List<String> erl(String otp) {
-        return List.of(withVia(otp, "erl", "-pa", files.resolve("ebin").toString()));
+        return List.of(withVia(otp, "erl", "-pa", client.toString()));
     }
 
     private static String[] withVia(String otp, String... command) {

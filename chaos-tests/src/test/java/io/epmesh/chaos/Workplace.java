@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import java.util.Map;
 
 /// The directory on a host in which the commands of a page are run. Its `bin` has the programs that
@@ -53,15 +52,9 @@ record Workplace(Host host) {
         return host.directory().resolveSibling("lib");
     }
 
-    /// Compiles the applications of the Erlang client into [#libraries].
-    void compileClient() throws IOException {
-        for (String name : List.of("epmesh", "epmdless")) {
-            Path source = Peer.ROOT.resolve("erlang-client/apps").resolve(name).resolve("src");
-            Path ebin = Files.createDirectories(libraries().resolve(name).resolve("ebin"));
-            Files.copy(source.resolve(name + ".app.src"), ebin.resolve(name + ".app"));
-            Commands.run("sh", "-c", "erlc -o \"$0\" \"$1\"/*.erl", "" + ebin, "" + source)
-                    .orFail();
-        }
+    /// Puts the applications of the Erlang client into [#libraries].
+    void installClient() {
+        Path _ = ErlangClient.install(libraries());
     }
 
     /// Prepares a command for a shell on the host.
