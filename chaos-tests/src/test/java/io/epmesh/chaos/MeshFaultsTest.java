@@ -4,16 +4,13 @@ import static io.epmesh.chaos.Mesh.PROMPT;
 import static io.epmesh.chaos.Mesh.SETTLED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Peers die and networks break in part, while the nodes live on.
+/// Peers die or freeze, while their nodes live on. The simulator and `bin/chaos` test the faults of
+/// the network.
 final class MeshFaultsTest {
-    /// Twice the time in which a suspicion or a silent host becomes a verdict.
-    private static final Duration FAULT = Duration.ofSeconds(10);
-
     @RegisterExtension static final SharedMesh SHARED = new SharedMesh(3);
 
     private static Mesh mesh() {
@@ -92,49 +89,9 @@ final class MeshFaultsTest {
         }
 
         mesh().peer(2).thaw();
-        checkNoTraceIsLeft();
-        mesh().hosts().all().forEach(host -> Mesh.checkState(host, "rabbit@h2", "up"));
-    }
-
-    @Test
-    void bridgeFault_hidesNothingAndEndsWithoutATrace() throws Exception {
-        checkFaultIsHarmless(
-                () -> mesh().hosts().cut(mesh().host(1), mesh().host(3)), "bridge@elsewhere");
-    }
-
-    @Test
-    void oneWayFault_hidesNothingAndEndsWithoutATrace() throws Exception {
-        checkFaultIsHarmless(() -> mesh().host(3).dropFrom(mesh().host(1)), "oneway@elsewhere");
-    }
-
-    // A fault between h1 and h3, while both still reach h2.
-    private void checkFaultIsHarmless(Runnable fault, String mapping) throws Exception {
-        mesh().startNode(1, "rabbit", 9101);
-        mesh().startNode(2, "rabbit", 9102);
-        mesh().startNode(3, "rabbit", 9103);
-        Await.within(SETTLED, this::checkAllNames);
-
-        fault.run();
-        Await.throughout(FAULT, this::checkAllNames);
-        mesh().host(1).epmesh("add-node", mapping, "10.0.0.9:8001").orFail();
-        Await.within(SETTLED, () -> mesh().checkLookup(mapping, OptionalInt.of(8001)));
-
-        mesh().hosts().heal();
-        checkNoTraceIsLeft();
-        checkAllNames();
-    }
-
-    private void checkNoTraceIsLeft() {
         Await.within(SETTLED, mesh()::checkAllPeersAreUp);
         Await.within(SETTLED, mesh()::checkAllAreConverged);
-    }
-
-    private void checkAllNames() {
-        for (int number = 1; number <= 3; number++) {
-            String name = "rabbit@h" + number;
-            mesh().checkLookup(name, OptionalInt.of(9100 + number));
-            mesh().hosts().all().forEach(host -> Mesh.checkState(host, name, "up"));
-        }
+        mesh().hosts().all().forEach(host -> Mesh.checkState(host, "rabbit@h2", "up"));
     }
 
     private static void checkPeerOfH2(Host host, String state) {

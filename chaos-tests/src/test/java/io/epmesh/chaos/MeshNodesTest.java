@@ -9,7 +9,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Stock nodes on three hosts, three of them with one short name.
+/// Stock nodes on three hosts, three of them with one short name, and a mapping.
 final class MeshNodesTest {
     @RegisterExtension static final SharedMesh SHARED = new SharedMesh(3);
 
@@ -71,6 +71,25 @@ final class MeshNodesTest {
         Await.within(PROMPT, () -> mesh().checkLookup("rabbit@h2", OptionalInt.empty()));
         mesh().checkLookup("rabbit@h1", OptionalInt.of(9101));
         mesh().checkLookup("rabbit@h3", OptionalInt.of(9103));
+    }
+
+    @Test
+    void addNode_onOneHost_isAnsweredOnAllUntilItIsRemoved() {
+        String node = "mapped@elsewhere";
+        mesh().host(1).epmesh("add-node", node, "10.0.0.9:8001").orFail();
+
+        Await.within(PROMPT, () -> mesh().checkLookup(node, OptionalInt.of(8001)));
+        for (Host host : mesh().hosts().all()) {
+            Finished lookup = host.epmesh("lookup", node, "--format", "json").orFail();
+            assertThat(Json.parse(lookup.out()).having("address"))
+                    .as("%s on %s", lookup, host)
+                    .singleElement()
+                    .satisfies(answer -> assertThat(answer.text("address")).isEqualTo("10.0.0.9"));
+        }
+
+        mesh().host(3).epmesh("remove-node", node).orFail();
+
+        Await.within(PROMPT, () -> mesh().checkLookup(node, OptionalInt.empty()));
     }
 
     private List<ErlangNode> startNodes() throws Exception {

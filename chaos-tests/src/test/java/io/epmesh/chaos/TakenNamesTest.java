@@ -14,8 +14,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// Who gets a name that is taken: anybody, once its node has ended, even if the news of that end is
-/// lost; nobody, while the node lives, whatever its port looks like. The C epmd runs next to the
-/// peer for comparison.
+/// lost; nobody, while the node lives, whatever its port looks like. A C epmd runs next to the
+/// peer: its refusals show that the news was really lost.
 final class TakenNamesTest {
     private static final int EPMESH = 4369;
     private static final int C_EPMD = 14369;
@@ -59,31 +59,18 @@ final class TakenNamesTest {
 
     @Test
     void name_closedThenRegistered_isNeverRefused() {
-        int byEpmd = refusedCycles(C_EPMD);
-        int byEpmesh = refusedCycles(EPMESH);
-        System.out.printf(
-                "taken names, %d cycles of close and register: refused by epmd %d, by epmesh %d%n",
-                CYCLES, byEpmd, byEpmesh);
-        assertThat(byEpmesh).isZero();
-    }
-
-    private static int refusedCycles(int epmdPort) {
         List<String> command = new ArrayList<>(ConstantLookups.inJava(RawCycles.class));
-        command.addAll(List.of("" + epmdPort, "" + CYCLES));
+        command.addAll(List.of("" + EPMESH, "" + CYCLES));
+
         String refused = host.run(command.toArray(String[]::new)).orFail().out().strip();
-        return Integer.parseInt(refused);
+
+        assertThat(refused).as("refusals in %d cycles", CYCLES).isEqualTo("0");
     }
 
     @Test
     void name_ofAKilledOwnerWhoseEndIsWithheld_isNeverRefused() throws Exception {
-        int byEpmd = refusedWithheld(C_EPMD);
-        int byEpmesh = refusedWithheld(EPMESH);
-        System.out.printf(
-                "taken names, %d with the end withheld: refused by epmd %d, by epmesh %d%n",
-                WITHHELD, byEpmd, byEpmesh);
-        assertThat(byEpmesh).isZero();
-        // Otherwise nothing was withheld.
-        assertThat(byEpmd).isEqualTo(WITHHELD);
+        assertThat(refusedWithheld(EPMESH)).isZero();
+        assertThat(refusedWithheld(C_EPMD)).isEqualTo(WITHHELD);
     }
 
     private static int refusedWithheld(int epmdPort) throws Exception {
