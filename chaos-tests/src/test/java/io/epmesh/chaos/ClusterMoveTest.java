@@ -18,7 +18,8 @@ final class ClusterMoveTest {
             List<ErlangNode> nodes = startNodes(hosts);
             List<String> names = nodes.stream().map(ErlangNode::fullName).toList();
             for (ErlangNode node : nodes) {
-                assertThat(nodes).allSatisfy(each -> node.reaches(each.fullName()));
+                assertThat(nodes)
+                        .allSatisfy(each -> assertThat(node.reaches(each.fullName())).isTrue());
                 assertThat(node.eval(looker(names))).isEqualTo("true");
             }
             for (Host host : hosts.all()) {

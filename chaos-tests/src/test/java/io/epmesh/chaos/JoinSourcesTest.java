@@ -22,14 +22,14 @@ final class JoinSourcesTest {
     }
 
     private static void awaitMet(List<Host> hosts, Duration bound) {
-        Await.within(
-                bound,
-                () ->
-                        hosts.forEach(host ->
-                                assertThat(host.api("peers").having("id"))
-                                        .as("peers on %s", host)
-                                        .filteredOn(peer -> peer.text("state").equals("up"))
-                                        .hasSize(hosts.size())));
+        Await.within(bound, () -> hosts.forEach(host -> checkAreUp(host, hosts.size())));
+    }
+
+    private static void checkAreUp(Host host, int peers) {
+        assertThat(host.api("peers").having("id"))
+                .as("peers on %s", host)
+                .filteredOn(peer -> peer.text("state").equals("up"))
+                .hasSize(peers);
     }
 
     private static Peer start(Host host, String join) throws IOException {
@@ -181,12 +181,14 @@ final class JoinSourcesTest {
             for (Host host : fleet) {
                 start(host, join).awaitHttp();
             }
-            rest(Duration.ofSeconds(30));
+            // The mesh is at rest when it has been whole for some time.
+            Await.Assertion whole = () -> checkAreUp(fleet.getFirst(), size);
+            Await.within(PATIENCE, () -> Await.throughout(Duration.ofSeconds(30), whole));
             awaitMet(fleet);
             long packets = -packets(fleet);
             long queries = -dns.queries();
             long statements = -database.statements();
-            rest(Duration.ofMinutes(1));
+            Await.throughout(Duration.ofMinutes(1), whole);
             queries += dns.queries();
             statements += database.statements();
             packets += packets(fleet);
@@ -198,10 +200,6 @@ final class JoinSourcesTest {
             assertThat(statements / size).isLessThan(20);
             database.stop();
         }
-    }
-
-    private static void rest(Duration time) {
-        Await.throughout(time, () -> {});
     }
 
     private static long packets(List<Host> hosts) {
