@@ -204,9 +204,13 @@ final class Containers implements AutoCloseable {
         return requireNonNull(disks.get(host), host::name);
     }
 
-    /// Ends everything in the containers, and removes them and their files.
+    /// Ends everything in the containers, and removes them and their files. A second call does
+    /// nothing, since another run may have the prefix by then.
     @Override
     public void close() throws IOException {
+        if (!lockFile.isOpen()) {
+            return;
+        }
         try {
             containers.values().forEach(Container::remove);
             network.close();

@@ -123,7 +123,9 @@ final class ContainersTest {
         assertThat(directory).doesNotExist();
         assertThat(Files.readString(Path.of("/proc/mounts"))).doesNotContain("" + directory);
         try (Containers again = Containers.start(1)) {
-            assertThat(again.all()).hasSize(1);
+            hosts.close();
+
+            assertThat(out(again.host(1), "hostname")).as("the next run").isEqualTo("h1");
         }
     }
 
