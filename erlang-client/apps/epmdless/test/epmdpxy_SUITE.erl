@@ -7,12 +7,16 @@
 -compile([export_all, nowarn_export_all]).
 
 all() ->
+    [{group, waiting}, start_findsTheProxy_andMakesANode, orders_thatMakeNoSense_areRefused].
+
+%% These mostly wait for Erlang's timeouts. Each has its own peer.
+groups() ->
     [
-        twoIslands_seeExactlyThemselves_untilTheyAreFixed,
-        cutBeforeAnyConnection_keepsThemApart,
-        start_findsTheProxy_andMakesANode,
-        oneWay_endsTheConnection_andLetsNoneBegin,
-        orders_thatMakeNoSense_areRefused
+        {waiting, [parallel], [
+            twoIslands_seeExactlyThemselves_untilTheyAreFixed,
+            cutBeforeAnyConnection_keepsThemApart,
+            oneWay_endsTheConnection_andLetsNoneBegin
+        ]}
     ].
 
 init_per_testcase(Case, Config) ->

@@ -19,8 +19,7 @@ all() ->
         epmd_hasTheName_nodeWithPortOfItsOwnStarts,
         nodeListenPort_isTheOtherSpellingOfErlEpmdPort,
         epmd_restarts_nodeRegistersAgain,
-        epmd_stays_itIsToldOnceWhatItDoesNotKnow,
-        peer_replacesEpmd_stockNodeFindsIt,
+        {group, waiting},
         server_hangs_nodeStarts,
         server_talksGarbage_nodeStarts,
         server_closesAtOnce_nodeStarts,
@@ -28,6 +27,15 @@ all() ->
         mix_prunesTheCodePath_nodeStillConnects,
         boot_isSilent,
         stop_ofDistribution_isCleanAndMayStartAgain
+    ].
+
+%% These mostly wait for the client's next attempt.
+groups() ->
+    [
+        {waiting, [parallel], [
+            epmd_stays_itIsToldOnceWhatItDoesNotKnow,
+            peer_replacesEpmd_stockNodeFindsIt
+        ]}
     ].
 
 init_per_testcase(Case, Config) ->
