@@ -14,22 +14,12 @@
   <name>epmesh chaos-tests</name>
   <description>Several hosts under faults. Knows the peer by its command line, HTTP and bytes only.</description>
 
+  <properties>
+    <!-- bin/verify builds this module with the others, and runs its tests later. -->
+    <epmesh.chaos.skip>false</epmesh.chaos.skip>
+  </properties>
+
   <dependencies>
-    <!-- For the order of the build only: the tests run what cli packaged, and must not see
-         its classes. -->
-    <dependency>
-      <groupId>io.epmesh</groupId>
-      <artifactId>epmesh-cli</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
@@ -93,8 +83,10 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <groups combine.self="override"/>
-          <!-- A class often waits, for what is to be noticed; each has hosts of its own. -->
-          <forkCount>2</forkCount>
+          <skipITs>${epmesh.chaos.skip}</skipITs>
+          <!-- A class waits about half of its time, and each has its own hosts. -->
+          <forkCount>3</forkCount>
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <epmesh.root>${project.basedir}/..</epmesh.root>
           </systemPropertyVariables>
@@ -102,4 +94,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The tests run the jars in the directory epmesh.app. Without that property they run what this
+         build packages, so that must come first. They must not see its classes. -->
+    <profile>
+      <id>own-app</id>
+      <activation>
+        <property>
+          <name>!epmesh.app</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.epmesh</groupId>
+          <artifactId>epmesh-cli</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
