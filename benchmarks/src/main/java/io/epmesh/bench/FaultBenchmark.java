@@ -11,6 +11,9 @@ import java.util.concurrent.TimeoutException;
 /// Measures how fast ten peers notice that one of them is frozen or cut off, and agree when it is
 /// back. `bin/bench faults` runs it in its own namespaces.
 public final class FaultBenchmark {
+    /// In ms. The other goals are relative to Serf, which `bin/bench mesh` runs.
+    private static final String HEAL_GOAL = "≤ 10,000";
+
     private static final int HOSTS = 10;
     private static final Duration SETTLE = Duration.ofSeconds(2);
     private static final int BRIDGE_NAMES = 30;
@@ -45,14 +48,14 @@ public final class FaultBenchmark {
 
     private static void run(int rounds, Path epmesh, Path directory)
             throws IOException, InterruptedException, TimeoutException {
-        Figure frozen = new Figure("peer stopped (SIGSTOP) → orphaned on 9", "≤ 15,000");
-        Figure unplugged = new Figure("host unplugged → orphaned on 9", "≤ 5,000");
-        Figure muted = new Figure("host muted, still receiving → orphaned on 9", "≤ 5,000");
-        Figure plugged = new Figure("one host back → all 10 equal", "p99 ≤ 3,000");
-        Figure healed = new Figure("split in half for 8 s, healed → all 10 equal", "p99 ≤ 3,000");
+        Figure frozen = new Figure("peer stopped (SIGSTOP) → orphaned on 9", "");
+        Figure unplugged = new Figure("host unplugged → orphaned on 9", "");
+        Figure muted = new Figure("host muted, still receiving → orphaned on 9", "");
+        Figure plugged = new Figure("one host back → all 10 equal", HEAL_GOAL);
+        Figure healed = new Figure("split in half for 8 s, healed → all 10 equal", HEAL_GOAL);
         Figure around = new Figure("bridge: registration → event on all 10", "");
         Figure gone = new Figure("bridge: node's connection ends → event on all 10", "");
-        Figure bridged = new Figure("bridge healed → all 10 equal", "p99 ≤ 3,000");
+        Figure bridged = new Figure("bridge healed → all 10 equal", HEAL_GOAL);
         long alarms = 0;
         try (Peers mesh = new Peers(new Lab(HOSTS), HOSTS, epmesh, directory, 0)) {
             var _ = mesh.start(SpareTime::await);

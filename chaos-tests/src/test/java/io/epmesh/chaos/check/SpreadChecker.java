@@ -65,7 +65,7 @@ public record SpreadChecker(Duration bound) implements Checker {
         return Result.of("spread", counts.stable, figures, violations);
     }
 
-    /// Faults, and everything else that keeps a mesh from its goals.
+    /// Faults, and everything else that delays a change.
     static List<Operation> disturbances(List<Operation> history) {
         return history.stream()
                 .filter(op ->

@@ -45,9 +45,10 @@ class SpreadCheckerTest {
                 .containsEntry(
                         "node ended to gone on all, in calm",
                         "p50 7.0 ms, p99 7.0 ms, max 7.0 ms of 1");
-        assertThat(Goal.of(script.history()).getFirst().seen())
-                .isEqualTo("p50 5.0 ms, p99 5.0 ms, max 5.0 ms of 2");
-        assertThat(Goal.of(script.history()).getFirst().met()).isEqualTo(Verdict.VALID);
+        assertThat(Delays.of(script.history()))
+                .containsEntry(
+                        "registration acknowledged to seen by a watcher, in calm",
+                        "p50 5.0 ms, p99 5.0 ms, max 5.0 ms of 2");
     }
 
     @Test

@@ -1,13 +1,11 @@
 package io.epmesh.chaos.report;
 
-import io.epmesh.chaos.check.Goal;
 import io.epmesh.chaos.check.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -45,7 +43,8 @@ record Index(Report report, Path directory) {
         }
         files(body);
         checkers(body);
-        goals(body);
+        body.add("<h2>Delays</h2>");
+        table(body, "Measured, not judged", report.delays());
         body.add("<h2>The run</h2>").add("<div class=\"cards\">");
         table(body, "About", about);
         table(body, "Operations", results.operations());
@@ -116,22 +115,6 @@ record Index(Report report, Path directory) {
                                 "%s: %s<br/>"
                                         .formatted(Markup.escape(what), Markup.escape(value))));
         return figures.toString();
-    }
-
-    private void goals(Markup body) {
-        body.add(
-                "<h2>Times and goals</h2><p>Goals are for an idle machine; here they are reported,"
-                        + " not judged.</p><table><tr><th>what</th><th>goal</th><th>measured</th>"
-                        + "</tr>");
-        for (Goal goal : report.goals()) {
-            body.add(
-                    "<tr><td>%s</td><td>%s</td><td class=\"%s\">%s</td></tr>",
-                    Markup.escape(goal.what()),
-                    Markup.escape(goal.goal()),
-                    goal.met().name().toLowerCase(Locale.ROOT),
-                    Markup.escape(goal.seen()));
-        }
-        body.add("</table>");
     }
 
     private static void table(Markup body, String title, Map<String, String> rows) {

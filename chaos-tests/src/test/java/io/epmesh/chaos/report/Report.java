@@ -1,6 +1,6 @@
 package io.epmesh.chaos.report;
 
-import io.epmesh.chaos.check.Goal;
+import io.epmesh.chaos.check.Delays;
 import io.epmesh.chaos.check.Result;
 import io.epmesh.chaos.check.Verdict;
 import io.epmesh.chaos.history.Operation;
@@ -39,9 +39,8 @@ public record Report(Map<String, String> about, List<Operation> history, List<Re
         return results.stream().map(Result::verdict).reduce(Verdict::and).orElse(Verdict.UNKNOWN);
     }
 
-    /// The design's goals, and what was measured.
-    List<Goal> goals() {
-        return Goal.of(history);
+    Map<String, String> delays() {
+        return Delays.of(history);
     }
 
     /// Writes all files.

@@ -3,7 +3,6 @@ package io.epmesh.chaos.report;
 import com.fasterxml.jackson.core.JsonEncoding;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.epmesh.chaos.check.Goal;
 import io.epmesh.chaos.check.Result;
 import io.epmesh.chaos.history.Operation;
 import java.io.IOException;
@@ -46,22 +45,11 @@ record Results(Report report) {
                 json.writeEndObject();
             }
             json.writeEndArray();
-            json.writeArrayFieldStart("goals");
-            for (Goal goal : report.goals()) {
-                json.writeStartObject();
-                json.writeStringField("what", goal.what());
-                json.writeStringField("goal", goal.goal());
-                json.writeStringField("seen", goal.seen());
-                json.writeStringField(
-                        "met",
-                        switch (goal.met()) {
-                            case VALID -> "yes";
-                            case INVALID -> "no";
-                            case UNKNOWN -> "unknown";
-                        });
-                json.writeEndObject();
+            json.writeObjectFieldStart("delays");
+            for (var delay : report.delays().entrySet()) {
+                json.writeStringField(delay.getKey(), delay.getValue());
             }
-            json.writeEndArray();
+            json.writeEndObject();
             json.writeEndObject();
         }
     }
@@ -72,11 +60,9 @@ record Results(Report report) {
         text.append("operations   %s%n".formatted(operations()));
         text.append("faults       %s%n".formatted(faults()));
         text.append("load         %s%n".formatted(load()));
-        for (Goal goal : report.goals()) {
-            text.append(
-                    "goal         %s: %s (goal: %s)%n"
-                            .formatted(goal.what(), goal.seen(), goal.goal()));
-        }
+        report.delays()
+                .forEach((what, times) ->
+                        text.append("delay        %s: %s%n".formatted(what, times)));
         for (Result result : report.results()) {
             text.append(
                     "%-12s %s %s%n"
