@@ -7,6 +7,7 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.transport.Backoff;
 import io.epmesh.gossip.transport.DialBudget;
+import io.epmesh.gossip.transport.TcpState;
 import io.epmesh.simulator.SharedProcessor.Work;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,10 +20,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A model of the gossip port, with the production [DialBudget] and [Backoff]. A dial takes one
-/// round trip for TCP, which only needs the other host's kernel, and one for TLS, which needs
-/// processor time of both peers. A connection serves both ways until it is idle, stays
-/// unacknowledged, or one of its peers ends.
+/// A model of the gossip port, with the production [DialBudget], [Backoff] and [TcpState]. A dial
+/// takes one round trip for TCP, which only needs the other host's kernel, and one for TLS, which
+/// needs processor time of both peers. A connection serves both ways until it is idle, stays
+/// unacknowledged, or one of its peers ends. A frozen peer reads nothing, so its window closes.
 final class SimulatedConnections {
     private static final long CONNECT_TIMEOUT = 2_500 * MILLI;
     private static final long HANDSHAKE_TIMEOUT = 30 * SECOND;
@@ -30,7 +31,10 @@ final class SimulatedConnections {
     private static final long USER_TIMEOUT = 3 * SECOND;
     private static final long IDLE = 30 * SECOND;
 
+    private static final long FIRST_PROBE = 200 * MILLI;
+
     private static final int MAX_WAITING = 64;
+    private static final int WINDOW_BYTES = 64 << 10;
 
     private final SimulatedMesh mesh;
     private final SplittableRandom random;
@@ -71,6 +75,12 @@ final class SimulatedConnections {
         Optional<PeerId> addressee = Optional.empty();
         Optional<Long> unacknowledgedSince = Optional.empty();
         Failure failure = Failure.NONE;
+
+        /// The bytes that the other peer has left unread since it froze, and when they filled its
+        /// window.
+        long unread;
+
+        long windowClosedAt;
 
         Link(Port from, SimulatedPeer to) {
             this.from = from;
@@ -152,12 +162,14 @@ final class SimulatedConnections {
     }
 
     /// Calls `transmit` when there is a connection for a message to a peer, which may be never.
-    void send(SimulatedPeer from, SimulatedPeer to, PeerId addressee, Runnable transmit) {
+    void send(
+            SimulatedPeer from, SimulatedPeer to, PeerId addressee, int bytes, Runnable transmit) {
         Link link = port(from).link(to);
         link.addressee = Optional.of(addressee);
         Connection open = link.open;
         if (open != null && open.isUsable(to)) {
             write(link, open, transmit);
+            fillWindow(link, open, bytes);
             if (!to.id().equals(addressee)) {
                 link.report(Replica::unreachable);
             }
@@ -186,7 +198,9 @@ final class SimulatedConnections {
     }
 
     void received(SimulatedPeer peer, SimulatedPeer sender) {
-        port(peer).link(sender).backoff.shorten();
+        Link link = port(peer).link(sender);
+        link.backoff.shorten();
+        link.unread = 0;
     }
 
     void closeAll(SimulatedPeer host) {
@@ -215,6 +229,27 @@ final class SimulatedConnections {
             link.unacknowledgedSince = Optional.empty();
             link.reportLoss();
         } else if (now - since > RETRANSMISSION + link.roundTrip()) {
+            link.report(Replica::unreachable);
+        }
+    }
+
+    /// Linux probes a closed window at intervals that double. The second probe follows the first
+    /// too soon to be answered.
+    private void fillWindow(Link link, Connection connection, int bytes) {
+        if (link.unread < WINDOW_BYTES) {
+            link.windowClosedAt = mesh.now();
+        }
+        link.unread = link.to.isFrozen() ? link.unread + bytes : 0;
+        if (link.unread < WINDOW_BYTES || !link.isAcknowledged()) {
+            return;
+        }
+        long closedFor = mesh.now() - link.windowClosedAt;
+        int probesSent = (int) (Math.log1p((double) closedFor / FIRST_PROBE) / Math.log(2));
+        TcpState tcp = new TcpState(0, probesSent == 2 ? 1 : 0, probesSent);
+        if (closedFor > USER_TIMEOUT && !tcp.isWindowClosed()) {
+            connection.isClosed = true;
+            link.reportLoss();
+        } else if (tcp.isUnacknowledged()) {
             link.report(Replica::unreachable);
         }
     }
@@ -285,6 +320,7 @@ final class SimulatedConnections {
         link.dial = null;
         link.failure = Failure.NONE;
         link.open = connection;
+        link.unread = 0;
         link.dialled = connection;
         connection.called.link(link.from.peer).open = connection;
         dial.waiting.forEach(transmit -> write(link, connection, transmit));

@@ -112,19 +112,20 @@ final class SimulatedTransport {
     /// Calls `transmit` for each host that the packet goes to, once it is connected.
     void send(SimulatedPeer from, Packet packet, Consumer<SimulatedPeer> transmit) {
         AddressBook book = books.get(from);
+        int bytes = packet.bytes().length();
         switch (packet) {
             case Packet.ToRun to -> {
                 Optional<Destination> run =
                         Optional.ofNullable(book)
                                 .flatMap(it -> it.find(to.peer(), to.incarnation()));
-                send(from, to.peer(), run.map(it -> host(it.listens())), transmit);
+                send(from, to.peer(), run.map(it -> host(it.listens())), bytes, transmit);
             }
             case Packet.To to -> {
                 Optional<SimulatedPeer> host =
                         book == null
                                 ? Optional.ofNullable(newest.get(to.peer()))
                                 : book.find(to.peer()).map(it -> host(it.listens()));
-                send(from, to.peer(), host, transmit);
+                send(from, to.peer(), host, bytes, transmit);
             }
             case Packet.ToVacantAddresses _ ->
                     (book == null
@@ -140,12 +141,13 @@ final class SimulatedTransport {
             SimulatedPeer from,
             PeerId id,
             Optional<SimulatedPeer> host,
+            int bytes,
             Consumer<SimulatedPeer> transmit) {
         host.ifPresent(to -> {
             if (to == from) {
                 from.running().ifPresent(core -> core.unreachable(id)); // an earlier id of its own
             } else {
-                mesh.connections.send(from, to, id, () -> transmit.accept(to));
+                mesh.connections.send(from, to, id, bytes, () -> transmit.accept(to));
             }
         });
     }

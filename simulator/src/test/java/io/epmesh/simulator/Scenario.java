@@ -36,6 +36,7 @@ import org.pcollections.HashTreePMap;
 /// far P TIME, nat P           a round trip to P takes so long; P accepts no connections
 /// clone P WHOM, wipe P        stops P, and gives it the data of WHOM, or none
 /// put P KEY VALUE, remove P KEY, await-acknowledged (of the last write, 5 s at the most)
+/// import P N                  P writes N mappings of 8 KB each
 /// own P NAME VALUE            an entry of P's own
 /// cut P, block FROM TO, heal  both ways from all others; one way; all well again
 /// kill P, start P, freeze P, thaw P, leave P, forget P WHOM, skew P TIME
@@ -97,6 +98,7 @@ final class Scenario {
             case "run" -> mesh.run(nanos(words.get(1)));
             case "put" -> write(words.get(1), words.get(2), Optional.of(words.get(3)));
             case "remove" -> write(words.get(1), words.get(2), Optional.empty());
+            case "import" -> importMappings(words.get(1), Integer.parseInt(words.get(2)));
             case "await-acknowledged" -> awaitAcknowledged();
             case "own" ->
                     each(
@@ -131,6 +133,12 @@ final class Scenario {
 
     private void write(String peer, String key, Optional<String> value) {
         mesh.write(peer(peer), new Key(3, Bytes.utf8(key)), value.map(Bytes::utf8));
+    }
+
+    private void importMappings(String peer, int count) {
+        for (int i = 0; i < count; i++) {
+            write(peer, "imported" + i, Optional.of("v".repeat(8_000)));
+        }
     }
 
     private void awaitAcknowledged() {

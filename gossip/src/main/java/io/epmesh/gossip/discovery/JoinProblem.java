@@ -1,8 +1,8 @@
 package io.epmesh.gossip.discovery;
 
-/// Why an item of `join` does not lead to other peers.
+/// Why an item of `join` does not lead to other peers, or why gossip with a host fails.
 ///
-/// @param target the item's [JoinTarget#label]
+/// @param target the item's [JoinTarget#label], or `path to ADDRESS`
 /// @param text what fails
 /// @param advice what an operator can do
 public record JoinProblem(String target, String text, String advice) {

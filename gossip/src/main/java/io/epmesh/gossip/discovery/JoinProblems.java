@@ -5,7 +5,9 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.gossip.transport.DialFailure;
 import io.netty.util.NetUtil;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +22,21 @@ public final class JoinProblems {
     /// A source may list thousands of dead addresses. A few examples show what is wrong.
     private static final int MAX_EXAMPLES = 3;
 
+    /// A partition stalls the one or two connections to a host. If more stall, small packets have
+    /// opened new ones in between.
+    private static final int STALLS_OF_A_BAD_PATH = 3;
+
     private final ConcurrentMap<String, JoinProblem> sources = new ConcurrentHashMap<>();
     private final Cache<InetSocketAddress, DialFailure> dials =
             Caffeine.newBuilder().maximumSize(AddressBook.MAX_MET).executor(Runnable::run).build();
+
+    /// How many connections to each host have stalled on large packets since such packets arrived.
+    private final Cache<InetAddress, Integer> stalls =
+            Caffeine.newBuilder()
+                    .maximumSize(AddressBook.MAX_MET)
+                    .expireAfterWrite(Duration.ofMinutes(1))
+                    .executor(Runnable::run)
+                    .build();
 
     private record Logged(String target, DialFailure.Step step) {}
 
@@ -61,6 +75,26 @@ public final class JoinProblems {
 
     public void answered(InetSocketAddress address) {
         dials.invalidate(address);
+    }
+
+    /// One more connection to a host has stalled on large packets.
+    public void largePacketsLost(InetAddress host) {
+        if (stalls.asMap().merge(host, 1, Integer::sum) == STALLS_OF_A_BAD_PATH) {
+            log(pathProblem(host));
+        }
+    }
+
+    public void largePacketsArrived(InetAddress host) {
+        stalls.invalidate(host);
+    }
+
+    /// The hosts that small packets reach, but large ones do not.
+    public List<JoinProblem> ofPaths() {
+        return stalls.asMap().entrySet().stream()
+                .filter(it -> it.getValue() >= STALLS_OF_A_BAD_PATH)
+                .limit(MAX_EXAMPLES)
+                .map(it -> pathProblem(it.getKey()))
+                .toList();
     }
 
     /// The sources that fail now.
@@ -119,6 +153,17 @@ public final class JoinProblems {
                                     + " key-file are the same there; an older peer must also be"
                                     + " able to dial this host");
         };
+    }
+
+    /// The target differs from every item of `join`, so that another problem with the same address
+    /// does not hide this one.
+    private static JoinProblem pathProblem(InetAddress host) {
+        String address = NetUtil.toAddressString(host);
+        return new JoinProblem(
+                "path to " + address,
+                "connections open, but large packets are lost",
+                "lower this host's MTU to the path's, or let ICMP through; test with 'ping -M do -s 1472 %s'"
+                        .formatted(address));
     }
 
     private static void log(JoinProblem problem) {

@@ -157,9 +157,10 @@ public final class JGroupsNetwork implements Network {
                 .toList();
     }
 
-    /// The sources that fail and, while this peer is alone, why it meets no other.
+    /// The sources and paths that fail and, while this peer is alone, why it meets no other.
     public List<JoinProblem> problems() {
         List<JoinProblem> all = new ArrayList<>(problems.ofSources());
+        all.addAll(problems.ofPaths());
         if (book.living().isEmpty()) {
             seeds.all()
                     .forEach((target, addresses) ->

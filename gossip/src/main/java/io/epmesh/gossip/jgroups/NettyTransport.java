@@ -11,6 +11,7 @@ import io.epmesh.gossip.transport.Hello;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.gossip.transport.PortCounters;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -252,6 +253,16 @@ final class NettyTransport extends TP implements AutoCloseable {
         @Override
         public void failed(InetSocketAddress address, DialFailure failure) {
             problems.failed(address, failure);
+        }
+
+        @Override
+        public void largePacketsLost(InetAddress host) {
+            problems.largePacketsLost(host);
+        }
+
+        @Override
+        public void largePacketsArrived(InetAddress host) {
+            problems.largePacketsArrived(host);
         }
 
         @Override

@@ -9,7 +9,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.epoll.EpollTcpInfo;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +43,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// Neighbours are probed far more often, so a connection that rests this long is not needed.
     static final int IDLE_SECONDS = 30;
 
-    /// A connection ends if the other host acknowledges nothing for this time and four round trips.
-    /// One that outlives a partition carries nothing until TCP tries again, which may take a
-    /// minute.
-    private static final int UNACKNOWLEDGED_MILLIS = 3_000;
-
     /// Unsent bytes that the kernel keeps for a connection: a probe waits behind all of them.
     private static final long UNSENT_BYTES = 128 << 10;
 
@@ -56,6 +51,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private static final long REPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private static final int MAX_UNFLUSHED = 256;
+
+    /// The name of the first handler that sees clear text.
+    private static final String ABOVE_TLS = "above-tls";
 
     /// Receives the events of connections.
     interface Owner {
@@ -91,6 +89,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final Hello own;
     private final Owner owner;
     private final SendQueue queue;
+    private final LongSupplier nanoTime;
     private State state = State.CONNECTING;
     private long openedAt;
     private @Nullable Channel channel;
@@ -101,19 +100,30 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /// Since when this peer has been waiting for the other host: from the dial, or from the first
     /// frame that it sent after the last one that arrived.
-    private OptionalLong waitingSince = OptionalLong.of(System.nanoTime());
+    private OptionalLong waitingSince;
 
     private int goodbyes;
 
-    Connection(Hello own, @Nullable InetSocketAddress dialled, Backlog backlog, Owner owner) {
+    Connection(
+            Hello own,
+            @Nullable InetSocketAddress dialled,
+            Backlog backlog,
+            LongSupplier nanoTime,
+            Owner owner) {
         this.own = own;
         this.dialled = dialled;
         this.queue = new SendQueue(backlog);
         this.owner = owner;
+        this.nanoTime = nanoTime;
+        this.waitingSince = OptionalLong.of(nanoTime.getAsLong());
     }
 
     /// Fills the pipeline. Until TCP has connected, an attempt costs only a socket.
-    void connected(Channel connected, Optional<Tls> tls, AnswerTimeout answerTimeout) {
+    void connected(
+            Channel connected,
+            Optional<Tls> tls,
+            AnswerTimeout answerTimeout,
+            GossipPort.Listener listener) {
         channel = connected;
         state = State.SECURING;
         presentedKey = tls.map(Tls::key).orElse(null);
@@ -122,14 +132,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 .setWriteBufferWaterMark(
                         new WriteBufferWaterMark(MAX_FRAME_BYTES / 2, MAX_FRAME_BYTES));
         if (connected instanceof EpollSocketChannel socket && socket.isActive()) {
-            int roundTripMillis = (int) (socket.tcpInfo().rtt() / 1_000);
-            socket.config()
-                    .setTcpNotSentLowAt(UNSENT_BYTES)
-                    .setTcpUserTimeout(UNACKNOWLEDGED_MILLIS + 4 * roundTripMillis);
+            socket.config().setTcpNotSentLowAt(UNSENT_BYTES);
+            connected.pipeline().addLast(new TcpWatch(socket, listener));
         }
         connected
                 .pipeline()
-                .addLast(new FlushConsolidationHandler(MAX_UNFLUSHED, true))
+                .addLast(ABOVE_TLS, new FlushConsolidationHandler(MAX_UNFLUSHED, true))
                 .addLast(new HelloDecoder(own.mesh()))
                 .addLast(
                         new LengthFieldBasedFrameDecoder(
@@ -141,7 +149,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     dialled == null
                             ? tls.get().accepting(connected)
                             : tls.get().opening(connected, answerTimeout);
-            connected.pipeline().addFirst(handler);
+            connected.pipeline().addBefore(ABOVE_TLS, null, handler);
         } else {
             open();
         }
@@ -165,12 +173,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     boolean hasBeenOpenFor(long nanos) {
-        return isOpen() && System.nanoTime() - openedAt > nanos;
+        return isOpen() && nanoTime.getAsLong() - openedAt > nanos;
     }
 
     /// Whether the other side has been due to answer in TLS for this long.
     boolean hasBeenSecuringFor(long nanos) {
-        return state == State.SECURING && System.nanoTime() - waitingSince.orElseThrow() > nanos;
+        return state == State.SECURING && nanoTime.getAsLong() - waitingSince.orElseThrow() > nanos;
     }
 
     /// Whether this peer presented the certificate that it would present with that key.
@@ -196,23 +204,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /// Whether the other host's kernel seems not to get what this peer sends. A peer that is merely
-    /// busy or frozen still has its packets acknowledged.
+    /// busy or frozen still has its packets acknowledged, or closes its window.
     boolean isUnacknowledged() {
-        if (waitingSince.isEmpty() || System.nanoTime() - waitingSince.getAsLong() < REPLY_NANOS) {
+        if (waitingSince.isEmpty()
+                || nanoTime.getAsLong() - waitingSince.getAsLong() < REPLY_NANOS) {
             return false;
         }
         if (channel instanceof EpollSocketChannel socket && socket.isActive()) {
-            EpollTcpInfo tcp = socket.tcpInfo();
-            // The kernel counts probes instead of retransmissions if a packet cannot leave the
-            // host.
-            return tcp.retransmits() > 0 || tcp.probes() > 0;
+            return TcpWatch.state(socket.tcpInfo()).isUnacknowledged();
         }
         return state != State.SECURING;
     }
 
     void send(byte[] frame) {
         if (waitingSince.isEmpty()) {
-            waitingSince = OptionalLong.of(System.nanoTime());
+            waitingSince = OptionalLong.of(nanoTime.getAsLong());
         }
         sent = true;
         queue.add(frame);
@@ -255,7 +261,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         state = State.OPEN;
-        openedAt = System.nanoTime();
+        openedAt = nanoTime.getAsLong();
         if (dialled != null) {
             sendHello();
         }

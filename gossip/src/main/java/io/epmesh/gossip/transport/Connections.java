@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +45,13 @@ final class Connections implements Connection.Owner {
     private final Backlog backlog;
     private final PortCounters counters;
     private final GossipPort.Listener listener;
-    private final PendingHellos pendingHellos = new PendingHellos(System::nanoTime);
+    private final LongSupplier nanoTime;
+    private final PendingHellos pendingHellos;
     private final PeerWarnings warnings = new PeerWarnings();
     private final Routes routes = new Routes();
     private final AnswerTimeout answerTimeout = new AnswerTimeout();
     private final RandomGenerator random = new SplittableRandom();
-    private final DialBudget budget = new DialBudget(random, System.nanoTime());
+    private final DialBudget budget;
     private final Set<Connection> dialling = new HashSet<>();
     private final ChannelGroup channels;
 
@@ -66,6 +68,7 @@ final class Connections implements Connection.Owner {
             Bootstrap connector,
             PortCounters counters,
             Backlog backlog,
+            LongSupplier nanoTime,
             GossipPort.Listener listener) {
         this.counters = counters;
         this.hello = hello;
@@ -73,6 +76,9 @@ final class Connections implements Connection.Owner {
         this.connector = connector;
         this.backlog = backlog;
         this.listener = listener;
+        this.nanoTime = nanoTime;
+        this.pendingHellos = new PendingHellos(nanoTime);
+        this.budget = new DialBudget(random, nanoTime.getAsLong());
         this.channels = new DefaultChannelGroup(connector.config().group().next());
     }
 
@@ -174,8 +180,8 @@ final class Connections implements Connection.Owner {
                             public void channelRead(ChannelHandlerContext context, Object first) {
                                 pendingHellos.receivedOn(channel);
                                 channel.pipeline().remove(this);
-                                new Connection(hello, null, backlog, Connections.this)
-                                        .connected(channel, tls, answerTimeout);
+                                new Connection(hello, null, backlog, nanoTime, Connections.this)
+                                        .connected(channel, tls, answerTimeout, listener);
                                 channel.pipeline().fireChannelRead(first);
                             }
 
@@ -211,7 +217,7 @@ final class Connections implements Connection.Owner {
     /// Dials, unless a dial is under way, the address is backing off, or the budget is spent.
     private void dial(InetSocketAddress address, @Nullable Destination addressee) {
         Link link = link(address);
-        long now = System.nanoTime();
+        long now = nanoTime.getAsLong();
         if (closed || link.opening != null || !link.backoff.isOver(now)) {
             return;
         }
@@ -221,7 +227,7 @@ final class Connections implements Connection.Owner {
             return;
         }
         counters.dials.increment();
-        Connection connection = new Connection(hello, address, backlog, this);
+        Connection connection = new Connection(hello, address, backlog, nanoTime, this);
         connection.addressee = addressee;
         link.opening = connection;
         link.hasOwner = false;
@@ -236,7 +242,7 @@ final class Connections implements Connection.Owner {
         var _ =
                 attempt.addListener(_ -> {
                     if (attempt.isSuccess()) {
-                        connection.connected(attempt.channel(), tls, answerTimeout);
+                        connection.connected(attempt.channel(), tls, answerTimeout, listener);
                     } else {
                         connection.end(attempt.cause());
                     }
@@ -309,7 +315,7 @@ final class Connections implements Connection.Owner {
         boolean isSlow = cause instanceof SslHandshakeTimeoutException;
         if (connection.dialled != null) {
             Link link = link(connection.dialled);
-            link.backoff.failed(random, System.nanoTime());
+            link.backoff.failed(random, nanoTime.getAsLong());
             if (connection.other().isEmpty()) {
                 link.failure = isSlow ? Link.Failure.SLOW : Link.Failure.UNREACHABLE;
                 listener.failed(connection.dialled, DialFailure.of(connection.step(), cause));

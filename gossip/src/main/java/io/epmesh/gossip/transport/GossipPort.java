@@ -25,6 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /// Frames between peers over TCP, best effort. A [Connection] serves both ways, so a peer that can
 /// only dial out is reached as well. Independent of JGroups.
@@ -70,6 +71,17 @@ public final class GossipPort implements AutoCloseable {
         /// @param failure how far the connection got
         void failed(InetSocketAddress address, DialFailure failure);
 
+        /// A large write was sent again and again without an acknowledgement. Reported once for
+        /// each connection; a partition causes it too.
+        ///
+        /// @param host at the other end
+        void largePacketsLost(InetAddress host);
+
+        /// Packets of full size were acknowledged.
+        ///
+        /// @param host at the other end
+        void largePacketsArrived(InetAddress host);
+
         /// A connection was closed because of what it sent.
         void rejected();
     }
@@ -108,6 +120,18 @@ public final class GossipPort implements AutoCloseable {
             PortCounters counters,
             Listener listener)
             throws IOException {
+        this(hello, address, key, counters, System::nanoTime, listener);
+    }
+
+    /// The same with another clock for all waiting that Netty and the kernel do not time.
+    GossipPort(
+            Hello hello,
+            InetSocketAddress address,
+            Optional<MeshKey> key,
+            PortCounters counters,
+            LongSupplier nanoTime,
+            Listener listener)
+            throws IOException {
         backlog = new Backlog(counters);
         try {
             Optional<Tls> tls =
@@ -121,6 +145,7 @@ public final class GossipPort implements AutoCloseable {
                             connector(address.getAddress()),
                             counters,
                             backlog,
+                            nanoTime,
                             listener);
             server = acceptor().bind(address).syncUninterruptibly().channel();
         } catch (IOException | RuntimeException e) {

@@ -1,6 +1,7 @@
 package io.epmesh.gossip.transport;
 
 import io.epmesh.gossip.PeerId;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.BlockingQueue;
@@ -14,6 +15,7 @@ final class PortEvents implements GossipPort.Listener {
     /// The reports about single frames, which most tests ignore.
     final BlockingQueue<String> obstacles = new LinkedBlockingQueue<>();
 
+    final BlockingQueue<InetSocketAddress> answers = new LinkedBlockingQueue<>();
     final BlockingQueue<DialFailure> failures = new LinkedBlockingQueue<>();
 
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
@@ -57,12 +59,22 @@ final class PortEvents implements GossipPort.Listener {
     }
 
     @Override
-    public void answered(InetSocketAddress address) {}
+    public void answered(InetSocketAddress address) {
+        answers.add(address);
+    }
 
     @Override
     public void failed(InetSocketAddress address, DialFailure failure) {
         failures.add(failure);
     }
+
+    @Override
+    public void largePacketsLost(InetAddress host) {
+        events.add("lost large packets");
+    }
+
+    @Override
+    public void largePacketsArrived(InetAddress host) {}
 
     @Override
     public void rejected() {

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,7 @@ class SlowPeerTest {
     private static final byte[] FRAME = {'p'};
 
     private final PortEvents events = new PortEvents();
+    private final AtomicLong clock = new AtomicLong();
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     @AfterEach
@@ -49,12 +51,43 @@ class SlowPeerTest {
         ServerSocket frozen = server();
         port.send(at(frozen), FRAME);
         Socket socket = accept(frozen, OTHER);
-        assertNoDial(frozen, 600);
+        socket.getInputStream().skipNBytes(Hello.LENGTH);
+        speak(socket);
+        port.send(at(frozen), FRAME);
+        readFrames(socket, 2);
+        advanceMillis(600);
 
         port.send(at(frozen), FRAME);
 
-        socket.getInputStream().skipNBytes(Hello.LENGTH + 2 * (Integer.BYTES + FRAME.length));
+        readFrames(socket, 1);
         assertThat(events.obstacles).containsExactly("connecting");
+        assertThat(events.counters.dials()).isOne();
+    }
+
+    /// The kernel times this, so the test must outlast its timeout of 3 s.
+    @Tag("integration")
+    @Test
+    void peer_whoseWindowIsClosed_isNotUnreachableAndKeepsItsConnection() throws Exception {
+        assumeTrue(Epoll.isAvailable(), "needs the TCP figures of Linux");
+        GossipPort port = port(Optional.empty());
+        ServerSocket frozen = server();
+        port.send(at(frozen), FRAME);
+        Socket socket = accept(frozen, OTHER);
+        speak(socket);
+        assertThat(events.nextObstacle()).isEqualTo("connecting");
+        byte[] bulk = new byte[Backlog.BULK_BYTES];
+
+        for (int i = 0; i < 100; i++) {
+            port.send(at(frozen), bulk);
+        }
+
+        for (int i = 0; i < 45; i++) {
+            advanceMillis(100);
+            port.send(at(frozen), FRAME);
+            assertThat(events.obstacles.poll(100, TimeUnit.MILLISECONDS)).isNull();
+        }
+        socket.getInputStream().skipNBytes(100L * bulk.length);
+        assertThat(events.counters.dials()).isOne();
     }
 
     @Test
@@ -63,13 +96,14 @@ class SlowPeerTest {
         GossipPort port = port(Optional.of(MeshKey.read(directory.resolve("key"))));
         ServerSocket busy = server();
         port.send(at(busy), FRAME);
-        opened.add(busy.accept());
-        assertNoDial(busy, 600);
+        awaitHandshake(busy);
+        advanceMillis(600);
 
         port.send(at(busy), FRAME);
 
         assertThat(List.of(events.nextObstacle(), events.nextObstacle()))
                 .containsOnly("connecting");
+        assertThat(events.counters.dials()).isOne();
     }
 
     /// Hosts that started together used to give up most handshakes after 5 s, and begin them again.
@@ -85,6 +119,7 @@ class SlowPeerTest {
             socket.setSoTimeout(6_000);
             assertThatThrownBy(socket.getInputStream()::readAllBytes)
                     .isInstanceOf(SocketTimeoutException.class);
+            advanceMillis(6_000);
 
             port.explore(at(busy).listens(), FRAME);
 
@@ -100,12 +135,13 @@ class SlowPeerTest {
             Destination to = new Destination(OTHER, 1, hole.address());
             port.send(to, FRAME);
             assertThat(events.nextObstacle()).isEqualTo("connecting");
-            assertNoDial(server(), 500);
+            advanceMillis(500);
 
             port.send(to, FRAME);
 
             assertThat(events.nextObstacle()).isEqualTo("unreachable");
             assertThat(events.counters.droppedFrames()).isZero();
+            assertThat(events.counters.dials()).isOne();
         }
     }
 
@@ -114,8 +150,7 @@ class SlowPeerTest {
         GossipPort port = port(Optional.empty());
         ServerSocket successor = server();
         port.send(at(successor), FRAME);
-        accept(successor, new PeerId(3, 3)).getOutputStream().write(new byte[] {0, 0, 0, 1, 'a'});
-        assertThat(events.next()).isEqualTo("received a");
+        speak(accept(successor, new PeerId(3, 3)));
         assertThat(events.nextObstacle()).isEqualTo("connecting");
 
         port.send(at(successor), FRAME);
@@ -131,11 +166,13 @@ class SlowPeerTest {
         ServerSocket seed = server();
         port.explore(at(seed).listens(), FRAME);
         Socket socket = accept(seed, OTHER);
-        assertNoDial(seed, 2_200);
+        assertThat(events.answers.poll(1, TimeUnit.MINUTES)).isNotNull();
+        advanceMillis(2_200);
 
         port.explore(at(seed).listens(), FRAME);
 
-        socket.getInputStream().skipNBytes(Hello.LENGTH + 2 * (Integer.BYTES + FRAME.length));
+        socket.getInputStream().skipNBytes(Hello.LENGTH);
+        readFrames(socket, 2);
         assertThat(events.counters.dials()).isOne();
     }
 
@@ -159,7 +196,7 @@ class SlowPeerTest {
     private GossipPort port(Optional<MeshKey> key) throws IOException {
         var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         Hello hello = new Hello(MESH, new PeerId(1, 1), 1);
-        GossipPort port = new GossipPort(hello, any, key, events.counters, events);
+        GossipPort port = new GossipPort(hello, any, key, events.counters, clock::get, events);
         opened.add(port);
         return port;
     }
@@ -181,9 +218,25 @@ class SlowPeerTest {
         return socket;
     }
 
-    private static void assertNoDial(ServerSocket server, int millis) throws IOException {
-        server.setSoTimeout(millis);
-        assertThatThrownBy(server::accept).isInstanceOf(SocketTimeoutException.class);
+    /// Takes the next connection, and reads the first byte of its TLS handshake.
+    private void awaitHandshake(ServerSocket server) throws IOException {
+        Socket socket = server.accept();
+        opened.add(socket);
+        socket.getInputStream().skipNBytes(1);
+    }
+
+    /// Returns when the port has read the peer's hello, since it reads this frame after that.
+    private void speak(Socket socket) throws Exception {
+        socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'a'});
+        assertThat(events.next()).isEqualTo("received a");
+    }
+
+    private static void readFrames(Socket socket, int count) throws IOException {
+        socket.getInputStream().skipNBytes(count * (long) (Integer.BYTES + FRAME.length));
+    }
+
+    private void advanceMillis(long millis) {
+        clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     private static Destination at(ServerSocket server) {
