@@ -3,11 +3,12 @@ package io.epmesh.gossip.membership;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.membership.MemberState.Dead;
 import io.epmesh.gossip.membership.MemberState.Suspect;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 
 /// The timers that turn suspects into dead members. Each peer runs its own, so a death needs no
 /// message. Owned by the gossip thread.
@@ -15,11 +16,22 @@ final class Suspicions {
     /// Rounds for a suspicion to reach its member, and for the refutation to come back.
     static final int ROUNDS = 4;
 
+    /// More suspicions than this are repeated together, a few times in each round. After a large
+    /// loss some round ends at almost every tick, and each would cost messages.
+    private static final int FEW = 8;
+
+    private static final int REPEATS_PER_ROUND = 4;
+
     private final Members members;
     private final Health health;
 
     /// A timer is void when the state of its member has changed.
     private final Queue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::at));
+
+    /// The suspects that have begun another round, and wait for `repeatAt`.
+    private final Set<PeerId> unrefuted = new LinkedHashSet<>();
+
+    private long repeatAt;
 
     private record Timer(PeerId id, Suspect state, int round, long at) {}
 
@@ -42,10 +54,9 @@ final class Suspicions {
         return (long) (Probes.TIMEOUT_NANOS * Math.max(1, Math.log10(members.rings().size())));
     }
 
-    /// Returns the suspects that begin another round. Their refutation may have been lost.
+    /// Returns the suspects to report again, since their refutation may have been lost.
     List<PeerId> tick(long now) {
-        List<PeerId> unrefuted = new ArrayList<>();
-        while (dueAt() <= health.clock(now)) {
+        while (nextTimerAt() <= health.clock(now)) {
             Timer timer = timers.remove();
             boolean stands = members.state(timer.id()).equals(timer.state());
             if (stands && timer.round() == ROUNDS) {
@@ -55,10 +66,22 @@ final class Suspicions {
                 schedule(timer.id(), timer.state(), timer.round() + 1, now);
             }
         }
-        return unrefuted;
+        unrefuted.removeIf(id -> !(members.state(id) instanceof Suspect));
+        if (unrefuted.isEmpty() || health.clock(now) < repeatAt) {
+            return List.of();
+        }
+        long pause = timers.size() > FEW ? roundNanos() / REPEATS_PER_ROUND : 0;
+        repeatAt = health.deadline(pause, now);
+        List<PeerId> due = List.copyOf(unrefuted);
+        unrefuted.clear();
+        return due;
     }
 
     long dueAt() {
+        return Math.min(nextTimerAt(), unrefuted.isEmpty() ? Long.MAX_VALUE : repeatAt);
+    }
+
+    private long nextTimerAt() {
         return timers.isEmpty() ? Long.MAX_VALUE : timers.element().at();
     }
 }

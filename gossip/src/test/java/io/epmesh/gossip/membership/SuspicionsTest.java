@@ -7,9 +7,13 @@ import io.epmesh.gossip.membership.MemberState.Alive;
 import io.epmesh.gossip.membership.MemberState.Dead;
 import io.epmesh.gossip.membership.MemberState.Suspect;
 import io.epmesh.gossip.wire.Message.Mark;
+import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.Ping;
 import io.epmesh.gossip.wire.Message.Report;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SuspicionsTest extends MembershipScene {
@@ -137,6 +141,36 @@ class SuspicionsTest extends MembershipScene {
 
         assertThat(receivers(Report.class))
                 .hasSizeBetween(1, 2 * membership.neighbours().all().size());
+    }
+
+    /// The rounds of these suspicions end 50 ms apart, too far for them to share a tick.
+    @Test
+    void suspicions_thatBeganOneAfterTheOther_areRepeatedTogether() {
+        grow();
+        List<PeerId> suspects =
+                IntStream.range(0, 50)
+                        .mapToObj(i -> new PeerId(1, i))
+                        .filter(id -> !membership.neighbours().all().contains(id))
+                        .limit(17)
+                        .toList();
+        for (PeerId id : suspects) {
+            tell(B, id, 1, 0, Mark.SUSPECTED);
+            run(50);
+        }
+
+        run(1_100);
+
+        int repeats = 6; // one in each quarter of a round of 866 ms
+        assertThat(receivers(Report.class)).hasSizeLessThanOrEqualTo(3 * repeats);
+        assertThat(
+                        sent.stream()
+                                .map(Letter::message)
+                                .flatMap(it ->
+                                        it instanceof Report report
+                                                ? report.lines().stream()
+                                                : Stream.empty())
+                                .map(OwnerLine::owner))
+                .containsAll(suspects);
     }
 
     /// It was reaped at once, and then learned again from the others.
