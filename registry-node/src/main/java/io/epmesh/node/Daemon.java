@@ -16,8 +16,8 @@ import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.dns.PeerDns;
 import io.epmesh.node.handshake.DistributionHandshake;
-import io.epmesh.node.http.Health;
 import io.epmesh.node.http.HttpPorts;
+import io.epmesh.node.http.Monitoring;
 import io.epmesh.node.local.AccessRules;
 import io.epmesh.node.local.BoundAddresses;
 import io.epmesh.node.local.HostAliases;
@@ -32,6 +32,7 @@ import io.epmesh.node.mesh.OrphanVerification;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.ReplicatedMesh;
 import io.epmesh.node.mesh.Replication;
+import io.epmesh.node.metrics.PeerMetrics;
 import io.epmesh.node.session.MeshSessions;
 import io.epmesh.node.session.SessionAccess;
 import io.epmesh.node.session.Welcome;
@@ -293,7 +294,7 @@ public final class Daemon {
         HttpPorts http;
         try {
             dns.start(epmd.port());
-            http = HttpPorts.start(configuration, mesh, cuts, operator, health(epmd));
+            http = HttpPorts.start(configuration, mesh, cuts, operator, monitoring(epmd));
         } catch (IOException e) {
             return failed(e, List.of(epmd));
         }
@@ -324,7 +325,7 @@ public final class Daemon {
         return lifetime.await(() -> close(List.of(http, epmd)));
     }
 
-    private Health health(EpmdServer epmd) {
+    private Monitoring monitoring(EpmdServer epmd) {
         PeerMetrics metrics =
                 new PeerMetrics(
                         new PeerMetrics.Sources(
@@ -336,7 +337,8 @@ public final class Daemon {
                                 sessions::open,
                                 dns::statistics));
         Optional<String> nameServer = dns.address().map(AddressText::text);
-        return new PeerHealth(epmd.port(), configuration.epmd().replyDelay(), metrics, nameServer);
+        return new PeerMonitoring(
+                epmd.port(), configuration.epmd().replyDelay(), metrics, nameServer);
     }
 
     private Readiness readiness(Optional<String> host) {

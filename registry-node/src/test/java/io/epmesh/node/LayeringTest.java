@@ -33,16 +33,17 @@ class LayeringTest {
         mayKnow("config");
         mayKnow("handshake");
         mayKnow("tls", "config", "handshake", "disk");
-        mayKnow("metrics");
         mayKnow("local", "config", "handshake");
         mayKnow("lookup", "config", "local");
-        mayKnow("dns", "config", "disk", "local", "lookup");
+        mayKnow("hosts", "disk", "local", "lookup");
+        mayKnow("dns", "config", "disk", "hosts", "local", "lookup");
         mayKnow("cables", "config", "local", "lookup", "mesh");
-        mayKnow("mesh", "config", "disk", "dns", "handshake", "local", "lookup");
+        mayKnow("mesh", "config", "disk", "handshake", "local", "lookup");
         mayKnow("adoption", "config", "disk", "handshake", "local", "mesh", "session", "tls");
         mayKnow("session", "cables", "config", "disk", "mesh");
-        mayKnow("http", "config", "disk", "mesh", "metrics", "session");
+        mayKnow("http", "config", "disk", "mesh", "session");
         mayKnow("log", "config", "http");
+        mayKnow("metrics", "cables", "config", "disk", "dns", "log", "mesh");
     }
 
     @Test

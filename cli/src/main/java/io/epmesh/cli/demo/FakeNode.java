@@ -7,7 +7,7 @@ import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
-import io.epmesh.node.dns.Inetrc;
+import io.epmesh.node.hosts.Inetrc;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;

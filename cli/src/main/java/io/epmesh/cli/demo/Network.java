@@ -1,6 +1,6 @@
 package io.epmesh.cli.demo;
 
-import io.epmesh.node.dns.Inetrc;
+import io.epmesh.node.hosts.Inetrc;
 import io.epmesh.node.local.HostAliases;
 import java.io.Closeable;
 import java.io.IOException;

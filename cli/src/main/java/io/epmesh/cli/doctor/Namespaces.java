@@ -2,7 +2,7 @@ package io.epmesh.cli.doctor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.epmesh.node.dns.Inetrc;
+import io.epmesh.node.hosts.Inetrc;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.node.Await;
-import io.epmesh.node.dns.Inetrc;
+import io.epmesh.node.hosts.Inetrc;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

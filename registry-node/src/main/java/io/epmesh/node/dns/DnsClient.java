@@ -1,5 +1,6 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.node.lookup.DomainNames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -19,7 +20,7 @@ public record DnsClient(InetSocketAddress server) {
 
     /// {@return whether a name is in the domain where applications discover their nodes}
     public static boolean isInMeshZone(String name) {
-        return MeshZone.contains(DomainNames.lower(name));
+        return DomainNames.isInMeshZone(DomainNames.lower(name));
     }
 
     /// {@return the IPv4 addresses of a host, or else its IPv6 addresses; none if it is unknown}

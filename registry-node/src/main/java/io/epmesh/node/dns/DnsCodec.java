@@ -1,5 +1,6 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.node.lookup.DomainNames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -105,7 +106,7 @@ final class DnsCodec {
     }
 
     /// Writes an answer. If it is too long, it has the records that fit and is marked as truncated.
-    static ByteBuf encode(Query query, Answer answer, Query.Transport transport) {
+    static ByteBuf encode(Query query, DnsAnswer answer, Query.Transport transport) {
         int code = answer.code().intValue();
         boolean isAuthoritative =
                 answer.code().equals(DnsResponseCode.NOERROR)
@@ -129,7 +130,7 @@ final class DnsCodec {
         out.setShort(ANSWERS_AT, written);
         if (written < answer.records().size()) {
             out.setShort(FLAGS_AT, flags | TRUNCATED);
-        } else if (written == 0 && isAuthoritative && MeshZone.contains(query.name())) {
+        } else if (written == 0 && isAuthoritative && DomainNames.isInMeshZone(query.name())) {
             authority(out.setShort(AUTHORITIES_AT, 1));
         }
         if (options > 0) {
@@ -151,15 +152,15 @@ final class DnsCodec {
     }
 
     /// Returns how many records fit before the offset `end`.
-    private static int records(ByteBuf out, List<Answer.Data> records, int end) {
+    private static int records(ByteBuf out, List<DnsAnswer.Data> records, int end) {
         int written = 0;
-        for (Answer.Data data : records) {
+        for (DnsAnswer.Data data : records) {
             int start = out.writerIndex();
             int dataStart = beginData(out.writeShort(QUESTION_NAME), data.type());
             switch (data) {
-                case Answer.Address(InetAddress address) -> out.writeBytes(address.getAddress());
-                case Answer.Pointer(String host) -> name(out, host);
-                case Answer.Service(String target, int port) ->
+                case DnsAnswer.Address(InetAddress address) -> out.writeBytes(address.getAddress());
+                case DnsAnswer.Pointer(String host) -> name(out, host);
+                case DnsAnswer.Service(String target, int port) ->
                         name(out.writeInt(0).writeShort(port), target);
             }
             endData(out, dataStart);
@@ -174,9 +175,9 @@ final class DnsCodec {
 
     /// The SOA record tells caches how long a negative answer lasts (RFC 2308).
     private static void authority(ByteBuf out) {
-        name(out, MeshZone.DOMAIN);
+        name(out, DomainNames.MESH_ZONE);
         int dataStart = beginData(out, DnsRecordType.SOA);
-        name(out, MeshZone.DOMAIN);
+        name(out, DomainNames.MESH_ZONE);
         name(out, "nobody.invalid");
         out.writeZero(4 * Integer.BYTES); // serial and timers, which only zone transfers use
         endData(out.writeInt(TTL_SECONDS), dataStart);

@@ -82,7 +82,7 @@ final class Forwarder {
     private Outcome queryServers(Query query, Query.Transport transport) {
         Iterator<InetSocketAddress> remaining = servers.get().iterator();
         if (!remaining.hasNext()) { // Erlang's own answer in this case
-            return new Answered(DnsCodec.encode(query, Answer.NO_SUCH_NAME, transport));
+            return new Answered(DnsCodec.encode(query, DnsAnswer.NO_SUCH_NAME, transport));
         }
         CompletionService<Outcome> outcomes = new ExecutorCompletionService<>(THREADS);
         Outcome best = new TimedOut();

@@ -3,11 +3,11 @@ package io.epmesh.node.dns;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.node.lookup.DomainNames;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.lookup.HostRoute;
 import io.epmesh.node.lookup.Resolver;
 import java.net.InetAddress;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -33,7 +33,7 @@ record HostNames(NameIndex index) {
                         .limit(HostNodes.SAMPLE)
                         .filter(this::hasItsHostPart)
                         .map(node -> node.node().host());
-        return byPreference(ofNodes, ofPeer).findFirst();
+        return DomainNames.byPreference(ofNodes, ofPeer).findFirst();
     }
 
     private boolean hasItsHostPart(NodeEntry node) {
@@ -54,18 +54,5 @@ record HostNames(NameIndex index) {
                         .distinct()
                         .map(spelling -> HostNodes.of(index.table(), spelling))
                         .reduce(HostNodes.NONE, HostNodes::and);
-    }
-
-    /// Orders the names of a host for reverse lookups. RabbitMQ builds node names from the answer,
-    /// so host parts that nodes use come first. Among these, the peer's own names win, then longer
-    /// names, which RabbitMQ can shorten.
-    static Stream<String> byPreference(Stream<String> ofNodes, List<String> ofPeer) {
-        Comparator<String> preferred =
-                Comparator.<String, Boolean>comparing(ofPeer::contains)
-                        .thenComparingInt(String::length)
-                        .reversed();
-        return Stream.concat(ofNodes.sorted(preferred), ofPeer.stream())
-                .filter(DomainNames::isHostName)
-                .distinct();
     }
 }

@@ -3,6 +3,7 @@ package io.epmesh.node.dns;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.node.lookup.DomainNames;
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -24,7 +25,7 @@ import java.util.Set;
 ///   node that finds only itself would start a new cluster. An error would make it try other name
 ///   servers
 record MeshZone(NameIndex index, boolean isJoined) {
-    static final String DOMAIN = "epmesh.internal";
+    private static final String DOMAIN = DomainNames.MESH_ZONE;
 
     private static final String NODES = "." + DOMAIN;
     private static final String NODES_WITH_SUFFIX = NODES + ".";
@@ -35,10 +36,6 @@ record MeshZone(NameIndex index, boolean isJoined) {
     /// A DNS message has no room for more records.
     private static final int MAX_RECORDS = 4_096;
 
-    static boolean contains(String name) {
-        return name.endsWith(NODES) || name.equals(DOMAIN);
-    }
-
     /// Whether a client has appended a search domain to a name of the zone, after an empty answer.
     /// Such a query is not forwarded: a wildcard in that domain would return an address that
     /// belongs to no node.
@@ -46,21 +43,21 @@ record MeshZone(NameIndex index, boolean isJoined) {
         return name.contains(NODES_WITH_SUFFIX);
     }
 
-    /// Answers a query for a name that the zone [#contains].
-    Answer answer(String name, DnsRecordType type) {
+    /// Answers a query for a name in the zone.
+    DnsAnswer answer(String name, DnsRecordType type) {
         if (name.endsWith(ADDRESSES)) {
             return DomainNames.fromLabel(before(ADDRESSES, name))
-                    .map(address -> Answer.ofAddresses(type, List.of(address)))
-                    .orElse(Answer.NO_SUCH_NAME);
+                    .map(address -> DnsAnswer.ofAddresses(type, List.of(address)))
+                    .orElse(DnsAnswer.NO_SUCH_NAME);
         }
         if (!isJoined) {
-            return Answer.NO_SUCH_TYPE;
+            return DnsAnswer.NO_SUCH_TYPE;
         }
         Collection<NodeEntry> nodes = nodes(name);
         if (nodes.isEmpty()) {
-            return PARENTS.contains("." + name) ? Answer.NO_SUCH_TYPE : Answer.NO_SUCH_NAME;
+            return PARENTS.contains("." + name) ? DnsAnswer.NO_SUCH_TYPE : DnsAnswer.NO_SUCH_NAME;
         }
-        Set<Answer.Data> records = new LinkedHashSet<>();
+        Set<DnsAnswer.Data> records = new LinkedHashSet<>();
         for (Iterator<NodeEntry> each = nodes.iterator();
                 each.hasNext() && records.size() < MAX_RECORDS; ) {
             NodeEntry node = each.next();
@@ -71,7 +68,7 @@ record MeshZone(NameIndex index, boolean isJoined) {
                         .ifPresent(records::add);
             }
         }
-        return Answer.of(type, records);
+        return DnsAnswer.of(type, records);
     }
 
     private Collection<NodeEntry> nodes(String name) {
@@ -97,9 +94,9 @@ record MeshZone(NameIndex index, boolean isJoined) {
                 .orElse(List.of(node.address()));
     }
 
-    private Answer.Data record(DnsRecordType type, NodeEntry node, InetAddress address) {
+    private DnsAnswer.Data record(DnsRecordType type, NodeEntry node, InetAddress address) {
         if (!type.equals(DnsRecordType.SRV)) {
-            return new Answer.Address(address);
+            return new DnsAnswer.Address(address);
         }
         String host = node.node().host();
         boolean leadsThere =
@@ -107,7 +104,7 @@ record MeshZone(NameIndex index, boolean isJoined) {
                         && index.peer(DomainNames.lower(host))
                                 .filter(peer -> peer.advertise().contains(node.address()))
                                 .isPresent();
-        return new Answer.Service(
+        return new DnsAnswer.Service(
                 leadsThere ? host : DomainNames.label(address) + ADDRESSES, node.port());
     }
 

@@ -6,6 +6,7 @@ import io.epmesh.names.NameHistory;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.node.lookup.DomainNames;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,13 +1,15 @@
 package io.epmesh.node.dns;
 
 import io.epmesh.base.system.AddressText;
-import io.epmesh.names.NameHistory;
-import io.epmesh.names.PeerDescription;
+import io.epmesh.base.system.ResolvConf;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.disk.UnwrittenFile;
+import io.epmesh.node.hosts.MappedHosts;
+import io.epmesh.node.hosts.ResolverFiles;
 import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.lookup.MeshView;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -20,35 +22,19 @@ import java.util.function.Supplier;
 public final class PeerDns implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PeerDns.class.getName());
 
-    /// What the peer knows of the mesh. Any thread may call; nothing blocks.
-    public interface View {
-        /// {@return the newest names}
-        NameHistory history();
-
-        /// {@return whether the peer has joined, so that the names cover the whole mesh}
-        boolean hasJoined();
-
-        /// {@return the peers that an earlier run knew, and that the names lack}
-        List<PeerDescription> absentPeers();
-    }
-
     private final Configuration configuration;
-    private final View mesh;
+    private final MeshView mesh;
     private final HostAliases aliases;
     private final Consumer<Throwable> onBug;
 
     /// Empty until [#start]. The EPMD port opens earlier, so sessions may call before that.
     private volatile Optional<Running> running = Optional.empty();
 
-    private record Running(ResolverFiles files, Optional<DnsServer> server) {
-        HostsKeeper hosts() {
-            return files.hosts();
-        }
-    }
+    private record Running(ResolverFiles files, Optional<DnsServer> server) {}
 
     public PeerDns(
             Configuration configuration,
-            View mesh,
+            MeshView mesh,
             HostAliases aliases,
             Consumer<Throwable> onBug) {
         this.configuration = configuration;
@@ -68,7 +54,7 @@ public final class PeerDns implements AutoCloseable {
                 listen(() ->
                         new Responder(
                                 mesh,
-                                () -> files.hosts().state().selection(),
+                                files::selection,
                                 new Forwarder(this::systemServers),
                                 mapped));
         files.start(server.map(DnsServer::address));
@@ -103,20 +89,17 @@ public final class PeerDns implements AutoCloseable {
 
     /// Call this when the names or the peers of the mesh have changed.
     public void changed() {
-        running.filter(it -> it.server().isPresent()).ifPresent(it -> it.hosts().changed());
+        running.filter(it -> it.server().isPresent()).ifPresent(it -> it.files().changed());
     }
 
     /// {@return whether the hosts file may still lack a host}
     ///
     /// @param host empty: the host of any peer or registered node
     public boolean isPending(Optional<String> host) {
-        return running.map(it -> it.server().isPresent() && isPending(it, host)).orElse(true);
-    }
-
-    /// The state is read first, because a failed write is recorded before its state is published.
-    private boolean isPending(Running now, Optional<String> host) {
-        return now.hosts().state().isPending(host, mesh.history().table())
-                || unwritten().stream().anyMatch(it -> it.is(UnwrittenFile.Kind.HOSTS));
+        return running.map(it ->
+                        it.server().isPresent()
+                                && it.files().isPending(host, mesh.history().table()))
+                .orElse(true);
     }
 
     /// {@return the resolver files that cannot be written}
@@ -126,7 +109,7 @@ public final class PeerDns implements AutoCloseable {
 
     /// {@return how many hosts the file has no room for}
     public int omittedHosts() {
-        return running.map(it -> it.hosts().state().selection().omitted()).orElse(0);
+        return running.map(it -> it.files().selection().omitted()).orElse(0);
     }
 
     /// {@return where the name server listens; empty if it does not run}

@@ -2,7 +2,11 @@ package io.epmesh.node.dns;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.node.hosts.HostsSelection;
+import io.epmesh.node.hosts.MappedHosts;
+import io.epmesh.node.lookup.DomainNames;
 import io.epmesh.node.lookup.HostRoute;
+import io.epmesh.node.lookup.MeshView;
 import io.netty.buffer.ByteBuf;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -27,7 +31,7 @@ final class Responder {
     /// second server, and shorter than Erlang's timeout.
     private static final long SYSTEM_TIMEOUT_MILLIS = Forwarder.HEDGE_MILLIS + 80;
 
-    private final PeerDns.View mesh;
+    private final MeshView mesh;
     private final Supplier<HostsSelection.Result> hosts;
     private final Forwarder system;
     private final MappedHosts mapped;
@@ -41,15 +45,15 @@ final class Responder {
     ///
     /// @param mayBlock whether it needs the network
     /// @param holdsInOutage whether it also counts if the system's servers fail
-    private record MeshAnswer(Supplier<Answer> answer, boolean mayBlock, boolean holdsInOutage) {
-        MeshAnswer(Answer answer) {
+    private record MeshAnswer(Supplier<DnsAnswer> answer, boolean mayBlock, boolean holdsInOutage) {
+        MeshAnswer(DnsAnswer answer) {
             this(() -> answer, false, true);
         }
     }
 
     /// @param hosts the current hosts file, and the hosts of the mesh that the system resolves
     Responder(
-            PeerDns.View mesh,
+            MeshView mesh,
             Supplier<HostsSelection.Result> hosts,
             Forwarder system,
             MappedHosts mapped) {
@@ -73,19 +77,19 @@ final class Responder {
     /// timeout as it would without this peer. The future fails only on a bug.
     CompletableFuture<Optional<ByteBuf>> respond(Query query, Query.Transport transport) {
         if (!query.isStandard()) {
-            return respondNow(query, Answer.REFUSED, transport);
+            return respondNow(query, DnsAnswer.REFUSED, transport);
         }
         if (query.edns().filter(edns -> edns.version() != 0).isPresent()) {
-            return respondNow(query, Answer.UNKNOWN_EDNS, transport);
+            return respondNow(query, DnsAnswer.UNKNOWN_EDNS, transport);
         }
         boolean isJoined = mesh.hasJoined(); // read first: the index must not be older
         index.follow(mesh.history());
-        if (MeshZone.contains(query.name())) {
+        if (DomainNames.isInMeshZone(query.name())) {
             MeshZone zone = new MeshZone(index, isJoined);
             return respondNow(query, zone.answer(query.name(), query.type()), transport);
         }
         if (MeshZone.hasSearchSuffix(query.name())) {
-            return respondNow(query, Answer.NO_SUCH_NAME, transport);
+            return respondNow(query, DnsAnswer.NO_SUCH_NAME, transport);
         }
         Optional<MeshAnswer> meshAnswer = meshAnswer(query);
         boolean skipsSystem = meshAnswer.isPresent() && isUnknownToSystem(query);
@@ -93,13 +97,13 @@ final class Responder {
             return respondNow(query, meshAnswer.get().answer().get(), transport);
         }
         if (!permits.tryAcquire()) {
-            return respondNow(query, Answer.REFUSED, transport);
+            return respondNow(query, DnsAnswer.REFUSED, transport);
         }
         CompletableFuture<Forwarder.Outcome> outcome =
                 skipsSystem
                         ? CompletableFuture.completedFuture(
                                 new Forwarder.Answered(
-                                        DnsCodec.encode(query, Answer.NO_SUCH_NAME, transport)))
+                                        DnsCodec.encode(query, DnsAnswer.NO_SUCH_NAME, transport)))
                         : system.forward(query, transport);
         CompletableFuture<Optional<ByteBuf>> response =
                 meshAnswer.isPresent()
@@ -112,7 +116,7 @@ final class Responder {
     }
 
     private static CompletableFuture<Optional<ByteBuf>> respondNow(
-            Query query, Answer answer, Query.Transport transport) {
+            Query query, DnsAnswer answer, Query.Transport transport) {
         return CompletableFuture.completedFuture(
                 Optional.of(DnsCodec.encode(query, answer, transport)));
     }
@@ -122,19 +126,19 @@ final class Responder {
         Optional<InetAddress> reverse = DomainNames.fromReverse(query.name());
         if (reverse.isPresent()) {
             return names.nameOf(reverse.get())
-                    .map(host -> List.of(new Answer.Pointer(host)))
-                    .map(records -> new MeshAnswer(Answer.of(query.type(), records)));
+                    .map(host -> List.of(new DnsAnswer.Pointer(host)))
+                    .map(records -> new MeshAnswer(DnsAnswer.of(query.type(), records)));
         }
         // The file comes first, so that both agree. It also knows the peers of an earlier run.
         List<InetAddress> listed = hosts.get().file().addresses(query.name());
         if (!listed.isEmpty()) {
-            return Optional.of(new MeshAnswer(Answer.ofAddresses(query.type(), listed)));
+            return Optional.of(new MeshAnswer(DnsAnswer.ofAddresses(query.type(), listed)));
         }
         return names.route(query.name())
                 .map(route -> {
                     boolean isMapped = route instanceof HostRoute.Mapped;
                     return new MeshAnswer(
-                            () -> Answer.ofAddresses(query.type(), addresses(route)),
+                            () -> DnsAnswer.ofAddresses(query.type(), addresses(route)),
                             isMapped,
                             !isResolved(query) && (isMapped || names.isOfPeer(query.name())));
                 });
@@ -167,7 +171,7 @@ final class Responder {
                     Optional.of(DnsCodec.asResponseTo(query, response));
             case Forwarder.TimedOut _ when transport == Query.Transport.UDP -> Optional.empty();
             case Forwarder.TimedOut _, Forwarder.Failed _ ->
-                    Optional.of(DnsCodec.encode(query, Answer.REFUSED, transport));
+                    Optional.of(DnsCodec.encode(query, DnsAnswer.REFUSED, transport));
         };
     }
 

@@ -1,5 +1,4 @@
-/// Answers DNS queries from the names of the mesh, and writes the resolver files for ordinary
-/// nodes.
+/// Answers DNS queries from the names of the mesh, and forwards the others.
 @NullMarked
 package io.epmesh.node.dns;
 

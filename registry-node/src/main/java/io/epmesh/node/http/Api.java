@@ -9,7 +9,6 @@ import io.epmesh.names.cuts.Cuts;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
-import io.epmesh.node.metrics.Exposition;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
@@ -25,6 +24,8 @@ import java.util.concurrent.Executor;
 
 /// Routes each request to its resource. Thread-safe.
 final class Api {
+    private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
+
     private static final String NODES = "/api/v1/nodes/";
 
     /// Serializes results from the gossip and relay threads, which must not be kept busy.
@@ -34,14 +35,14 @@ final class Api {
     private final Cuts cuts;
     private final CableOrders orders;
     private final MappingResource mappings;
-    private final Health health;
+    private final Monitoring monitoring;
 
-    Api(Mesh mesh, Cuts cuts, Health health) {
+    Api(Mesh mesh, Cuts cuts, Monitoring monitoring) {
         this.mesh = mesh;
         this.cuts = cuts;
         this.orders = new CableOrders(cuts);
         this.mappings = new MappingResource(mesh);
-        this.health = health;
+        this.monitoring = monitoring;
     }
 
     /// @param body of a POST or PUT; otherwise empty
@@ -125,15 +126,16 @@ final class Api {
             case "/livez" -> done(Reply.ok(out -> MeshJson.flag(out, "live", true)));
             case "/readyz" -> {
                 boolean needsMesh = parameter(query, "mesh").map(Api::isSet).orElse(false);
-                yield health.isReady().thenApply(isEpmdReady -> ready(isEpmdReady, needsMesh));
+                yield monitoring.isReady().thenApply(isEpmdReady -> ready(isEpmdReady, needsMesh));
             }
             case "/metrics" ->
-                    health.metrics()
+                    monitoring
+                            .metrics()
                             .thenApply(text ->
                                     Reply.of(
                                             HttpResponseStatus.OK,
                                             text.getBytes(UTF_8),
-                                            Exposition.CONTENT_TYPE));
+                                            PROMETHEUS_TEXT));
             case "/api/v1/names" -> done(names(query));
             case "/api/v1/peers" ->
                     done(Reply.list("peers", mesh.peers(), _ -> true, MeshJson::peer));
@@ -146,7 +148,8 @@ final class Api {
             case "/api/v1/services" ->
                     done(
                             Reply.ok(out ->
-                                    ServicesJson.write(out, mesh.history().table(), health.dns())));
+                                    ServicesJson.write(
+                                            out, mesh.history().table(), monitoring.dns())));
             case "/api/v1/status" -> mesh.status().thenApplyAsync(this::status, WRITER);
             default ->
                     done(

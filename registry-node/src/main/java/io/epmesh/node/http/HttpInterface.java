@@ -57,7 +57,11 @@ public final class HttpInterface implements AutoCloseable {
     /// @param address where to listen; port 0 takes any free one
     /// @throws IOException if the address cannot be bound
     public static HttpInterface start(
-            InetSocketAddress address, Mesh mesh, Cuts cuts, Operator operator, Health health)
+            InetSocketAddress address,
+            Mesh mesh,
+            Cuts cuts,
+            Operator operator,
+            Monitoring monitoring)
             throws IOException {
         AllowedHosts hosts = new AllowedHosts(address.getAddress());
         return start(
@@ -65,11 +69,15 @@ public final class HttpInterface implements AutoCloseable {
                 mesh,
                 cuts,
                 new AccessPolicy.Local(hosts, new WriteGuard(operator)),
-                health);
+                monitoring);
     }
 
     static HttpInterface start(
-            InetSocketAddress address, Mesh mesh, Cuts cuts, AccessPolicy policy, Health health)
+            InetSocketAddress address,
+            Mesh mesh,
+            Cuts cuts,
+            AccessPolicy policy,
+            Monitoring monitoring)
             throws IOException {
         // Without the family, Java would open 0.0.0.0 for IPv6 too.
         SocketProtocolFamily family =
@@ -86,7 +94,7 @@ public final class HttpInterface implements AutoCloseable {
         ChannelGroup accepted = new DefaultChannelGroup(group.next(), true);
         Connections connections =
                 new Connections(
-                        accepted, new Api(mesh, cuts, health), new EventStreams(mesh), policy);
+                        accepted, new Api(mesh, cuts, monitoring), new EventStreams(mesh), policy);
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(group)

@@ -17,12 +17,16 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
     ///
     /// @throws IOException if an address cannot be bound; neither runs then
     public static HttpPorts start(
-            Configuration configuration, Mesh mesh, Cuts cuts, Operator operator, Health health)
+            Configuration configuration,
+            Mesh mesh,
+            Cuts cuts,
+            Operator operator,
+            Monitoring monitoring)
             throws IOException {
         Optional<HttpInterface> http = Optional.empty();
         if (configuration.http().isPresent()) {
             InetSocketAddress address = configuration.http().get();
-            http = Optional.of(HttpInterface.start(address, mesh, cuts, operator, health));
+            http = Optional.of(HttpInterface.start(address, mesh, cuts, operator, monitoring));
         }
         if (configuration.metrics().isEmpty()) {
             return new HttpPorts(http, Optional.empty());
@@ -34,7 +38,7 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
                             mesh,
                             cuts,
                             new AccessPolicy.Monitoring(),
-                            health);
+                            monitoring);
             System.getLogger(HttpPorts.class.getName())
                     .log(Level.INFO, "metrics are on port " + metrics.address().getPort());
             return new HttpPorts(http, Optional.of(metrics));

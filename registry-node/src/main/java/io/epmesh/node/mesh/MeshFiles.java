@@ -6,7 +6,6 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import io.epmesh.gossip.journal.Journal;
-import io.epmesh.node.dns.Inetrc;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -31,7 +30,7 @@ final class MeshFiles {
     private static final List<String> FILES = List.of(JOURNAL, "identity", "peers");
 
     /// These are deleted instead: a peer writes them again from the mesh's state.
-    private static final List<String> CACHES = List.of(MembersFile.NAME, Inetrc.HOSTS_FILE_NAME);
+    private static final List<String> CACHES = List.of(MembersFile.NAME, "hosts");
 
     private MeshFiles() {}
 

@@ -17,8 +17,8 @@ import io.epmesh.names.NameHistory;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.disk.UnwrittenFile;
-import io.epmesh.node.dns.PeerDns;
 import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.lookup.MeshView;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ import org.pcollections.PMap;
 /// This peer's part in the mesh: its data directory, its gossip, and the table published from it.
 /// Restarts under a new identity if another peer turns out to use the same one. The gossip thread
 /// writes the table; any thread may read it.
-public final class Replication implements Gossip.Listener, PeerDns.View, AutoCloseable {
+public final class Replication implements Gossip.Listener, MeshView, AutoCloseable {
     /// How long a new identity waits for the disk before this peer goes on without it.
     private static final long DISK_TIMEOUT_MILLIS = 2_000;
 

@@ -6,22 +6,21 @@ import java.util.Locale;
 ///
 /// Names of counters end in `_total`, times are in seconds, sizes in bytes. Each label has a fixed
 /// set of values, so the number of series does not grow with the mesh.
-public final class Exposition {
-    public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+final class Exposition {
 
     private final StringBuilder text = new StringBuilder();
     private String name = "";
 
-    public Exposition() {}
+    Exposition() {}
 
-    public enum MetricType {
+    enum MetricType {
         COUNTER,
         GAUGE,
         HISTOGRAM
     }
 
     /// Starts a metric, to which the following samples belong.
-    public Exposition metric(String metric, MetricType type, String help) {
+    Exposition metric(String metric, MetricType type, String help) {
         name = metric;
         text.append("# HELP ").append(metric).append(' ').append(escaped(help, false));
         text.append("\n# TYPE ").append(metric).append(' ');
@@ -32,7 +31,7 @@ public final class Exposition {
     /// Adds a sample to the current metric.
     ///
     /// @param labels alternating names and values
-    public Exposition sample(Number value, String... labels) {
+    Exposition sample(Number value, String... labels) {
         return sample("", value, labels);
     }
 
@@ -40,7 +39,7 @@ public final class Exposition {
     ///
     /// @param suffix appended to the metric's name, such as `_sum`
     /// @param labels alternating names and values
-    public Exposition sample(String suffix, Number value, String... labels) {
+    Exposition sample(String suffix, Number value, String... labels) {
         text.append(name).append(suffix);
         for (int i = 0; i < labels.length; i += 2) {
             text.append(i == 0 ? '{' : ',').append(labels[i]).append("=\"");

@@ -8,10 +8,10 @@ import java.lang.management.MemoryUsage;
 import java.lang.management.OperatingSystemMXBean;
 
 /// Memory, CPU time and threads of this process, under the names that Prometheus' clients use.
-public final class ProcessMetrics {
+final class ProcessMetrics {
     private ProcessMetrics() {}
 
-    public static void write(Exposition out) {
+    static void write(Exposition out) {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         if (system instanceof com.sun.management.OperatingSystemMXBean extended) {
             out.metric(

@@ -1,4 +1,4 @@
-/// Metrics in the text format of Prometheus.
+/// The peer's metrics, in the text format of Prometheus.
 @NullMarked
 package io.epmesh.node.metrics;
 

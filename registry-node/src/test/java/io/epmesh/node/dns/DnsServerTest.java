@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.node.hosts.HostsFile;
+import io.epmesh.node.hosts.HostsSelection;
+import io.epmesh.node.hosts.MappedHosts;
 import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.lookup.FakeView;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.io.IOException;
@@ -276,7 +280,7 @@ class DnsServerTest {
     private Responder responder(FakeView of, List<InetSocketAddress> servers) {
         return new Responder(
                 of,
-                () -> HostsKeeper.State.of(listed, resolved).selection(),
+                () -> HostsSelection.Result.restored(listed, resolved),
                 new Forwarder(() -> servers),
                 new MappedHosts(aliases, epmd.getLocalPort()));
     }

@@ -11,6 +11,7 @@ import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.lookup.FakeView;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

@@ -31,7 +31,7 @@ class ApiHandlerTest {
                         new HttpServerCodec(),
                         new HttpObjectAggregator(100),
                         new ApiHandler(
-                                new Api(mesh, mesh, new FakeHealth(new AtomicBoolean(true))),
+                                new Api(mesh, mesh, new FakeMonitoring(new AtomicBoolean(true))),
                                 new EventStreams(mesh),
                                 new AccessPolicy.Local(
                                         new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),

@@ -162,7 +162,7 @@ class EventStreamTest {
         opened.freezeTime();
         ApiHandler handler =
                 new ApiHandler(
-                        new Api(mesh, mesh, new FakeHealth(new AtomicBoolean(true))),
+                        new Api(mesh, mesh, new FakeMonitoring(new AtomicBoolean(true))),
                         streams,
                         new AccessPolicy.Local(
                                 new AllowedHosts(InetAddress.ofLiteral("127.0.0.1")),

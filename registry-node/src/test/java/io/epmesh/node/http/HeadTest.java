@@ -28,7 +28,7 @@ class HeadTest {
                                 new FakeMesh(),
                                 new FakeMesh(),
                                 Operator.ANY_USER,
-                                new FakeHealth(new AtomicBoolean(true)));
+                                new FakeMonitoring(new AtomicBoolean(true)));
                 HttpClient client = HttpClient.newHttpClient()) {
             URI uri = URI.create("http://127.0.0.1:" + http.address().getPort() + path);
             HttpResponse<String> got = send(client, HttpRequest.newBuilder(uri).GET());

@@ -29,7 +29,7 @@ class HttpCloseTest {
                             new FakeMesh(),
                             new FakeMesh(),
                             Operator.ANY_USER,
-                            new FakeHealth(new AtomicBoolean(true)));
+                            new FakeMonitoring(new AtomicBoolean(true)));
             try (Socket client = new Socket(loopback, http.address().getPort())) {
                 client.setSoTimeout(10_000);
                 client.getOutputStream().write(REQUEST);

@@ -50,7 +50,7 @@ class HttpInterfaceTest {
 
     private final FakeMesh mesh = new FakeMesh();
     private final AtomicBoolean ready = new AtomicBoolean(true);
-    private final FakeHealth health = new FakeHealth(ready);
+    private final FakeMonitoring health = new FakeMonitoring(ready);
     private HttpInterface http;
     @TempDir private Path directory;
 

@@ -93,7 +93,7 @@ class MappingResourceTest {
                                 mesh,
                                 mesh,
                                 Operator.read(token),
-                                new FakeHealth(new AtomicBoolean(true)));
+                                new FakeMonitoring(new AtomicBoolean(true)));
                 Socket socket = new Socket(loopback, server.address().getPort())) {
             socket.getOutputStream().write(request.getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);

@@ -30,7 +30,7 @@ class MetricsPortTest {
                 mesh,
                 mesh,
                 new AccessPolicy.Monitoring(),
-                new FakeHealth(new AtomicBoolean(true)));
+                new FakeMonitoring(new AtomicBoolean(true)));
     }
 
     @AfterEach

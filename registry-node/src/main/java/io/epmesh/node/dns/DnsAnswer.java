@@ -9,11 +9,12 @@ import java.util.Collection;
 import java.util.List;
 
 /// The mesh's answer to a query. All records belong to the name of the question.
-record Answer(DnsResponseCode code, List<Data> records) {
-    static final Answer NO_SUCH_NAME = new Answer(DnsResponseCode.NXDOMAIN, List.of());
-    static final Answer NO_SUCH_TYPE = new Answer(DnsResponseCode.NOERROR, List.of());
-    static final Answer REFUSED = new Answer(DnsResponseCode.REFUSED, List.of());
-    static final Answer UNKNOWN_EDNS = new Answer(DnsResponseCode.BADVERS_OR_BADSIG, List.of());
+record DnsAnswer(DnsResponseCode code, List<Data> records) {
+    static final DnsAnswer NO_SUCH_NAME = new DnsAnswer(DnsResponseCode.NXDOMAIN, List.of());
+    static final DnsAnswer NO_SUCH_TYPE = new DnsAnswer(DnsResponseCode.NOERROR, List.of());
+    static final DnsAnswer REFUSED = new DnsAnswer(DnsResponseCode.REFUSED, List.of());
+    static final DnsAnswer UNKNOWN_EDNS =
+            new DnsAnswer(DnsResponseCode.BADVERS_OR_BADSIG, List.of());
 
     /// The content of a record.
     sealed interface Data {
@@ -38,13 +39,13 @@ record Answer(DnsResponseCode code, List<Data> records) {
     record Service(String target, int port) implements Data {}
 
     /// The answer for a name that exists, with its records of the requested type.
-    static Answer of(DnsRecordType type, Collection<? extends Data> all) {
+    static DnsAnswer of(DnsRecordType type, Collection<? extends Data> all) {
         List<Data> records = new ArrayList<>(all);
         records.removeIf(data -> !data.answers(type));
-        return new Answer(DnsResponseCode.NOERROR, records);
+        return new DnsAnswer(DnsResponseCode.NOERROR, records);
     }
 
-    static Answer ofAddresses(DnsRecordType type, List<InetAddress> addresses) {
+    static DnsAnswer ofAddresses(DnsRecordType type, List<InetAddress> addresses) {
         return of(type, addresses.stream().map(Address::new).toList());
     }
 }

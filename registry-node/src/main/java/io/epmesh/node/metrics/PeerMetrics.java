@@ -1,4 +1,4 @@
-package io.epmesh.node;
+package io.epmesh.node.metrics;
 
 import io.epmesh.epmd.EpmdStatistics;
 import io.epmesh.gossip.MembershipStatistics;
@@ -15,9 +15,7 @@ import io.epmesh.node.dns.DnsStatistics;
 import io.epmesh.node.log.DaemonLog;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.mesh.Status;
-import io.epmesh.node.metrics.Exposition;
 import io.epmesh.node.metrics.Exposition.MetricType;
-import io.epmesh.node.metrics.ProcessMetrics;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -31,7 +29,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /// A peer's metrics for Prometheus; `docs/monitoring.md` lists them. Thread-safe.
-final class PeerMetrics {
+public final class PeerMetrics {
     /// Formatting iterates over all names, so it must not run on the gossip or relay thread that
     /// delivers the figures.
     private static final Executor WRITER = Thread.ofVirtual().name("metrics")::start;
@@ -39,7 +37,7 @@ final class PeerMetrics {
     private final Sources sources;
 
     /// The sources read at each scrape.
-    record Sources(
+    public record Sources(
             Mesh mesh,
             MeshCuts cuts,
             Supplier<EpmdStatistics> epmd,
@@ -48,14 +46,14 @@ final class PeerMetrics {
             Supplier<Long> sessions,
             Supplier<DnsStatistics> dns) {}
 
-    PeerMetrics(Sources sources) {
+    public PeerMetrics(Sources sources) {
         this.sources = sources;
     }
 
     /// The metrics as text. It waits for the digests of the neighbours, about a second at most.
     /// Each host is scraped every few seconds, so querying all peers would make the cost of a
     /// scrape grow with the mesh.
-    CompletionStage<String> text() {
+    public CompletionStage<String> text() {
         return sources.mesh()
                 .statusNearby()
                 .thenCombineAsync(

@@ -1,7 +1,8 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
-import io.epmesh.node.dns.BackgroundChecks.Result;
-import io.epmesh.node.dns.HostsFile.Host;
+import io.epmesh.base.system.ResolvConf;
+import io.epmesh.node.hosts.BackgroundChecks.Result;
+import io.epmesh.node.hosts.HostsFile.Host;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,12 +16,13 @@ import java.util.function.Predicate;
 final class SystemAnswers {
     private final ResolvConf conf;
     private final HostsFile before;
-    private final Function<HostCheck, Optional<Result>> checks;
+    private final Function<ResolverCheck, Optional<Result>> checks;
     private final SequencedMap<String, Host> resolved = new LinkedHashMap<>();
 
     /// @param before the [#resolved] hosts of the last selection
     /// @param checks gives the result of a check, if it has one
-    SystemAnswers(ResolvConf conf, HostsFile before, Function<HostCheck, Optional<Result>> checks) {
+    SystemAnswers(
+            ResolvConf conf, HostsFile before, Function<ResolverCheck, Optional<Result>> checks) {
         this.conf = conf;
         this.before = before;
         this.checks = checks;
@@ -78,6 +80,6 @@ final class SystemAnswers {
     }
 
     private Optional<Result> check(String name) {
-        return checks.apply(new HostCheck.Resolves(name));
+        return checks.apply(new ResolverCheck.Resolves(name));
     }
 }

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /// The health of the peer itself. Called on the threads `http` and `metrics`; must not block.
-public interface Health {
+public interface Monitoring {
     /// {@return whether the EPMD port answers a new connection, within about a second}
     CompletionStage<Boolean> isReady();
 

@@ -1,11 +1,13 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
 import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.lookup.DomainNames;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.lookup.HostRoute;
 import java.net.InetAddress;
@@ -16,22 +18,29 @@ import java.util.Optional;
 
 /// Decides where the name of a host without a peer leads: to the host if an epmd there knows its
 /// mapped nodes, otherwise to an alias, and so through the relay. Thread-safe.
-final class MappedHosts {
+public final class MappedHosts {
     /// Erlang's resolver gives a server 666 ms before it asks the next one.
     private static final Duration EPMD_TIMEOUT = Duration.ofMillis(500);
 
     private final HostAliases aliases;
     private final int epmdPort;
-    private final Cache<HostRoute.Mapped, Boolean> direct = Responder.shortLivedCache();
+
+    /// Entries live long enough to serve a client's retry.
+    private final Cache<HostRoute.Mapped, Boolean> direct =
+            Caffeine.newBuilder()
+                    .executor(Runnable::run)
+                    .maximumSize(4_096)
+                    .expireAfterWrite(Duration.ofSeconds(5))
+                    .build();
 
     /// @param epmdPort the EPMD port, which is the same on all hosts
-    MappedHosts(HostAliases aliases, int epmdPort) {
+    public MappedHosts(HostAliases aliases, int epmdPort) {
         this.aliases = aliases;
         this.epmdPort = epmdPort;
     }
 
     /// Blocks while it asks the host.
-    InetAddress address(HostRoute.Mapped host) {
+    public InetAddress address(HostRoute.Mapped host) {
         return address(host, direct.get(host, this::hasEpmd));
     }
 

@@ -1,4 +1,4 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,4 +1,4 @@
-package io.epmesh.node;
+package io.epmesh.node.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

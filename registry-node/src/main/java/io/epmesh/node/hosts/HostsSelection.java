@@ -1,11 +1,13 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
+import io.epmesh.base.system.ResolvConf;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
-import io.epmesh.node.dns.HostsFile.Host;
+import io.epmesh.node.hosts.HostsFile.Host;
 import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.lookup.DomainNames;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.lookup.HostRoute;
 import io.epmesh.node.lookup.Resolver;
@@ -28,13 +30,13 @@ import java.util.function.Predicate;
 ///
 /// Nodes consult the file before the system, so it must not lead a name away from the system's
 /// addresses. While a name's check is pending, the name stays listed or unlisted as it was.
-final class HostsSelection {
+public final class HostsSelection {
     /// Each node loads the whole file.
     static final int MAX_HOSTS = 10_000;
 
     /// A line cannot give an address a name without also resolving that name. So a host that the
     /// system resolves gets its reverse name in this domain; RabbitMQ takes only the first label.
-    static final String REVERSE_NAMES = ".hosts." + MeshZone.DOMAIN;
+    static final String REVERSE_NAMES = ".hosts." + DomainNames.MESH_ZONE;
 
     private static final Comparator<NodeEntry> BY_AGE =
             Comparator.comparing(NodeEntry::since).thenComparing(NodeEntry::node);
@@ -59,16 +61,21 @@ final class HostsSelection {
     /// @param pending names whose checks have not ended
     /// @param arePeersPending whether one of these belongs to a peer or a registered node
     /// @param omitted how many hosts had no room
-    record Result(
+    public record Result(
             HostsFile file,
             HostsFile resolved,
             Set<String> pending,
             boolean arePeersPending,
-            int omitted) {}
+            int omitted) {
+        /// The files of an earlier run, before this one has selected anything.
+        public static Result restored(HostsFile file, HostsFile resolved) {
+            return new Result(file, resolved, Set.of(), true, 0);
+        }
+    }
 
     private final Input mesh;
     private final HostsFile before;
-    private final Function<HostCheck, Optional<BackgroundChecks.Result>> checks;
+    private final Function<ResolverCheck, Optional<BackgroundChecks.Result>> checks;
     private final SystemAnswers system;
     private final MappedHosts mapped;
 
@@ -89,7 +96,7 @@ final class HostsSelection {
     HostsSelection(
             Input mesh,
             Result last,
-            Function<HostCheck, Optional<BackgroundChecks.Result>> checks,
+            Function<ResolverCheck, Optional<BackgroundChecks.Result>> checks,
             MappedHosts mapped) {
         this.mesh = mesh;
         this.before = last.file();
@@ -138,7 +145,8 @@ final class HostsSelection {
                 hostPartsByOwner.getOrDefault(id, List.of()).stream()
                         .filter(host -> mayClaim(id, DomainNames.lower(host)))
                         .toList();
-        List<String> names = HostNames.byPreference(used.stream().sorted(), peer.hosts()).toList();
+        List<String> names =
+                DomainNames.byPreference(used.stream().sorted(), peer.hosts()).toList();
         String main = peer.hosts().getFirst();
         boolean isSelf = id.equals(mesh.table().snapshot().self());
         Optional<Boolean> isKnown =
@@ -165,7 +173,7 @@ final class HostsSelection {
         List<PeerId> peers = peersByName.getOrDefault(key, List.of());
         return nodesByName.getOrDefault(key, HostNodes.NONE).mayClaim(owner, peers)
                 && !(peers.isEmpty() && mesh.absentNames().contains(key))
-                && !MeshZone.contains(key);
+                && !DomainNames.isInMeshZone(key);
     }
 
     private boolean leadsTo(String name, InetAddress address) {
@@ -186,7 +194,7 @@ final class HostsSelection {
                 shared.hasName(address)
                         ? Optional.of(false)
                         : check(
-                                new HostCheck.HasReverseName(
+                                new ResolverCheck.HasReverseName(
                                         address, Optional.of(host).filter(_ -> isSelf)));
         if (hasName.isEmpty()) {
             pending.add(key);
@@ -305,7 +313,7 @@ final class HostsSelection {
         return switch (route) {
             case HostRoute.Direct(List<InetAddress> addresses) -> addresses;
             case HostRoute.Mapped host -> {
-                Optional<Boolean> hasEpmd = check(new HostCheck.HasEpmd(mapped, host));
+                Optional<Boolean> hasEpmd = check(new ResolverCheck.HasEpmd(mapped, host));
                 if (hasEpmd.isEmpty()) {
                     pending.add(key);
                 }
@@ -332,7 +340,7 @@ final class HostsSelection {
         return Optional.of(isKnown).filter(_ -> isKnown || !system.isPending(key));
     }
 
-    private Optional<Boolean> check(HostCheck check) {
+    private Optional<Boolean> check(ResolverCheck check) {
         return checks.apply(check).map(BackgroundChecks.Result::isYes);
     }
 

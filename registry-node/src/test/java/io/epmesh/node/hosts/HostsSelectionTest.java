@@ -1,11 +1,12 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.system.ResolvConf;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NameTable;
-import io.epmesh.node.dns.BackgroundChecks.Result;
+import io.epmesh.node.hosts.BackgroundChecks.Result;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.lookup.HostNodes;
 import java.net.InetAddress;
@@ -24,7 +25,7 @@ class HostsSelectionTest {
     private final MeshState mesh = new MeshState();
     private final HostAliases aliases = new HostAliases();
     private final Map<String, Result> system = new HashMap<>();
-    private final Set<HostCheck> asked = new HashSet<>();
+    private final Set<ResolverCheck> asked = new HashSet<>();
     private boolean hasAnswered = true;
     private boolean hasReverseNames = true;
     private boolean hasEpmd;
@@ -75,7 +76,7 @@ class HostsSelectionTest {
         hasAnswered = false;
         assertThat(lines()).isEmpty();
         assertThat(select().arePeersPending()).isTrue();
-        assertThat(asked).contains(new HostCheck.Resolves("h2.corp.test"));
+        assertThat(asked).contains(new ResolverCheck.Resolves("h2.corp.test"));
         hasAnswered = true;
         List<String> complete = lines();
         hasAnswered = false;
@@ -137,7 +138,7 @@ class HostsSelectionTest {
         HostsSelection.Result result = select();
         assertThat(result.file().hosts()).hasSize(HostsSelection.MAX_HOSTS).containsKey("h2");
         assertThat(result.omitted()).isEqualTo(12);
-        assertThat(asked.stream().filter(HostCheck.Resolves.class::isInstance).count())
+        assertThat(asked.stream().filter(ResolverCheck.Resolves.class::isInstance).count())
                 .isEqualTo(HostsSelection.MAX_HOSTS);
     }
 
@@ -260,13 +261,14 @@ class HostsSelectionTest {
         return result;
     }
 
-    private Optional<Result> check(HostCheck check) {
+    private Optional<Result> check(ResolverCheck check) {
         asked.add(check);
         Result result =
                 switch (check) {
-                    case HostCheck.Resolves(String name) -> system.getOrDefault(name, otherNames);
-                    case HostCheck.HasReverseName _ -> Result.of(hasReverseNames);
-                    case HostCheck.HasEpmd _ -> Result.of(hasEpmd);
+                    case ResolverCheck.Resolves(String name) ->
+                            system.getOrDefault(name, otherNames);
+                    case ResolverCheck.HasReverseName _ -> Result.of(hasReverseNames);
+                    case ResolverCheck.HasEpmd _ -> Result.of(hasEpmd);
                 };
         return Optional.of(result).filter(_ -> hasAnswered);
     }

@@ -1,12 +1,15 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
+import io.epmesh.base.system.ResolvConf;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameHistory;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.node.lookup.DomainNames;
 import io.epmesh.node.lookup.HostNodes;
+import io.epmesh.node.lookup.MeshView;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashSet;
@@ -48,10 +51,7 @@ final class HostsKeeper {
             Map<String, HostNodes> nodes,
             Map<PeerId, PeerDescription> peers) {
         static State of(HostsFile file, HostsFile resolved) {
-            return new State(
-                    new HostsSelection.Result(file, resolved, Set.of(), true, 0),
-                    Map.of(),
-                    Map.of());
+            return new State(HostsSelection.Result.restored(file, resolved), Map.of(), Map.of());
         }
 
         /// Whether the file may still change for a host, or for the host of any peer or registered
@@ -67,7 +67,7 @@ final class HostsKeeper {
         }
     }
 
-    private final PeerDns.View mesh;
+    private final MeshView mesh;
     private final MappedHosts mapped;
     private final TaskThread thread;
     private final Consumer<HostsSelection.Result> writer;
@@ -96,7 +96,7 @@ final class HostsKeeper {
 
     /// @param writer writes the files; may block
     HostsKeeper(
-            PeerDns.View mesh,
+            MeshView mesh,
             MappedHosts mapped,
             TaskThread thread,
             Consumer<HostsSelection.Result> writer) {

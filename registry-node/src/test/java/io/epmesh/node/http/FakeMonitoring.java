@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The health of a peer, as a test sets it.
-record FakeHealth(AtomicBoolean ready) implements Health {
+record FakeMonitoring(AtomicBoolean ready) implements Monitoring {
     @Override
     public CompletionStage<Boolean> isReady() {
         return CompletableFuture.completedFuture(ready.get());

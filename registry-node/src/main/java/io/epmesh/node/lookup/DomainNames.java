@@ -1,15 +1,21 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.lookup;
 
 import io.epmesh.names.FullName;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Converts between host names, addresses and names in DNS.
-final class DomainNames {
+public final class DomainNames {
+    /// The domain in which applications discover their nodes.
+    public static final String MESH_ZONE = "epmesh.internal";
+
     private static final int MAX_LENGTH = 253;
     private static final int MAX_LABEL_LENGTH = 63;
     private static final Pattern NUMERIC = Pattern.compile("(?i)((\\d++|0x[0-9a-f]*+)(\\.|$))++");
@@ -19,13 +25,13 @@ final class DomainNames {
 
     private DomainNames() {}
 
-    static String lower(String name) {
+    public static String lower(String name) {
         return name.toLowerCase(Locale.ROOT);
     }
 
     /// Whether a text is a valid DNS name, and not an address. This runs for each host of the mesh,
     /// so it avoids regular expressions.
-    static boolean isValid(String name) {
+    public static boolean isValid(String name) {
         int label = 0;
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
@@ -39,32 +45,49 @@ final class DomainNames {
     }
 
     /// Whether other hosts can look a host part up. Resolvers read `10` and `0x7f.1` as addresses.
-    static boolean isHostName(String name) {
+    public static boolean isHostName(String name) {
         return isValid(name)
                 && !(Character.isDigit(name.charAt(0)) && NUMERIC.matcher(name).matches())
                 && !new FullName("any", lower(name)).hasLoopbackHost();
     }
 
-    static String firstLabel(String name) {
+    public static boolean isInMeshZone(String name) {
+        return name.endsWith("." + MESH_ZONE) || name.equals(MESH_ZONE);
+    }
+
+    /// Orders the names of a host for reverse lookups. RabbitMQ builds node names from the answer,
+    /// so host parts that nodes use come first. Among these, the peer's own names win, then longer
+    /// names, which RabbitMQ can shorten.
+    public static Stream<String> byPreference(Stream<String> ofNodes, List<String> ofPeer) {
+        Comparator<String> preferred =
+                Comparator.<String, Boolean>comparing(ofPeer::contains)
+                        .thenComparingInt(String::length)
+                        .reversed();
+        return Stream.concat(ofNodes.sorted(preferred), ofPeer.stream())
+                .filter(DomainNames::isHostName)
+                .distinct();
+    }
+
+    public static String firstLabel(String name) {
         int dot = name.indexOf('.');
         return dot < 0 ? name : name.substring(0, dot);
     }
 
-    static Optional<InetAddress> literal(String text) {
+    public static Optional<InetAddress> literal(String text) {
         return Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(text));
     }
 
     /// An address as one label: `10-0-0-2`.
-    static String label(InetAddress address) {
+    public static String label(InetAddress address) {
         return NetUtil.bytesToIpAddress(address.getAddress()).replace('.', '-').replace(':', '-');
     }
 
-    static Optional<InetAddress> fromLabel(String label) {
+    public static Optional<InetAddress> fromLabel(String label) {
         return literal(label.replace('-', '.')).or(() -> literal(label.replace('-', ':')));
     }
 
     /// The address that a name in `in-addr.arpa` or `ip6.arpa` stands for.
-    static Optional<InetAddress> fromReverse(String name) {
+    public static Optional<InetAddress> fromReverse(String name) {
         Matcher v4 = REVERSE_V4.matcher(name);
         if (v4.matches()) {
             return literal(v4.replaceFirst("$4.$3.$2.$1"));

@@ -1,7 +1,8 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
 import io.epmesh.base.system.AddressLookup;
-import io.epmesh.node.dns.BackgroundChecks.Result;
+import io.epmesh.node.hosts.BackgroundChecks.Result;
+import io.epmesh.node.lookup.DomainNames;
 import io.epmesh.node.lookup.HostRoute;
 import java.net.InetAddress;
 import java.util.List;
@@ -9,9 +10,9 @@ import java.util.Optional;
 
 /// The inputs of the hosts file other than the mesh. These checks use the system's resolver as a
 /// node does, so its hosts file, search domains and other sources all count.
-sealed interface HostCheck extends BackgroundChecks.Check {
+sealed interface ResolverCheck extends BackgroundChecks.Check {
     /// The addresses that the system has for a name.
-    record Resolves(String name) implements HostCheck {
+    record Resolves(String name) implements ResolverCheck {
         @Override
         public Result run() {
             return AddressLookup.of(name).map(Result::of).orElse(Result.FAILED);
@@ -23,7 +24,7 @@ sealed interface HostCheck extends BackgroundChecks.Check {
     /// @param ownName this host's name, if the address is local. The reverse name must then have
     ///   the same first label, so that a node recognizes itself, unless `ownName` also resolves to
     ///   the address
-    record HasReverseName(InetAddress address, Optional<String> ownName) implements HostCheck {
+    record HasReverseName(InetAddress address, Optional<String> ownName) implements ResolverCheck {
         @Override
         public Result run() {
             // An InetAddress caches its canonical name, so use a new one.
@@ -40,7 +41,7 @@ sealed interface HostCheck extends BackgroundChecks.Check {
     }
 
     /// Whether a host without a peer has an epmd that knows its mapped nodes.
-    record HasEpmd(MappedHosts hosts, HostRoute.Mapped host) implements HostCheck {
+    record HasEpmd(MappedHosts hosts, HostRoute.Mapped host) implements ResolverCheck {
         @Override
         public Result run() {
             return Result.of(hosts.hasEpmd(host));

@@ -1,8 +1,10 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
 import io.epmesh.base.threads.TaskThread;
+import io.epmesh.names.NameTable;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.disk.UnwrittenFile.Kind;
+import io.epmesh.node.lookup.MeshView;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -20,7 +22,7 @@ import java.util.function.Consumer;
 /// The files `inetrc` and `hosts` in a peer's data directory, which nodes read, and `hosts.system`,
 /// which keeps the system's answers for a start during an outage of DNS. The thread
 /// `resolver-files` writes them, and owns the mutable fields.
-final class ResolverFiles implements AutoCloseable {
+public final class ResolverFiles implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ResolverFiles.class.getName());
 
     /// Erlang checks its resolver files at the same interval.
@@ -46,7 +48,8 @@ final class ResolverFiles implements AutoCloseable {
 
     private record Wanted(ResolverFile file, String text) {}
 
-    ResolverFiles(Path dataDir, PeerDns.View mesh, MappedHosts mapped, Consumer<Throwable> onBug) {
+    public ResolverFiles(
+            Path dataDir, MeshView mesh, MappedHosts mapped, Consumer<Throwable> onBug) {
         directory = dataDir;
         inetrc = new ResolverFile(directory.resolve(Inetrc.FILE_NAME));
         hostsFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME));
@@ -57,20 +60,35 @@ final class ResolverFiles implements AutoCloseable {
         hosts = new HostsKeeper(mesh, mapped, thread, this::write);
     }
 
-    HostsKeeper hosts() {
-        return hosts;
+    /// Call this when the names or the peers of the mesh have changed. Any thread.
+    public void changed() {
+        hosts.changed();
+    }
+
+    /// The content of the hosts file. Any thread.
+    public HostsSelection.Result selection() {
+        return hosts.state().selection();
+    }
+
+    /// Whether the hosts file may still lack a host. Any thread.
+    ///
+    /// @param host empty: the host of any peer or registered node
+    public boolean isPending(Optional<String> host, NameTable table) {
+        // The state is read first, because a failed write is recorded before its state is
+        // published.
+        return hosts.state().isPending(host, table) || failed.containsKey(Kind.HOSTS);
     }
 
     /// The files whose last write has failed. Any thread.
-    List<UnwrittenFile> unwritten() {
+    public List<UnwrittenFile> unwritten() {
         return List.copyOf(failed.values());
     }
 
-    /// Starts to maintain the files. Call it before the first [HostsKeeper#changed].
+    /// Starts to maintain the files. Call it before the first [#changed].
     ///
     /// @param server the peer's DNS port. Without one the files are empty, so nodes that name them
     ///   resolve as usual
-    void start(Optional<InetSocketAddress> server) {
+    public void start(Optional<InetSocketAddress> server) {
         Runnable refresh =
                 () -> {
                     Map.copyOf(wanted).forEach(this::mend);
@@ -120,7 +138,7 @@ final class ResolverFiles implements AutoCloseable {
 
     private void write(HostsSelection.Result selection) {
         write(Kind.HOSTS, hostsFile, selection.file().text());
-        if (!selection.resolved().equals(hosts.state().selection().resolved())) {
+        if (!selection.resolved().equals(selection().resolved())) {
             write(Kind.HOSTS_SYSTEM, resolvedFile, selection.resolved().text(RESOLVED_HEADER));
         }
     }

@@ -1,5 +1,6 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
+import io.epmesh.node.lookup.DomainNames;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -17,8 +18,8 @@ import java.util.Set;
 /// address.
 ///
 /// @param hosts by name in lower case; of several with one address, the first is its reverse name
-record HostsFile(SequencedMap<String, Host> hosts) {
-    static final HostsFile EMPTY = new HostsFile(new LinkedHashMap<>());
+public record HostsFile(SequencedMap<String, Host> hosts) {
+    public static final HostsFile EMPTY = new HostsFile(new LinkedHashMap<>());
 
     private static final String HEADER =
             "# Hosts of the mesh that the system does not resolve. epmesh writes this file.\n";
@@ -27,10 +28,10 @@ record HostsFile(SequencedMap<String, Host> hosts) {
             List.of(InetAddress.ofLiteral("127.0.0.1"), InetAddress.ofLiteral("::1"));
 
     /// @param name in the letter case that its nodes use
-    record Host(String name, List<InetAddress> addresses) {}
+    public record Host(String name, List<InetAddress> addresses) {}
 
     /// Lines that are not valid are left out.
-    static HostsFile parse(String text) {
+    public static HostsFile parse(String text) {
         SequencedMap<String, Host> hosts = new LinkedHashMap<>();
         text.lines()
                 .map(line -> line.split(" ", -1))
@@ -49,7 +50,7 @@ record HostsFile(SequencedMap<String, Host> hosts) {
     }
 
     /// @param name in lower case
-    List<InetAddress> addresses(String name) {
+    public List<InetAddress> addresses(String name) {
         Host host = hosts.get(name);
         return host == null ? List.of() : host.addresses();
     }

@@ -1,8 +1,8 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.node.dns.BackgroundChecks.Result;
+import io.epmesh.node.hosts.BackgroundChecks.Result;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

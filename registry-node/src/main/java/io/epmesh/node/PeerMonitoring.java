@@ -1,7 +1,8 @@
 package io.epmesh.node;
 
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.node.http.Health;
+import io.epmesh.node.http.Monitoring;
+import io.epmesh.node.metrics.PeerMetrics;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import java.time.Duration;
@@ -11,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// Checks this peer from outside, as a node would reach it. Thread-safe.
-final class PeerHealth implements Health {
+final class PeerMonitoring implements Monitoring {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final int epmdPort;
@@ -24,7 +25,7 @@ final class PeerHealth implements Health {
             new AtomicReference<>(CompletableFuture.completedFuture(false));
 
     /// @param replyDelay how long the port waits before it reads a connection
-    PeerHealth(int epmdPort, Duration replyDelay, PeerMetrics metrics, Optional<String> dns) {
+    PeerMonitoring(int epmdPort, Duration replyDelay, PeerMetrics metrics, Optional<String> dns) {
         this.epmdPort = epmdPort;
         this.timeout = TIMEOUT.plus(replyDelay);
         this.metrics = metrics;

@@ -1,4 +1,4 @@
-package io.epmesh.node.dns;
+package io.epmesh.base.system;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,12 +15,13 @@ import java.util.Optional;
 /// @param servers in the order in which they are asked
 /// @param search the domains that complete a name, in order
 /// @param domain of the line `domain`, which completes long node names
-record ResolvConf(List<InetSocketAddress> servers, List<String> search, Optional<String> domain) {
+public record ResolvConf(
+        List<InetSocketAddress> servers, List<String> search, Optional<String> domain) {
     private static final Path FILE = Path.of("/etc/resolv.conf");
     private static final int DNS_PORT = 53;
 
     /// Reads the current `/etc/resolv.conf`.
-    static ResolvConf read() {
+    public static ResolvConf read() {
         try {
             return parse(Files.readAllLines(FILE, StandardCharsets.ISO_8859_1));
         } catch (IOException _) {
@@ -28,7 +29,7 @@ record ResolvConf(List<InetSocketAddress> servers, List<String> search, Optional
         }
     }
 
-    static ResolvConf parse(List<String> lines) {
+    public static ResolvConf parse(List<String> lines) {
         List<InetSocketAddress> servers = new ArrayList<>();
         List<String> search = List.of();
         Optional<String> domain = Optional.empty();

@@ -1,6 +1,8 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
 import io.epmesh.base.system.HostName;
+import io.epmesh.base.system.ResolvConf;
+import io.epmesh.node.lookup.DomainNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.lookup;
 
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NameHistory;
@@ -7,14 +7,14 @@ import io.epmesh.names.PeerDescription;
 import java.util.List;
 
 /// The mesh as peer 1 sees it, set by a test.
-final class FakeView implements PeerDns.View {
-    final MeshState mesh = new MeshState();
-    volatile boolean isJoined = true;
-    volatile List<PeerDescription> absent = List.of();
+public final class FakeView implements MeshView {
+    public final MeshState mesh = new MeshState();
+    public volatile boolean isJoined = true;
+    public volatile List<PeerDescription> absent = List.of();
     private volatile NameHistory names = NameHistory.begin(1, NameTable.empty(MeshState.id(1)));
 
     /// Shows what the test has changed in [#mesh].
-    FakeView publish() {
+    public FakeView publish() {
         NameHistory before = names;
         names = before.next(mesh.publish(before.table(), 1));
         return this;

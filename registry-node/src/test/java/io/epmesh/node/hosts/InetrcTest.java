@@ -1,7 +1,8 @@
-package io.epmesh.node.dns;
+package io.epmesh.node.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.system.ResolvConf;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
