@@ -1,6 +1,8 @@
 package io.epmesh.gossip;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
 import org.jspecify.annotations.Nullable;
 
 /// The key of a value. Its kind says what the value's bytes mean; this module replicates all kinds
@@ -8,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param kind 0..65,535, assigned by the users of this module, never reused
 /// @param name at most [Limits#KEY_BYTES] bytes
-public record Key(int kind, Bytes name) implements Comparable<Key> {
+public record Key(int kind, Bytes name) implements Comparable<Key>, FieldWriter.Fields {
     /// The entry in which a peer describes itself. Its last value outlives the owner's entries.
     public static final Key DESCRIPTION = new Key(2, Bytes.EMPTY);
 
@@ -38,5 +40,14 @@ public record Key(int kind, Bytes name) implements Comparable<Key> {
     public int compareTo(Key other) {
         int byKind = Integer.compare(kind, other.kind);
         return byKind != 0 ? byKind : name.compareTo(other.name);
+    }
+
+    public static Key read(FieldReader in) {
+        return new Key(in.u16("kind"), in.bytes("key", Limits.KEY_BYTES));
+    }
+
+    @Override
+    public void writeTo(FieldWriter out) {
+        out.u16(kind).bytes(name);
     }
 }

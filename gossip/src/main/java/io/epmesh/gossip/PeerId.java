@@ -1,10 +1,12 @@
 package io.epmesh.gossip;
 
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /// 128 random bits that identify a peer for as long as its data directory exists.
-public record PeerId(long high, long low) implements Comparable<PeerId> {
+public record PeerId(long high, long low) implements Comparable<PeerId>, FieldWriter.Fields {
     /// Parses the format of [#toString].
     ///
     /// @throws IllegalArgumentException unless `hex` is 32 hexadecimal digits
@@ -39,5 +41,14 @@ public record PeerId(long high, long low) implements Comparable<PeerId> {
     @Override
     public String toString() {
         return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);
+    }
+
+    public static PeerId read(FieldReader in) {
+        return new PeerId(in.i64("peer"), in.i64("peer"));
+    }
+
+    @Override
+    public void writeTo(FieldWriter out) {
+        out.i64(high).i64(low);
     }
 }

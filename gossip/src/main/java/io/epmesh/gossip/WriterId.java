@@ -1,10 +1,12 @@
 package io.epmesh.gossip;
 
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
 import java.util.HexFormat;
 
 /// 128 random bits that identify a writer of mappings. Each run of a peer draws them at its first
 /// write, so a cloned or rolled-back data directory never gives two writes the same number.
-public record WriterId(long high, long low) implements Comparable<WriterId> {
+public record WriterId(long high, long low) implements Comparable<WriterId>, FieldWriter.Fields {
     @Override
     public int compareTo(WriterId other) {
         int byHigh = Long.compareUnsigned(high, other.high);
@@ -14,5 +16,14 @@ public record WriterId(long high, long low) implements Comparable<WriterId> {
     @Override
     public String toString() {
         return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);
+    }
+
+    public static WriterId read(FieldReader in) {
+        return new WriterId(in.i64("writer"), in.i64("writer"));
+    }
+
+    @Override
+    public void writeTo(FieldWriter out) {
+        out.i64(high).i64(low);
     }
 }

@@ -1,6 +1,8 @@
 package io.epmesh.names;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.Key;
 import java.util.Optional;
 
@@ -68,8 +70,8 @@ public record NodeMapping(
     }
 
     public Bytes encode() {
-        ValueWriter out =
-                new ValueWriter().u16(port).text(address).text(host.orElse("")).text(writer);
+        FieldWriter out =
+                new FieldWriter().u16(port).string(address).string(host.orElse("")).string(writer);
         return (override ? out.u8(OVERRIDE) : out).toBytes();
     }
 
@@ -83,16 +85,16 @@ public record NodeMapping(
         if (key.kind() != KIND) {
             return Optional.empty();
         }
-        return node(key).flatMap(node -> ValueReader.read(value, in -> read(node, in)));
+        return node(key).flatMap(node -> FieldReader.tryRead(value, in -> read(node, in)));
     }
 
-    private static NodeMapping read(FullName node, ValueReader in) {
+    private static NodeMapping read(FullName node, FieldReader in) {
         return new NodeMapping(
                 node,
-                in.u16(),
-                in.text(),
-                Optional.of(in.text()).filter(text -> !text.isEmpty()),
-                in.text(),
-                in.hasMore() && (in.u8() & OVERRIDE) != 0);
+                in.u16("port"),
+                in.string("address"),
+                Optional.of(in.string("host")).filter(text -> !text.isEmpty()),
+                in.string("writer"),
+                in.hasMore() && (in.u8("flags") & OVERRIDE) != 0);
     }
 }

@@ -1,6 +1,8 @@
 package io.epmesh.names;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry.HostIs;
@@ -221,18 +223,18 @@ public record NodeRegistration(
                         | (adopted ? ADOPTED : 0)
                         | (creationVerified ? CREATION_VERIFIED : 0)
                         | (declined ? DECLINED : 0);
-        return new ValueWriter()
+        return new FieldWriter()
                 .u16(port)
                 .u8(nodeType)
                 .u8(protocol.protocol())
                 .u16(protocol.highestVersion())
                 .u16(protocol.lowestVersion())
                 .i64(creation)
-                .i64(since.toEpochMilli())
+                .time(since)
                 .u8(flags)
-                .text(host)
-                .text(address.orElse(""))
-                .bytes(extra.toArray())
+                .string(host)
+                .string(address.orElse(""))
+                .bytes(extra)
                 .toBytes();
     }
 
@@ -241,29 +243,30 @@ public record NodeRegistration(
         if (key.kind() != KIND) {
             return Optional.empty();
         }
-        return ValueReader.read(value, in -> read(key.name().toUtf8(), in));
+        return FieldReader.tryRead(value, in -> read(key.name().toUtf8(), in));
     }
 
-    private static NodeRegistration read(String name, ValueReader in) {
-        int port = in.u16();
-        int nodeType = in.u8();
-        int protocol = in.u8();
-        NodeEntry.Protocol versions = new NodeEntry.Protocol(in.u16(), in.u16(), protocol);
-        long creation = in.i64();
-        Instant since = Instant.ofEpochMilli(in.i64());
-        int flags = in.u8();
+    private static NodeRegistration read(String name, FieldReader in) {
+        int port = in.u16("port");
+        int nodeType = in.u8("nodeType");
+        int protocol = in.u8("protocol");
+        NodeEntry.Protocol versions =
+                new NodeEntry.Protocol(in.u16("highestVersion"), in.u16("lowestVersion"), protocol);
+        long creation = in.i64("creation");
+        Instant since = in.time("since");
+        int flags = in.u8("flags");
         return new NodeRegistration(
                 name,
-                in.text(),
+                in.string("host"),
                 (flags & HOST_VERIFIED) != 0 ? HostIs.VERIFIED : HostIs.ASSUMED,
-                Optional.of(in.text()).filter(text -> !text.isEmpty()),
+                Optional.of(in.string("address")).filter(text -> !text.isEmpty()),
                 port,
                 nodeType,
                 versions,
                 creation,
                 (flags & CREATION_VERIFIED) != 0,
                 since,
-                Bytes.copyOf(in.bytes()),
+                in.bytes("Extra"),
                 (flags & ADOPTED) != 0,
                 (flags & DECLINED) != 0);
     }

@@ -1,9 +1,12 @@
 package io.epmesh.names;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.Key;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A peer's description of itself: the value under [#KEY].
 ///
@@ -98,13 +101,9 @@ public record PeerDescription(
     }
 
     public Bytes encode() {
-        ValueWriter out =
-                new ValueWriter()
-                        .u16(epmdPort)
-                        .text(version)
-                        .text(gossipAddress)
-                        .texts(hosts)
-                        .texts(advertise);
+        FieldWriter out = new FieldWriter().u16(epmdPort).string(version).string(gossipAddress);
+        write(out, hosts);
+        write(out, advertise);
         if (!asksNodes) {
             return out.u16(relayPort).u8(DO_NOT_ASK).toBytes();
         }
@@ -115,16 +114,26 @@ public record PeerDescription(
     ///
     /// @param value the value under [#KEY]
     public static Optional<PeerDescription> decode(Bytes value) {
-        return ValueReader.read(
+        return FieldReader.tryRead(
                 value,
                 in ->
                         new PeerDescription(
-                                in.u16(),
-                                in.text(),
-                                in.text(),
-                                in.texts(),
-                                in.texts(),
-                                in.hasMore() ? in.u16() : 0,
-                                !in.hasMore() || (in.u8() & DO_NOT_ASK) == 0));
+                                in.u16("EPMD port"),
+                                in.string("version"),
+                                in.string("gossip address"),
+                                read(in, "hosts"),
+                                read(in, "advertise"),
+                                in.hasMore() ? in.u16("relay port") : 0,
+                                !in.hasMore() || (in.u8("flags") & DO_NOT_ASK) == 0));
+    }
+
+    /// Unlike other lists, these have a count of 16 bits.
+    private static void write(FieldWriter out, List<String> texts) {
+        out.u16(texts.size());
+        texts.forEach(out::string);
+    }
+
+    private static List<String> read(FieldReader in, String field) {
+        return Stream.generate(() -> in.string(field)).limit(in.u16(field)).toList();
     }
 }

@@ -7,6 +7,7 @@ import static io.epmesh.names.MeshState.verified;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Snapshot.Phase;
@@ -313,7 +314,7 @@ class NameTableTest {
     /// journals had it too.
     @Test
     void mappingWithoutAddress_isNoMapping() {
-        Bytes value = new ValueWriter().u16(8001).text("").text("").text("h1").toBytes();
+        Bytes value = new FieldWriter().u16(8001).string("").string("").string("h1").toBytes();
         mesh.put(NodeMapping.key(FullName.parse("a@x")), value);
 
         assertThat(mesh.table(1).entries()).isEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.Key;
 import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.cuts.CableOrder;
@@ -207,11 +208,11 @@ class ValueLayoutTest {
 
     @Test
     void decode_valuesOutOfRange_areNothing() {
-        Bytes portZero = new ValueWriter().u16(0).text("a").text("").text("h").toBytes();
-        Bytes noAddress = new ValueWriter().u16(1).text("").text("").text("h").toBytes();
+        Bytes portZero = new FieldWriter().u16(0).string("a").string("").string("h").toBytes();
+        Bytes noAddress = new FieldWriter().u16(1).string("").string("").string("h").toBytes();
         Bytes noHosts =
-                new ValueWriter().u16(1).text("").text("").u16(0).u16(1).text("a").toBytes();
-        Bytes manyHosts = new ValueWriter().u16(1).text("").text("").u16(0xffff).toBytes();
+                new FieldWriter().u16(1).string("").string("").u16(0).u16(1).string("a").toBytes();
+        Bytes manyHosts = new FieldWriter().u16(1).string("").string("").u16(0xffff).toBytes();
 
         assertThat(NodeMapping.decode(NodeMapping.key(MAPPING.node()), portZero)).isEmpty();
         assertThat(NodeMapping.decode(NodeMapping.key(MAPPING.node()), noAddress)).isEmpty();
@@ -222,7 +223,7 @@ class ValueLayoutTest {
     @Test
     void encode_textBeyondItsLength_isRefused() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new ValueWriter().text("x".repeat(0x1_0000)))
+                .isThrownBy(() -> new FieldWriter().bytes(Bytes.utf8("x".repeat(0x1_0000))))
                 .withMessage("length: 65536 (expected: 0..65535)");
     }
 }

@@ -1,10 +1,10 @@
 package io.epmesh.simulator;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.mappings.JournalCodec;
 import io.epmesh.gossip.mappings.Mappings;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +77,7 @@ final class SimulatedDisk {
             for (Bytes record : records) {
                 restored = JournalCodec.replay(restored, record.toArray());
             }
-        } catch (MalformedMessageException e) {
+        } catch (MalformedException e) {
             throw new Violation(Invariant.NO_BUG, "cannot read the journal: %s", e.getMessage());
         }
         return restored;

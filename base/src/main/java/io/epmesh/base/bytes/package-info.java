@@ -1,4 +1,4 @@
-/// Byte strings.
+/// Byte strings, and the fields of binary formats.
 @NullMarked
 package io.epmesh.base.bytes;
 

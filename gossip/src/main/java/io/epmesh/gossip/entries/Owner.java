@@ -1,6 +1,7 @@
 package io.epmesh.gossip.entries;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.OwnerEntries;
@@ -15,7 +16,6 @@ import io.epmesh.gossip.wire.Message.OwnerDelta;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
 import io.epmesh.gossip.wire.Verdict;
-import io.epmesh.gossip.wire.WireWriter;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -103,15 +103,15 @@ public final class Owner {
 
     static long fingerprint(PeerId id, Stamp stamp, int flags, Verdict verdict) {
         return Fingerprint.of(
-                new WireWriter()
-                        .peer(id)
+                new FieldWriter()
+                        .put(id)
                         .i64(stamp.incarnation())
                         .i64(stamp.version())
                         .u8(flags)
                         .i64(verdict.at().incarnation())
                         .i64(verdict.at().number())
                         .i64(verdict.round())
-                        .peer(verdict.verifier()));
+                        .put(verdict.verifier()));
     }
 
     /// Whether any version of its entries has arrived.

@@ -1,12 +1,12 @@
 package io.epmesh.gossip.mappings;
 
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.wire.Arrival;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.MappingCodec;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message.WriterState;
-import io.epmesh.gossip.wire.WireReader;
-import io.epmesh.gossip.wire.WireWriter;
 import java.util.HashSet;
 import java.util.List;
 
@@ -19,13 +19,13 @@ public final class JournalCodec {
     private JournalCodec() {}
 
     public static byte[] writes(List<MappingWrite> writes) {
-        WireWriter out = new WireWriter().u8(WRITES);
+        FieldWriter out = new FieldWriter().u8(WRITES);
         MappingCodec.writes(out, writes);
         return out.toArray();
     }
 
     public static byte[] states(List<WriterState> states) {
-        WireWriter out = new WireWriter().u8(STATES);
+        FieldWriter out = new FieldWriter().u8(STATES);
         MappingCodec.states(out, states);
         return out.toArray();
     }
@@ -33,18 +33,17 @@ public final class JournalCodec {
     /// Applies a record. Writes after a gap are left out: the missing ones were lost with an
     /// unsynced tail, and a peer will send both again.
     ///
-    /// @throws MalformedMessageException if this version cannot read the record
-    public static Mappings replay(Mappings before, byte[] record) throws MalformedMessageException {
+    /// @throws MalformedException if this version cannot read the record
+    public static Mappings replay(Mappings before, byte[] record) {
         try {
-            return replay(before, new WireReader(record));
+            return replay(before, new FieldReader(record));
         } catch (IllegalArgumentException e) {
-            throw new MalformedMessageException("journal record: " + e.getMessage());
+            throw new MalformedException("journal record: " + e.getMessage());
         }
     }
 
-    private static Mappings replay(Mappings before, WireReader in)
-            throws MalformedMessageException {
-        int type = in.u8();
+    private static Mappings replay(Mappings before, FieldReader in) {
+        int type = in.u8("type");
         Mappings after = before;
         switch (type) {
             case WRITES -> {
@@ -56,7 +55,7 @@ public final class JournalCodec {
             }
             case STATES -> after = after.merge(MappingCodec.states(in), new HashSet<>());
             default ->
-                    throw new MalformedMessageException(
+                    throw new MalformedException(
                             "journal record type: %d (expected: 1, 2)".formatted(type));
         }
         return after;

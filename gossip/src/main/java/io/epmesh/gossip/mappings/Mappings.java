@@ -1,5 +1,6 @@
 package io.epmesh.gossip.mappings;
 
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
@@ -13,7 +14,6 @@ import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message.LiveWrite;
 import io.epmesh.gossip.wire.Message.WriterLine;
 import io.epmesh.gossip.wire.Message.WriterState;
-import io.epmesh.gossip.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -71,7 +71,7 @@ public final class Mappings {
         }
 
         long hash() {
-            return sum + Fingerprint.of(new WireWriter().writer(id).i64(counter));
+            return sum + Fingerprint.of(new FieldWriter().put(id).i64(counter));
         }
 
         Writer at(long counter) {
@@ -110,16 +110,16 @@ public final class Mappings {
 
         private long fingerprint(LiveWrite write) {
             return Fingerprint.of(
-                    new WireWriter()
-                            .writer(id)
+                    new FieldWriter()
+                            .put(id)
                             .i64(write.counter())
-                            .key(write.key())
+                            .put(write.key())
                             .i64(write.wallMillis())
                             .bytes(write.value()));
         }
 
         private long fingerprint(long dot) {
-            return Fingerprint.of(new WireWriter().writer(id).i64(dot).u8(2));
+            return Fingerprint.of(new FieldWriter().put(id).i64(dot).u8(2));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.epmesh.gossip.replica;
 
-import io.epmesh.gossip.wire.MalformedMessageException;
+import io.epmesh.base.bytes.MalformedException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
@@ -11,7 +11,7 @@ final class Counters {
     private long malformed;
     private long unknown;
 
-    void malformed(MalformedMessageException reason) {
+    void malformed(MalformedException reason) {
         malformed++;
         if (Long.bitCount(malformed) == 1) { // the 1st, 2nd, 4th, 8th …: no flood
             LOG.log(

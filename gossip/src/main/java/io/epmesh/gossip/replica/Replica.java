@@ -1,6 +1,7 @@
 package io.epmesh.gossip.replica;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.Finding;
@@ -20,7 +21,6 @@ import io.epmesh.gossip.membership.Member;
 import io.epmesh.gossip.membership.Membership;
 import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.gossip.wire.Arrival;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Alive;
@@ -321,12 +321,12 @@ public final class Replica {
             } else {
                 take(envelope, now);
             }
-        } catch (MalformedMessageException e) {
+        } catch (MalformedException e) {
             counters.malformed(e);
         }
     }
 
-    private void take(Envelope envelope, long now) throws MalformedMessageException {
+    private void take(Envelope envelope, long now) {
         Header header = envelope.header();
         PeerId sender = header.sender();
         if (!lines.read(header, now)) {
@@ -338,7 +338,7 @@ public final class Replica {
                 .ifPresent(owner -> antiEntropy.pull(owner, now));
     }
 
-    private void take(Header header, Message message, long now) throws MalformedMessageException {
+    private void take(Header header, Message message, long now) {
         PeerId sender = header.sender();
         switch (message) {
             case Alive _ -> {}
@@ -378,7 +378,7 @@ public final class Replica {
                     take(header, each, now);
                 }
             }
-            case Part _ -> throw new MalformedMessageException("a part within parts");
+            case Part _ -> throw new MalformedException("a part within parts");
             case Unknown unknown -> counters.unknown(unknown.type());
         }
     }

@@ -1,6 +1,7 @@
 package io.epmesh.gossip.runtime;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Finding;
@@ -24,7 +25,6 @@ import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.survey.Reach;
 import io.epmesh.gossip.survey.Standing;
 import io.epmesh.gossip.survey.Vitals;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.Packet;
 import java.io.IOException;
 import java.time.Duration;
@@ -118,7 +118,7 @@ public final class Gossip implements AutoCloseable {
         for (byte[] record : journal.map(Journal.Opened::records).orElse(List.of())) {
             try {
                 restored = JournalCodec.replay(restored, record);
-            } catch (MalformedMessageException e) {
+            } catch (MalformedException e) {
                 throw new IOException(
                         "the journal contains a record that this version cannot read: "
                                 + e.getMessage(),

@@ -1,5 +1,6 @@
 package io.epmesh.gossip.wire;
 
+import io.epmesh.base.bytes.FieldWriter;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -14,7 +15,7 @@ public final class Fingerprint {
 
     private Fingerprint() {}
 
-    public static long of(WireWriter fact) {
+    public static long of(FieldWriter fact) {
         return ByteBuffer.wrap(SHA_256.get().digest(fact.toArray())).getLong();
     }
 

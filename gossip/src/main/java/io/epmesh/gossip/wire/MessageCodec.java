@@ -4,12 +4,16 @@ import static io.epmesh.gossip.wire.MappingCodec.KEY_BYTES;
 import static io.epmesh.gossip.wire.MappingCodec.MAX_LIST;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.WriterId;
 import io.epmesh.gossip.wire.Message.Alive;
 import io.epmesh.gossip.wire.Message.Bundle;
 import io.epmesh.gossip.wire.Message.Header;
@@ -118,12 +122,12 @@ public final class MessageCodec {
     }
 
     public static byte[] encode(Header header, Message message) {
-        WireWriter out =
-                new WireWriter()
+        FieldWriter out =
+                new FieldWriter()
                         .u16(MAGIC)
                         .u8(header.protocolVersion())
                         .u8(typeOf(message))
-                        .peer(header.sender())
+                        .put(header.sender())
                         .i64(header.beat().incarnation())
                         .i64(header.beat().number())
                         .i64(header.version());
@@ -131,19 +135,19 @@ public final class MessageCodec {
         return out.toArray();
     }
 
-    private static void body(WireWriter out, Message message) {
+    private static void body(FieldWriter out, Message message) {
         switch (message) {
             case Alive _, Unknown _ -> {}
-            case Ping ping -> beat(out.peer(ping.target()), ping.known());
+            case Ping ping -> beat(out.put(ping.target()), ping.known());
             case Report report -> lines(out, report.lines());
             case Summary summary -> SummaryCodec.write(out, summary);
             case Poll poll -> {
-                out.peer(poll.origin()).i64(poll.question()).u32(poll.asked().size());
-                poll.asked().forEach(out::peer);
+                out.put(poll.origin()).i64(poll.question()).u32(poll.asked().size());
+                poll.asked().forEach(out::put);
             }
             case PollAnswer answer ->
                     SummaryCodec.write(
-                            out.peer(answer.origin()).peer(answer.member()), answer.summary());
+                            out.put(answer.origin()).put(answer.member()), answer.summary());
             case OwnersPull pull ->
                     lines(
                             out.u8((pull.all() ? 1 : 0) | (pull.mayPullBack() ? 2 : 0)),
@@ -156,55 +160,50 @@ public final class MessageCodec {
             case MappingsState state ->
                     MappingCodec.states(out.i64(state.asker()), state.writers());
             case Part part ->
-                    out.i64(part.stream())
-                            .u32(part.index())
-                            .u32(part.count())
-                            .raw(part.slice().unsafeArray());
-            case News news -> body(out.peer(news.origin()).u8(typeOf(news.news())), news.news());
+                    out.i64(part.stream()).u32(part.index()).u32(part.count()).raw(part.slice());
+            case News news -> body(out.put(news.origin()).u8(typeOf(news.news())), news.news());
             case Bundle bundle -> {
                 out.u32(bundle.messages().size());
                 for (Message each : bundle.messages()) {
-                    WireWriter body = new WireWriter();
-                    body(body, each);
-                    byte[] bytes = body.toArray();
-                    out.u8(typeOf(each)).u32(bytes.length).raw(bytes);
+                    out.u8(typeOf(each)).record(inside -> body(inside, each));
                 }
             }
         }
     }
 
-    public static Envelope decode(byte[] bytes) throws MalformedMessageException {
-        WireReader in = new WireReader(bytes);
-        int magic = in.u16();
-        int version = in.u8();
+    public static Envelope decode(byte[] bytes) {
+        FieldReader in = new FieldReader(bytes);
+        int magic = in.u16("magic");
+        int version = in.u8("version");
         if (magic != MAGIC || version < 1) {
-            throw new MalformedMessageException(
+            throw new MalformedException(
                     "magic: %#x, version: %d (expected: %#x, >= 1)"
                             .formatted(magic, version, MAGIC));
         }
-        int type = in.u8();
-        Header header = new Header(in.peer(), beat(in), in.count64("version"), version);
+        int type = in.u8("type");
+        Header header = new Header(PeerId.read(in), beat(in), in.i64("version", 0), version);
         try {
             return new Envelope(header, body(type, in));
         } catch (IllegalArgumentException e) {
-            throw new MalformedMessageException("type " + type + ": " + e.getMessage());
+            throw new MalformedException("type " + type + ": " + e.getMessage());
         }
     }
 
-    private static Message body(int type, WireReader in) throws MalformedMessageException {
+    private static Message body(int type, FieldReader in) {
         return switch (type) {
             case ALIVE -> new Alive();
-            case PING -> new Ping(in.peer(), beat(in));
+            case PING -> new Ping(PeerId.read(in), beat(in));
             case REPORT -> new Report(lines(in));
             case SUMMARY -> SummaryCodec.read(in);
             case POLL ->
                     new Poll(
-                            in.peer(),
-                            in.i64(),
-                            in.list(Limits.OWNERS, PEER_BYTES, WireReader::peer));
-            case POLL_ANSWER -> new PollAnswer(in.peer(), in.peer(), SummaryCodec.read(in));
+                            PeerId.read(in),
+                            in.i64("question"),
+                            in.list("asked", Limits.OWNERS, PEER_BYTES, PeerId::read));
+            case POLL_ANSWER ->
+                    new PollAnswer(PeerId.read(in), PeerId.read(in), SummaryCodec.read(in));
             case OWNERS_PULL -> {
-                int flags = in.u8();
+                int flags = in.u8("flags");
                 yield new OwnersPull((flags & 1) != 0, (flags & 2) != 0, lines(in));
             }
             case OWNER_DELTA -> delta(in);
@@ -212,39 +211,42 @@ public final class MessageCodec {
             case MAPPING_WRITES -> new MappingWrites(MappingCodec.writes(in));
             case MAPPINGS_PULL ->
                     new MappingsPull(
-                            (in.u8() & 2) != 0,
+                            (in.u8("flags") & 2) != 0,
                             in.list(
+                                    "writers",
                                     MAX_LIST,
                                     WRITER_LINE_BYTES,
                                     r ->
                                             new WriterLine(
-                                                    r.writer(), r.count64("counter"), r.i64())));
-            case MAPPINGS_STATE -> new MappingsState(in.count64("asker"), MappingCodec.states(in));
+                                                    WriterId.read(r),
+                                                    r.i64("counter", 0),
+                                                    r.i64("hash"))));
+            case MAPPINGS_STATE -> new MappingsState(in.i64("asker", 0), MappingCodec.states(in));
             case PART -> part(in);
             case JUDGEMENT -> judgement(in);
             case NEWS -> {
-                PeerId origin = in.peer();
-                int inner = in.u8();
+                PeerId origin = PeerId.read(in);
+                int inner = in.u8("type");
                 yield new News(origin, nested(NEWS, inner, in));
             }
             case BUNDLE ->
                     new Bundle(
                             in.list(
+                                    "messages",
                                     MAX_LIST,
                                     BUNDLED_BYTES,
                                     r -> {
-                                        int inner = r.u8();
-                                        return nested(BUNDLE, inner, new WireReader(r.slice()));
+                                        int inner = r.u8("type");
+                                        return r.record("message", it -> nested(BUNDLE, inner, it));
                                     }));
             default -> new Unknown(type); // from a newer version
         };
     }
 
     /// Decodes a message within another. Only a bundle may nest two levels deep.
-    private static Message nested(int outer, int type, WireReader in)
-            throws MalformedMessageException {
+    private static Message nested(int outer, int type, FieldReader in) {
         if (type == PART || type == BUNDLE || type == outer) {
-            throw new MalformedMessageException("type " + type + " within another message");
+            throw new MalformedException("type " + type + " within another message");
         }
         return body(type, in);
     }
@@ -271,52 +273,52 @@ public final class MessageCodec {
         };
     }
 
-    private static void beat(WireWriter out, Beat beat) {
+    private static void beat(FieldWriter out, Beat beat) {
         out.i64(beat.incarnation()).i64(beat.number());
     }
 
-    private static Beat beat(WireReader in) throws MalformedMessageException {
-        return new Beat(in.count64("incarnation"), in.count64("beat"));
+    private static Beat beat(FieldReader in) {
+        return new Beat(in.i64("incarnation", 0), in.i64("beat", 0));
     }
 
-    private static void stamp(WireWriter out, Stamp stamp) {
+    private static void stamp(FieldWriter out, Stamp stamp) {
         out.i64(stamp.incarnation()).i64(stamp.version());
     }
 
-    private static Stamp stamp(WireReader in) throws MalformedMessageException {
-        return new Stamp(in.count64("incarnation"), in.count64("version"));
+    private static Stamp stamp(FieldReader in) {
+        return new Stamp(in.i64("incarnation", 0), in.i64("version", 0));
     }
 
-    private static void lines(WireWriter out, Collection<OwnerLine> lines) {
+    private static void lines(FieldWriter out, Collection<OwnerLine> lines) {
         out.u32(lines.size());
         for (OwnerLine line : lines) {
             line(out, line);
         }
     }
 
-    private static List<OwnerLine> lines(WireReader in) throws MalformedMessageException {
-        return in.list(OWNER_LINES, OWNER_LINE_BYTES, MessageCodec::line);
+    private static List<OwnerLine> lines(FieldReader in) {
+        return in.list("owners", OWNER_LINES, OWNER_LINE_BYTES, MessageCodec::line);
     }
 
-    private static void line(WireWriter out, OwnerLine line) {
-        stamp(out.peer(line.owner()), line.stamp());
+    private static void line(FieldWriter out, OwnerLine line) {
+        stamp(out.put(line.owner()), line.stamp());
         int flags = 0;
         for (Mark mark : line.marks()) {
             flags |= mark.bit;
         }
         beat(out.u8(flags), line.beat());
-        out.i64(line.version()).u32((int) Math.min(line.ageMillis(), 0xffff_ffffL));
+        out.i64(line.version()).u32(Math.min(line.ageMillis(), 0xffff_ffffL));
         verdict(out, line.verdict());
     }
 
-    private static OwnerLine line(WireReader in) throws MalformedMessageException {
+    private static OwnerLine line(FieldReader in) {
         return new OwnerLine(
-                in.peer(),
+                PeerId.read(in),
                 stamp(in),
-                marks(in.u8()),
+                marks(in.u8("marks")),
                 beat(in),
-                in.count64("version"),
-                in.u32(),
+                in.i64("version", 0),
+                in.u32("age"),
                 verdict(in));
     }
 
@@ -330,49 +332,50 @@ public final class MessageCodec {
         return marks;
     }
 
-    private static void verdict(WireWriter out, Verdict verdict) {
+    private static void verdict(FieldWriter out, Verdict verdict) {
         beat(out, verdict.at());
-        out.i64(verdict.round()).peer(verdict.verifier());
+        out.i64(verdict.round()).put(verdict.verifier());
     }
 
     /// Reads a verdict without its findings, which follow later.
-    private static Verdict verdict(WireReader in) throws MalformedMessageException {
+    private static Verdict verdict(FieldReader in) {
         return new Verdict(
-                beat(in), in.count64("verdict round"), in.peer(), Verdict.NONE.findings());
+                beat(in), in.i64("verdict round", 0), PeerId.read(in), Verdict.NONE.findings());
     }
 
-    private static void delta(WireWriter out, OwnerDelta delta) {
+    private static void delta(FieldWriter out, OwnerDelta delta) {
         out.i64(delta.incarnation()).i64(delta.base()).i64(delta.version());
         entries(out, delta.puts());
         out.u32(delta.removed().size());
-        delta.removed().forEach(out::key);
+        delta.removed().forEach(out::put);
     }
 
-    private static OwnerDelta delta(WireReader in) throws MalformedMessageException {
+    private static OwnerDelta delta(FieldReader in) {
         return new OwnerDelta(
-                in.count64("incarnation"),
-                in.count64("base"),
-                in.count64("version"),
+                in.i64("incarnation", 0),
+                in.i64("base", 0),
+                in.i64("version", 0),
                 entries(in),
-                in.list(MAX_LIST, KEY_BYTES, WireReader::key));
+                in.list("removed", MAX_LIST, KEY_BYTES, Key::read));
     }
 
-    private static void entries(WireWriter out, Map<Key, Bytes> entries) {
+    private static void entries(FieldWriter out, Map<Key, Bytes> entries) {
         out.u32(entries.size());
-        entries.forEach((key, value) -> out.key(key).bytes(value));
+        entries.forEach((key, value) -> out.put(key).bytes(value));
     }
 
     /// Accepts more entries than an owner may have; the caller checks the limits.
-    private static Map<Key, Bytes> entries(WireReader in) throws MalformedMessageException {
+    private static Map<Key, Bytes> entries(FieldReader in) {
         Map<Key, Bytes> entries = new LinkedHashMap<>();
         in.list(
+                "entries",
                 MAX_LIST,
                 PUT_BYTES,
-                r -> entries.put(r.key(), r.bytes(Limits.VALUE_BYTES)) == null);
+                r -> entries.put(Key.read(r), r.bytes("value", Limits.VALUE_BYTES)) == null);
         return entries;
     }
 
-    private static void ownerState(WireWriter out, OwnerState state) {
+    private static void ownerState(FieldWriter out, OwnerState state) {
         line(out, state.line());
         entries(out, state.entries());
         findings(out, state.verdict());
@@ -381,36 +384,39 @@ public final class MessageCodec {
         }
     }
 
-    private static OwnerState ownerState(WireReader in) throws MalformedMessageException {
+    private static OwnerState ownerState(FieldReader in) {
         OwnerLine line = line(in);
         return new OwnerState(
                 line,
                 entries(in),
                 line.verdict().with(findings(in)),
-                line.stamp().isLeft() && in.hasMore() ? in.bytes(Limits.VALUE_BYTES) : Bytes.EMPTY);
+                line.stamp().isLeft() && in.hasMore()
+                        ? in.bytes("value", Limits.VALUE_BYTES)
+                        : Bytes.EMPTY);
     }
 
-    private static void judgement(WireWriter out, Judgement judgement) {
-        stamp(out.peer(judgement.owner()), judgement.stamp());
+    private static void judgement(FieldWriter out, Judgement judgement) {
+        stamp(out.put(judgement.owner()), judgement.stamp());
         verdict(out, judgement.verdict());
         findings(out, judgement.verdict());
     }
 
-    private static Judgement judgement(WireReader in) throws MalformedMessageException {
-        return new Judgement(in.peer(), stamp(in), verdict(in).with(findings(in)));
+    private static Judgement judgement(FieldReader in) {
+        return new Judgement(PeerId.read(in), stamp(in), verdict(in).with(findings(in)));
     }
 
-    private static void findings(WireWriter out, Verdict verdict) {
+    private static void findings(FieldWriter out, Verdict verdict) {
         out.u32(verdict.findings().size());
-        verdict.findings().forEach((key, finding) -> out.key(key).u8(code(finding)));
+        verdict.findings().forEach((key, finding) -> out.put(key).u8(code(finding)));
     }
 
-    private static PMap<Key, Finding> findings(WireReader in) throws MalformedMessageException {
+    private static PMap<Key, Finding> findings(FieldReader in) {
         Map<Key, Finding> findings = new LinkedHashMap<>();
         in.list(
+                "findings",
                 Limits.OWNER_ENTRIES,
                 FINDING_BYTES,
-                r -> findings.put(r.key(), finding(r.u8())) == null);
+                r -> findings.put(Key.read(r), finding(r.u8("finding"))) == null);
         return HashTreePMap.from(findings);
     }
 
@@ -427,19 +433,19 @@ public final class MessageCodec {
         return code == 1 ? Finding.PROVEN : code == 3 ? Finding.GONE : Finding.ACCEPTS;
     }
 
-    private static void mappingsPull(WireWriter out, MappingsPull pull) {
+    private static void mappingsPull(FieldWriter out, MappingsPull pull) {
         out.u8(pull.mayPullBack() ? 2 : 0).u32(pull.lines().size());
         for (WriterLine line : pull.lines()) {
-            out.writer(line.writer()).i64(line.counter()).i64(line.hash());
+            out.put(line.writer()).i64(line.counter()).i64(line.hash());
         }
     }
 
-    private static Part part(WireReader in) throws MalformedMessageException {
-        long stream = in.i64();
-        long index = in.u32();
-        long count = in.u32();
+    private static Part part(FieldReader in) {
+        long stream = in.i64("stream");
+        long index = in.u32("index");
+        long count = in.u32("count");
         if (index >= count || count > Limits.MESSAGE_BYTES / 1_024) {
-            throw new MalformedMessageException("part " + index + " of " + count);
+            throw new MalformedException("part " + index + " of " + count);
         }
         return new Part(stream, (int) index, (int) count, in.rest());
     }

@@ -1,6 +1,7 @@
 package io.epmesh.gossip.wire;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.wire.Message.Part;
@@ -66,8 +67,7 @@ public final class Parts {
     }
 
     /// Stores a slice. Returns the whole message once it is complete.
-    public Optional<byte[]> collect(Message.Header header, Part part, long now)
-            throws MalformedMessageException {
+    public Optional<byte[]> collect(Message.Header header, Part part, long now) {
         Stream stream = new Stream(header.sender(), header.beat().incarnation(), part.stream());
         Reassembly reassembly = streams.get(stream);
         if (reassembly == null) {
@@ -77,7 +77,7 @@ public final class Parts {
         }
         reassembly.lastPartAt = now;
         if (reassembly.slices.length != part.count()) {
-            throw new MalformedMessageException(
+            throw new MalformedException(
                     "parts: %d (expected: %d)".formatted(part.count(), reassembly.slices.length));
         }
         if (reassembly.slices[part.index()] != null) {
@@ -89,7 +89,7 @@ public final class Parts {
         bytesHeld += part.slice().length();
         if (reassembly.bytes > Limits.MESSAGE_BYTES || bytesHeld > Limits.REASSEMBLY_BYTES) {
             drop(stream, reassembly);
-            throw new MalformedMessageException(
+            throw new MalformedException(
                     "message in parts: %d bytes, %d held (expected: <= %d, <= %d)"
                             .formatted(
                                     reassembly.bytes,

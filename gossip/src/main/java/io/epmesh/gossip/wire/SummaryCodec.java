@@ -1,5 +1,8 @@
 package io.epmesh.gossip.wire;
 
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.survey.Vitals;
 import io.epmesh.gossip.wire.Message.Probe;
@@ -29,7 +32,7 @@ final class SummaryCodec {
 
     private SummaryCodec() {}
 
-    static void write(WireWriter out, Summary summary) {
+    static void write(FieldWriter out, Summary summary) {
         Map<Integer, Long> sections = new LinkedHashMap<>();
         sections.put(SECTION_OWNERS, summary.digest().owners());
         sections.put(SECTION_MAPPINGS, summary.digest().mappings());
@@ -50,14 +53,14 @@ final class SummaryCodec {
         sections.forEach((section, value) -> out.u8(section).i64(value));
     }
 
-    static Summary read(WireReader in) throws MalformedMessageException {
-        int flags = in.u8();
+    static Summary read(FieldReader in) {
+        int flags = in.u8("flags");
         Map<Integer, Long> sections = new HashMap<>();
-        in.list(255, 9, r -> sections.put(r.u8(), r.i64()));
+        in.list("sections", 255, 9, r -> sections.put(r.u8("section"), r.i64("value")));
         Long owners = sections.get(SECTION_OWNERS);
         Long mappings = sections.get(SECTION_MAPPINGS);
         if (owners == null || mappings == null) {
-            throw new MalformedMessageException(
+            throw new MalformedException(
                     "summary sections: " + sections.keySet() + " (expected: 1 and 2 among them)");
         }
         return new Summary(

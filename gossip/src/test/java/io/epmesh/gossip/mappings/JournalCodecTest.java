@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Golden;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.WriterId;
 import io.epmesh.gossip.wire.GoldenMessages;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.Mutation;
 import java.util.Arrays;
@@ -35,14 +35,14 @@ class JournalCodecTest {
     }
 
     @Test
-    void replay_states_givesWhatTheyHold() throws MalformedMessageException {
+    void replay_states_givesWhatTheyHold() {
         Mappings replayed = JournalCodec.replay(Mappings.EMPTY, Golden.bytes("journal-states"));
         assertThat(replayed.states()).containsExactlyInAnyOrderElementsOf(GoldenMessages.STATES);
         assertThat(replayed.size()).isEqualTo(1);
     }
 
     @Test
-    void replay_writesInOrder_appliesThem() throws MalformedMessageException {
+    void replay_writesInOrder_appliesThem() {
         List<MappingWrite> writes = List.of(put(1, "a"), put(2, "b"));
         Mappings replayed = JournalCodec.replay(Mappings.EMPTY, JournalCodec.writes(writes));
         assertThat(replayed.size()).isEqualTo(2);
@@ -52,14 +52,14 @@ class JournalCodecTest {
     }
 
     @Test
-    void replay_writesBehindAGap_areLeftOut() throws MalformedMessageException {
+    void replay_writesBehindAGap_areLeftOut() {
         byte[] record = JournalCodec.writes(List.of(put(1, "a"), put(3, "c")));
         Mappings replayed = JournalCodec.replay(Mappings.EMPTY, record);
         assertThat(replayed.byKey()).containsOnlyKeys(new Key(3, Bytes.utf8("a")));
     }
 
     @Test
-    void replay_snapshotOfAll_isTheSameState() throws MalformedMessageException {
+    void replay_snapshotOfAll_isTheSameState() {
         Mappings before = Mappings.EMPTY;
         for (MappingWrite write : List.of(put(1, "a"), put(2, "b"))) {
             before = before.apply(write, new HashSet<>());
@@ -75,7 +75,7 @@ class JournalCodecTest {
         byte[] record = Golden.bytes("journal-writes");
         record[0] = 3;
         assertThatThrownBy(() -> JournalCodec.replay(Mappings.EMPTY, record))
-                .isInstanceOf(MalformedMessageException.class)
+                .isInstanceOf(MalformedException.class)
                 .hasMessageContaining("type: 3");
     }
 
@@ -87,7 +87,7 @@ class JournalCodecTest {
             byte[] cut = Arrays.copyOf(whole, length);
             assertThatThrownBy(() -> JournalCodec.replay(Mappings.EMPTY, cut))
                     .as("%s cut to %d bytes", name, length)
-                    .isInstanceOf(MalformedMessageException.class);
+                    .isInstanceOf(MalformedException.class);
         }
     }
 
@@ -102,7 +102,7 @@ class JournalCodecTest {
             if (thrown != null) {
                 assertThat(thrown)
                         .as("%s, mutant %d: %s", name, i, Bytes.copyOf(mutant))
-                        .isInstanceOf(MalformedMessageException.class);
+                        .isInstanceOf(MalformedException.class);
                 refused++;
             }
         }

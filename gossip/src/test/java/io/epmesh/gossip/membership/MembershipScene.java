@@ -2,12 +2,12 @@ package io.epmesh.gossip.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.membership.MemberState.Alive;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.Mark;
@@ -122,7 +122,7 @@ abstract class MembershipScene {
                         && !slow.contains(letter.to())) {
                     answer(letter.to(), summary.probe().orElseThrow());
                 }
-            } catch (MalformedMessageException e) {
+            } catch (MalformedException e) {
                 throw new AssertionError(e);
             }
         }

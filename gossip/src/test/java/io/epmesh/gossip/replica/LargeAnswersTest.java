@@ -3,6 +3,7 @@ package io.epmesh.gossip.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
@@ -11,7 +12,6 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.MappingsPull;
@@ -144,7 +144,7 @@ class LargeAnswersTest {
     private static Message message(Bytes bytes) {
         try {
             return MessageCodec.decode(bytes.unsafeArray()).message();
-        } catch (MalformedMessageException e) {
+        } catch (MalformedException e) {
             throw new AssertionError(e);
         }
     }

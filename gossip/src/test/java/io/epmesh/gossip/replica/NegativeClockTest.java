@@ -6,7 +6,6 @@ import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.mappings.Mappings;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.Message.Header;
 import io.epmesh.gossip.wire.Message.OwnerLine;
 import io.epmesh.gossip.wire.Message.OwnerState;
@@ -28,7 +27,7 @@ class NegativeClockTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, -1_000 * SECOND, Long.MIN_VALUE, Long.MAX_VALUE - SECOND})
-    void tick_onAnyClock_sendsASummaryEachSecond(long origin) throws MalformedMessageException {
+    void tick_onAnyClock_sendsASummaryEachSecond(long origin) {
         Replica replica =
                 new Replica(new PeerId(1, 1), 1, Mappings.EMPTY, new SplittableRandom(1), origin);
         Beat beat = new Beat(1, 1);

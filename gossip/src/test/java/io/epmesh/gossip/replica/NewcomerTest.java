@@ -7,7 +7,6 @@ import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.mappings.Mappings;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Bundle;
 import io.epmesh.gossip.wire.Message.Header;
@@ -56,7 +55,7 @@ class NewcomerTest {
         newcomer.received(MessageCodec.encode(header, message), now);
     }
 
-    private List<Message> sent() throws MalformedMessageException {
+    private List<Message> sent() {
         List<Message> sent = new ArrayList<>();
         for (Packet packet : newcomer.ready().packets()) {
             sent.add(MessageCodec.decode(packet.bytes().toArray()).message());
@@ -69,7 +68,7 @@ class NewcomerTest {
                 .toList();
     }
 
-    private List<OwnersPull> pulls() throws MalformedMessageException {
+    private List<OwnersPull> pulls() {
         return sent().stream()
                 .filter(OwnersPull.class::isInstance)
                 .map(OwnersPull.class::cast)

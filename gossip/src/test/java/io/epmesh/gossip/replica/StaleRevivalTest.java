@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
@@ -13,7 +14,6 @@ import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.membership.Membership;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Alive;
 import io.epmesh.gossip.wire.Message.Header;
@@ -114,7 +114,7 @@ class StaleRevivalTest {
     private static Message decode(Bytes bytes) {
         try {
             return MessageCodec.decode(bytes.toArray()).message();
-        } catch (MalformedMessageException e) {
+        } catch (MalformedException e) {
             throw new AssertionError(e);
         }
     }

@@ -10,7 +10,6 @@ import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.survey.Difference;
 import io.epmesh.gossip.survey.Reach;
 import io.epmesh.gossip.survey.Standing;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.MessageCodec;
 import io.epmesh.gossip.wire.Packet;
@@ -178,7 +177,7 @@ class SurveyCostTest {
         return result.join();
     }
 
-    private void run(long nanos) throws MalformedMessageException {
+    private void run(long nanos) {
         for (long end = now + nanos; now < end; ) {
             now += STEP;
             peers.forEach((id, peer) -> {
@@ -192,7 +191,7 @@ class SurveyCostTest {
     }
 
     /// Delivers packets, in no time, until there are none.
-    private void deliver() throws MalformedMessageException {
+    private void deliver() {
         while (!active.isEmpty()) {
             PeerId from = active.removeFirst();
             tickAt.put(from, peer(from).nextTick(now));
@@ -206,7 +205,7 @@ class SurveyCostTest {
         }
     }
 
-    private void deliver(PeerId from, PeerId to, byte[] bytes) throws MalformedMessageException {
+    private void deliver(PeerId from, PeerId to, byte[] bytes) {
         Message message = MessageCodec.decode(bytes).message();
         List<Message> all =
                 message instanceof Message.Bundle bundle ? bundle.messages() : List.of(message);

@@ -7,7 +7,6 @@ import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.mappings.Mappings;
-import io.epmesh.gossip.wire.MalformedMessageException;
 import io.epmesh.gossip.wire.Message;
 import io.epmesh.gossip.wire.Message.Bundle;
 import io.epmesh.gossip.wire.Message.Header;
@@ -31,7 +30,7 @@ class VersionOneTest {
             new Replica(new PeerId(1, 1), 1, Mappings.EMPTY, new SplittableRandom(1), 0);
 
     @Test
-    void oldPeer_getsANewBeatTwiceASecondAndNewsUnwrapped() throws MalformedMessageException {
+    void oldPeer_getsANewBeatTwiceASecondAndNewsUnwrapped() {
         Set<Beat> beats = new HashSet<>();
         List<Message> messages = new ArrayList<>();
         for (int i = 0; i < 40; i++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Finding;
@@ -48,7 +49,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void decode_goldenBytes_givesTheMessage(String name) throws MalformedMessageException {
+    void decode_goldenBytes_givesTheMessage(String name) {
         MessageCodec.Envelope envelope = MessageCodec.decode(Golden.bytes(name));
         assertThat(envelope.header()).isEqualTo(GoldenMessages.HEADER);
         assertThat(envelope.message()).isEqualTo(message(name));
@@ -65,7 +66,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void decode_cutAtAnyByte_isMalformed(String name) throws MalformedMessageException {
+    void decode_cutAtAnyByte_isMalformed(String name) {
         byte[] whole = Golden.bytes(name);
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
@@ -75,14 +76,14 @@ class MessageCodecTest {
             } else {
                 assertThatThrownBy(() -> MessageCodec.decode(cut))
                         .as("%s cut to %d bytes", name, length)
-                        .isInstanceOf(MalformedMessageException.class);
+                        .isInstanceOf(MalformedException.class);
             }
         }
     }
 
     @ParameterizedTest
     @MethodSource("names")
-    void decode_bytesBehindTheBody_areSkipped(String name) throws MalformedMessageException {
+    void decode_bytesBehindTheBody_areSkipped(String name) {
         byte[] whole = Golden.bytes(name);
         byte[] grown = Arrays.copyOf(whole, whole.length + 7);
         Arrays.fill(grown, whole.length, grown.length, (byte) 0xee);
@@ -105,7 +106,7 @@ class MessageCodecTest {
             if (thrown != null) {
                 assertThat(thrown)
                         .as("%s, mutant %d: %s", name, i, Bytes.copyOf(mutant))
-                        .isInstanceOf(MalformedMessageException.class);
+                        .isInstanceOf(MalformedException.class);
                 refused++;
             }
         }
@@ -113,14 +114,14 @@ class MessageCodecTest {
     }
 
     @Test
-    void decode_typeOfALaterVersion_isUnknown() throws MalformedMessageException {
+    void decode_typeOfALaterVersion_isUnknown() {
         MessageCodec.Envelope envelope = MessageCodec.decode(Golden.bytes("unknown"));
         assertThat(envelope.message()).isEqualTo(new Unknown(200));
         assertThat(envelope.header()).isEqualTo(GoldenMessages.HEADER);
     }
 
     @Test
-    void decode_laterVersionNumber_isReadAsFarAsKnown() throws MalformedMessageException {
+    void decode_laterVersionNumber_isReadAsFarAsKnown() {
         byte[] later = Golden.bytes("ping");
         later[2] = 9;
         assertThat(MessageCodec.decode(later).message()).isEqualTo(message("ping"));
@@ -132,7 +133,7 @@ class MessageCodecTest {
         byte[] bytes = Golden.bytes("alive");
         bytes[at] = 0;
         assertThatThrownBy(() -> MessageCodec.decode(bytes))
-                .isInstanceOf(MalformedMessageException.class)
+                .isInstanceOf(MalformedException.class)
                 .hasMessageContaining(what);
     }
 
@@ -142,7 +143,7 @@ class MessageCodecTest {
         byte[] bytes = Golden.bytes("alive");
         bytes[at] = (byte) 0x80;
         assertThatThrownBy(() -> MessageCodec.decode(bytes))
-                .isInstanceOf(MalformedMessageException.class)
+                .isInstanceOf(MalformedException.class)
                 .hasMessageContaining(what);
     }
 
@@ -168,8 +169,8 @@ class MessageCodecTest {
             byte[] bytes = Golden.bytes(name);
             System.arraycopy(count, 0, bytes, HEADER_BYTES + offset, 4);
             assertThatThrownBy(() -> MessageCodec.decode(bytes))
-                    .isInstanceOf(MalformedMessageException.class)
-                    .hasMessageContaining("count: ");
+                    .isInstanceOf(MalformedException.class)
+                    .hasMessageContaining(": 4294967295 elements");
         }
     }
 
@@ -179,7 +180,7 @@ class MessageCodecTest {
         Part part = new Part(5, index, count, Bytes.utf8("x"));
         byte[] bytes = MessageCodec.encode(GoldenMessages.HEADER, part);
         assertThatThrownBy(() -> MessageCodec.decode(bytes))
-                .isInstanceOf(MalformedMessageException.class)
+                .isInstanceOf(MalformedException.class)
                 .hasMessageContaining("part");
     }
 
@@ -195,14 +196,13 @@ class MessageCodecTest {
         byte[] bytes =
                 MessageCodec.encode(GoldenMessages.HEADER, new Message.MappingWrites(List.of(put)));
         assertThatThrownBy(() -> MessageCodec.decode(bytes))
-                .isInstanceOf(MalformedMessageException.class)
+                .isInstanceOf(MalformedException.class)
                 .hasMessageContaining("length: 8193");
     }
 
     @ParameterizedTest
     @CsvSource({"1, PROVEN", "2, ACCEPTS", "3, GONE", "4, ACCEPTS", "255, ACCEPTS"})
-    void decode_finding_thatIsUnknownMeansAccepts(int code, Finding finding)
-            throws MalformedMessageException {
+    void decode_finding_thatIsUnknownMeansAccepts(int code, Finding finding) {
         byte[] bytes = Golden.bytes("judgement");
         bytes[bytes.length - 1] = (byte) code;
         Judgement judgement = (Judgement) MessageCodec.decode(bytes).message();
@@ -211,7 +211,7 @@ class MessageCodecTest {
 
     /// A mesh of the largest size must be able to compare all its owners.
     @Test
-    void decode_pullOfAllOwnersAtTheLimit_isWhole() throws MalformedMessageException {
+    void decode_pullOfAllOwnersAtTheLimit_isWhole() {
         List<Message.OwnerLine> lines = new ArrayList<>();
         for (int i = 0; i <= Limits.OWNERS; i++) {
             PeerId peer = new PeerId(1, i);
@@ -226,7 +226,7 @@ class MessageCodecTest {
 
     /// Remote writers are accepted beyond the limit for local ones, so states must hold them too.
     @Test
-    void decode_moreWritersThanALocalWriteMayMake_isWhole() throws MalformedMessageException {
+    void decode_moreWritersThanALocalWriteMayMake_isWhole() {
         List<Message.WriterState> states = new ArrayList<>();
         for (int i = 0; i <= Limits.WRITERS; i++) {
             states.add(new Message.WriterState(new WriterId(1, i), 1, List.of(), List.of()));
@@ -256,7 +256,7 @@ class MessageCodecTest {
         int liveBytes = 8 + 8 + 2 + 2 + 1 + 2 + 1;
         bytes[HEADER_BYTES + 8 + 4 + 28 + liveBytes + 7] = 1; // the second live write's counter
         assertThatThrownBy(() -> MessageCodec.decode(bytes))
-                .isInstanceOf(MalformedMessageException.class)
+                .isInstanceOf(MalformedException.class)
                 .hasMessageContaining("twice");
     }
 
@@ -271,8 +271,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void decode_ownerThatLeft_hasADescriptionUnlessAnOlderPeerSentIt()
-            throws MalformedMessageException {
+    void decode_ownerThatLeft_hasADescriptionUnlessAnOlderPeerSentIt() {
         Message.OwnerLine left =
                 new Message.OwnerLine(
                         new PeerId(1, 1),

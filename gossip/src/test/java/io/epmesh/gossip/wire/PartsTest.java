@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
@@ -38,7 +39,7 @@ class PartsTest {
     }
 
     @Test
-    void collect_inAnyOrder_givesTheMessageWithItsLastPart() throws MalformedMessageException {
+    void collect_inAnyOrder_givesTheMessageWithItsLastPart() {
         for (int seed = 0; seed < 20; seed++) {
             List<Part> split = new ArrayList<>(parts.split(message));
             Collections.shuffle(split, new Random(seed));
@@ -50,7 +51,7 @@ class PartsTest {
     }
 
     @Test
-    void collect_doubledParts_countOnce() throws MalformedMessageException {
+    void collect_doubledParts_countOnce() {
         List<Part> split = parts.split(message);
         for (Part part : split.subList(0, 3)) {
             assertThat(parts.collect(SENDER, part, NOW)).isEmpty();
@@ -60,7 +61,7 @@ class PartsTest {
     }
 
     @Test
-    void collect_partsOfTwoSenders_areKeptApart() throws MalformedMessageException {
+    void collect_partsOfTwoSenders_areKeptApart() {
         List<Part> split = parts.split(message);
         Header other = new Header(new PeerId(0, 2), new Beat(7, 1), 1);
         Header restarted = new Header(SENDER.sender(), new Beat(8, 1), 1);
@@ -73,13 +74,13 @@ class PartsTest {
     }
 
     @Test
-    void collect_messageInOnePart_isWhole() throws MalformedMessageException {
+    void collect_messageInOnePart_isWhole() {
         assertThat(parts.collect(SENDER, new Part(1, 0, 1, Bytes.utf8("x")), NOW))
                 .contains("x".getBytes(UTF_8));
     }
 
     @Test
-    void expire_partMissingForFiveSeconds_startsAgain() throws MalformedMessageException {
+    void expire_partMissingForFiveSeconds_startsAgain() {
         List<Part> split = parts.split(message);
         for (Part part : split.subList(0, 3)) {
             parts.collect(SENDER, part, NOW);
@@ -95,7 +96,7 @@ class PartsTest {
 
     /// Over a slow link a large message takes longer than that.
     @Test
-    void expire_messageThatGoesOnComing_isKept() throws MalformedMessageException {
+    void expire_messageThatGoesOnComing_isKept() {
         List<Part> split = parts.split(message);
         long now = NOW;
         for (Part part : split.subList(0, 3)) {
@@ -108,34 +109,33 @@ class PartsTest {
     }
 
     @Test
-    void collect_anotherCount_isMalformed() throws MalformedMessageException {
+    void collect_anotherCount_isMalformed() {
         parts.collect(SENDER, new Part(1, 0, 3, Bytes.utf8("x")), NOW);
         assertThatThrownBy(() -> parts.collect(SENDER, new Part(1, 1, 4, Bytes.utf8("x")), NOW))
-                .isInstanceOf(MalformedMessageException.class)
+                .isInstanceOf(MalformedException.class)
                 .hasMessageContaining("parts: 4 (expected: 3)");
     }
 
     @Test
-    void collect_messageBeyondItsLimit_isMalformed() throws MalformedMessageException {
+    void collect_messageBeyondItsLimit_isMalformed() {
         int limit = Limits.MESSAGE_BYTES >> 20;
         for (int i = 0; i < limit; i++) {
             parts.collect(SENDER, new Part(1, i, limit + 2, MEBIBYTE), NOW);
         }
         assertThatThrownBy(
                         () -> parts.collect(SENDER, new Part(1, limit, limit + 2, MEBIBYTE), NOW))
-                .isInstanceOf(MalformedMessageException.class)
+                .isInstanceOf(MalformedException.class)
                 .hasMessageContaining("message in parts");
     }
 
     @Test
-    void collect_allMessagesBeyondTheLimit_isMalformedUntilSomeExpire()
-            throws MalformedMessageException {
+    void collect_allMessagesBeyondTheLimit_isMalformedUntilSomeExpire() {
         int limit = (Limits.REASSEMBLY_BYTES >> 20) - 1; // one MiB less, for the missing parts
         for (int i = 0; i < limit; i++) {
             parts.collect(SENDER, new Part(i, 0, 2, MEBIBYTE), NOW);
         }
         assertThatThrownBy(() -> parts.collect(SENDER, new Part(limit, 0, 2, MEBIBYTE), NOW))
-                .isInstanceOf(MalformedMessageException.class)
+                .isInstanceOf(MalformedException.class)
                 .hasMessageContaining("held");
         parts.expire(NOW + Parts.TIMEOUT_NANOS);
         assertThat(parts.collect(SENDER, new Part(limit, 0, 2, MEBIBYTE), NOW)).isEmpty();
@@ -143,15 +143,14 @@ class PartsTest {
 
     /// Each claims to have very many parts, and sends an empty one.
     @Test
-    void collect_manyMessagesOfManyPartsThatNeverCome_isMalformedBeforeMemoryIsFull()
-            throws MalformedMessageException {
+    void collect_manyMessagesOfManyPartsThatNeverCome_isMalformedBeforeMemoryIsFull() {
         int count = Limits.MESSAGE_BYTES / 1_024;
         int fit = Limits.REASSEMBLY_BYTES / (8 * count);
         for (int i = 0; i < fit; i++) {
             parts.collect(SENDER, new Part(i, 0, count, Bytes.EMPTY), NOW);
         }
         assertThatThrownBy(() -> parts.collect(SENDER, new Part(fit, 0, count, Bytes.EMPTY), NOW))
-                .isInstanceOf(MalformedMessageException.class)
+                .isInstanceOf(MalformedException.class)
                 .hasMessageContaining("held");
     }
 }

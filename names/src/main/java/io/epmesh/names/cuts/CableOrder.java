@@ -1,9 +1,9 @@
 package io.epmesh.names.cuts;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.names.Ranges;
-import io.epmesh.names.ValueReader;
-import io.epmesh.names.ValueWriter;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -44,27 +44,27 @@ public record CableOrder(
     }
 
     public Bytes encode() {
-        ValueWriter out = new ValueWriter();
+        FieldWriter out = new FieldWriter();
         effect(out, lowToHigh);
         effect(out, highToLow);
-        return out.i64(lasts.map(Duration::toMillis).orElse(0L)).text(writer).toBytes();
+        return out.i64(lasts.map(Duration::toMillis).orElse(0L)).string(writer).toBytes();
     }
 
     /// {@return the order, if it is one that this version can read}
     public static Optional<CableOrder> decode(Bytes value) {
-        return ValueReader.read(
+        return FieldReader.tryRead(
                 value,
                 in ->
                         new CableOrder(
                                 effect(in),
                                 effect(in),
-                                Optional.of(in.i64())
+                                Optional.of(in.i64("duration"))
                                         .filter(millis -> millis != 0)
                                         .map(Duration::ofMillis),
-                                in.text()));
+                                in.string("writer")));
     }
 
-    private static void effect(ValueWriter out, Effect effect) {
+    private static void effect(FieldWriter out, Effect effect) {
         out.u8(
                 switch (effect) {
                     case Effect.Open _ -> 0;
@@ -75,10 +75,10 @@ public record CableOrder(
         out.u32(effect.latency().toMillis()).u32(effect.jitter().toMillis());
     }
 
-    private static Effect effect(ValueReader in) {
-        int code = in.u8();
-        Duration latency = Duration.ofMillis(in.u32());
-        Duration jitter = Duration.ofMillis(in.u32());
+    private static Effect effect(FieldReader in) {
+        int code = in.u8("effect");
+        Duration latency = Duration.ofMillis(in.u32("latency"));
+        Duration jitter = Duration.ofMillis(in.u32("jitter"));
         return switch (code) {
             case 0 -> Effect.open();
             case 1 -> new Effect.Slow(latency, jitter);

@@ -1,19 +1,16 @@
 package io.epmesh.node.adoption;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.epmd.Extra;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.local.SelfDescription;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,102 +42,73 @@ final class LogCodec {
     private LogCodec() {}
 
     static byte[] encode(LogRecord entry) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(128);
-        try {
-            write(entry, new DataOutputStream(bytes));
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return bytes.toByteArray();
-    }
-
-    private static void write(LogRecord entry, DataOutputStream out) throws IOException {
+        FieldWriter out = new FieldWriter();
         switch (entry) {
-            case LogRecord.Boot(String id) -> {
-                out.writeByte(BOOT);
-                text(out, id);
-            }
-            case LogRecord.Held(RecordedNode node) -> write(node, out);
-            case LogRecord.Freed(NodeName name) -> {
-                out.writeByte(FREED);
-                bytes(out, name.toBytes());
-            }
-            case LogRecord.Floor(long creation) -> {
-                out.writeByte(FLOOR);
-                out.writeInt((int) creation);
-            }
-            case LogRecord.Port(int port) -> {
-                out.writeByte(PORT);
-                out.writeShort(port);
-            }
+            case LogRecord.Boot(String id) -> out.u8(BOOT).string(id);
+            case LogRecord.Held(RecordedNode node) -> write(out.u8(HELD), node);
+            case LogRecord.Freed(NodeName name) -> out.u8(FREED).string(name.value());
+            case LogRecord.Floor(long creation) -> out.u8(FLOOR).u32(creation);
+            case LogRecord.Port(int port) -> out.u8(PORT).u16(port);
         }
+        return out.toArray();
     }
 
-    private static void write(RecordedNode node, DataOutputStream out) throws IOException {
+    private static void write(FieldWriter out, RecordedNode node) {
         PortInfo info = node.info();
-        out.writeByte(HELD);
-        out.writeByte(
+        int flags =
                 (node.socket().isPresent() ? SOCKET_KNOWN : 0)
                         | (node.description().isPresent() ? DESCRIBED : 0)
-                        | (node.declined() ? DECLINED : 0));
-        out.writeShort(info.port());
-        out.writeByte(info.nodeType());
-        out.writeByte(info.protocol());
-        out.writeShort(info.highestVersion());
-        out.writeShort(info.lowestVersion());
-        out.writeInt((int) node.creation());
-        out.writeLong(node.since().toEpochMilli());
-        out.writeLong(node.socket().orElse(0));
-        out.writeInt(node.description().map(self -> (int) self.creation()).orElse(0));
-        bytes(out, node.name().toBytes());
-        bytes(out, node.source().getAddress());
-        bytes(out, info.extra().toBytes());
-        text(out, node.description().map(SelfDescription::name).orElse(""));
-        text(out, node.description().map(SelfDescription::host).orElse(""));
-    }
-
-    private static void text(DataOutputStream out, String text) throws IOException {
-        bytes(out, text.getBytes(UTF_8));
-    }
-
-    private static void bytes(DataOutputStream out, byte[] bytes) throws IOException {
-        out.writeShort(bytes.length);
-        out.write(bytes);
+                        | (node.declined() ? DECLINED : 0);
+        out.u8(flags)
+                .u16(info.port())
+                .u8(info.nodeType())
+                .u8(info.protocol())
+                .u16(info.highestVersion())
+                .u16(info.lowestVersion())
+                .u32(node.creation())
+                .time(node.since())
+                .i64(node.socket().orElse(0))
+                .u32(node.description().map(SelfDescription::creation).orElse(0L))
+                .string(node.name().value())
+                .bytes(Bytes.wrap(node.source().getAddress()))
+                .bytes(Bytes.wrap(info.extra().toBytes()))
+                .string(node.description().map(SelfDescription::name).orElse(""))
+                .string(node.description().map(SelfDescription::host).orElse(""));
     }
 
     /// Decodes a record; empty if it is invalid, or of a kind that only later versions know.
     static Optional<LogRecord> decode(byte[] payload) {
-        ByteBuffer in = ByteBuffer.wrap(payload);
+        FieldReader in = new FieldReader(payload);
         try {
-            return switch (in.get()) {
-                case BOOT -> Optional.of(new LogRecord.Boot(text(in)));
+            return switch (in.u8("kind")) {
+                case BOOT -> Optional.of(new LogRecord.Boot(in.string("boot id")));
                 case HELD -> Optional.of(new LogRecord.Held(held(in)));
-                case FREED -> Optional.of(new LogRecord.Freed(new NodeName(text(in))));
-                case FLOOR -> Optional.of(new LogRecord.Floor(u32(in)));
-                case PORT -> Optional.of(new LogRecord.Port(u16(in)));
+                case FREED -> Optional.of(new LogRecord.Freed(new NodeName(in.string("name"))));
+                case FLOOR -> Optional.of(new LogRecord.Floor(in.u32("creation")));
+                case PORT -> Optional.of(new LogRecord.Port(in.u16("port")));
                 default -> Optional.empty();
             };
-        } catch (BufferUnderflowException | IllegalArgumentException | UnknownHostException e) {
+        } catch (MalformedException | IllegalArgumentException | UnknownHostException _) {
             return Optional.empty();
         }
     }
 
-    private static RecordedNode held(ByteBuffer in) throws UnknownHostException {
-        int flags = in.get();
-        int port = u16(in);
-        int nodeType = in.get() & 0xff;
-        int protocol = in.get() & 0xff;
-        int highestVersion = u16(in);
-        int lowestVersion = u16(in);
-        long creation = u32(in);
-        Instant since = Instant.ofEpochMilli(in.getLong());
-        long inode = in.getLong();
-        long describedCreation = u32(in);
-        NodeName name = new NodeName(text(in));
-        InetAddress source = InetAddress.getByAddress(bytes(in));
-        Extra extra = Extra.of(bytes(in));
-        String describedName = text(in);
-        String describedHost = text(in);
+    private static RecordedNode held(FieldReader in) throws UnknownHostException {
+        int flags = in.u8("flags");
+        int port = in.u16("port");
+        int nodeType = in.u8("nodeType");
+        int protocol = in.u8("protocol");
+        int highestVersion = in.u16("highestVersion");
+        int lowestVersion = in.u16("lowestVersion");
+        long creation = in.u32("creation");
+        Instant since = in.time("since");
+        long inode = in.i64("socket inode");
+        long describedCreation = in.u32("reported creation");
+        NodeName name = new NodeName(in.string("name"));
+        InetAddress source = InetAddress.getByAddress(in.bytes("source").toArray());
+        Extra extra = Extra.of(in.bytes("Extra").toArray());
+        String describedName = in.string("reported name");
+        String describedHost = in.string("reported host");
         return new RecordedNode(
                 name,
                 new PortInfo(port, nodeType, protocol, highestVersion, lowestVersion, extra),
@@ -154,27 +122,5 @@ final class LogCodec {
                                         describedName, describedHost, describedCreation))
                         : Optional.empty(),
                 (flags & DECLINED) != 0);
-    }
-
-    private static int u16(ByteBuffer in) {
-        return in.getShort() & 0xffff;
-    }
-
-    private static long u32(ByteBuffer in) {
-        return in.getInt() & 0xffff_ffffL;
-    }
-
-    private static String text(ByteBuffer in) {
-        return new String(bytes(in), UTF_8);
-    }
-
-    private static byte[] bytes(ByteBuffer in) {
-        int length = u16(in);
-        if (length > in.remaining()) {
-            throw new BufferUnderflowException();
-        }
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return bytes;
     }
 }

@@ -1,5 +1,8 @@
 package io.epmesh.node.session;
 
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.cuts.CableEntry;
 import io.epmesh.names.cuts.CutEntry;

@@ -1,5 +1,8 @@
 package io.epmesh.node.session;
 
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.names.Event;
 import io.epmesh.names.EventId;

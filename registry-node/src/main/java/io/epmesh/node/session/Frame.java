@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import io.epmesh.base.bytes.MalformedException;
 import java.nio.ByteBuffer;
 
 /// One frame of a session:

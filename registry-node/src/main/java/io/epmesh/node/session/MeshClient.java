@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.Event;
 import io.epmesh.names.MappingEntry;

@@ -1,5 +1,8 @@
 package io.epmesh.node.session;
 
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.names.NameUpdate;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
@@ -47,7 +50,7 @@ final class MeshCodec {
                         .string(hello.node())
                         .string(hello.token())
                         .u32(hello.features())
-                        .toBytes();
+                        .toArray();
         return ByteBuffer.allocate(2 + body.length).putShort((short) body.length).put(body).array();
     }
 

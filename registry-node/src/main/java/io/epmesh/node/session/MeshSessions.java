@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.SourceShares;
 import io.epmesh.names.cuts.Cuts;

@@ -6,6 +6,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.names.EventHistory;
 import io.epmesh.names.EventId;
 import io.epmesh.names.FullName;

@@ -2,6 +2,7 @@ package io.epmesh.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.Scope;
 import io.epmesh.node.Samples;
