@@ -16,6 +16,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>

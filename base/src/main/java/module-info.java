@@ -6,6 +6,7 @@ module io.epmesh.base {
 
     exports io.epmesh.base.bytes;
     exports io.epmesh.base.files;
+    exports io.epmesh.base.network;
     exports io.epmesh.base.system;
     exports io.epmesh.base.threads;
 }

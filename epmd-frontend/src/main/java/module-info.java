@@ -4,6 +4,7 @@
 /// over a channel.
 module io.epmesh.epmd {
     requires static transitive org.jspecify;
+    requires io.epmesh.base;
     requires transitive io.netty.buffer;
     requires transitive io.netty.transport;
     requires com.github.benmanes.caffeine;

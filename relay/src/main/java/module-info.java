@@ -1,6 +1,7 @@
 /// Cables between sockets, which can be cut, slowed and fixed. Independent of the mesh.
 module io.epmesh.relay {
     requires static transitive org.jspecify;
+    requires io.epmesh.base;
     requires io.netty.buffer;
     requires io.netty.codec;
     requires io.netty.common;

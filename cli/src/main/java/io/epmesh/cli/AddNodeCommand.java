@@ -90,7 +90,7 @@ final class AddNodeCommand implements Command {
     @Override
     public int run() throws IOException {
         FullName name = Arguments.node(node);
-        Endpoint address = Arguments.endpoint(endpoint);
+        EndpointArgument address = Arguments.endpoint(endpoint);
         int port = address.port().orElseThrow();
         var _ =
                 Arguments.checked(() ->

@@ -17,8 +17,8 @@ final class Arguments {
         return checked(() -> FullName.parse(text));
     }
 
-    static Endpoint endpoint(String text) {
-        return Endpoint.parsePort(text)
+    static EndpointArgument endpoint(String text) {
+        return EndpointArgument.parsePort(text)
                 .orElseThrow(() ->
                         new UsageException(
                                 "'%s' (expected: [HOST:]PORT, port 1..65535, IPv6 address in"

@@ -25,7 +25,7 @@ final class ListEntry {
     /// @throws IllegalArgumentException or [UsageException], naming the value and what is allowed
     static MappingRequest of(Map<Column, String> fields) {
         FullName node = node(fields.getOrDefault(Column.NODE, ""));
-        List<Endpoint> endpoints = new ArrayList<>();
+        List<EndpointArgument> endpoints = new ArrayList<>();
         Optional<String> port = Optional.ofNullable(fields.get(Column.PORT));
         port.map(Arguments::endpoint).ifPresent(endpoints::add);
         for (Column column : List.of(Column.HOST, Column.ADDRESS)) {
@@ -63,11 +63,11 @@ final class ListEntry {
         return node;
     }
 
-    private static Endpoint endpoint(String text) {
+    private static EndpointArgument endpoint(String text) {
         if (BARE_IPV6.matcher(text).matches()) {
-            return new Endpoint(Optional.of(text), Optional.empty());
+            return new EndpointArgument(Optional.of(text), Optional.empty());
         }
-        return Endpoint.parseHost(text)
+        return EndpointArgument.parseHost(text)
                 .orElseThrow(() ->
                         new IllegalArgumentException(
                                 "host: '%.80s' (expected: HOST[:PORT], port 1..65535)"

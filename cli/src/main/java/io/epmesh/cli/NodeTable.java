@@ -1,6 +1,7 @@
 package io.epmesh.cli;
 
-import io.epmesh.base.system.AddressText;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
 import io.epmesh.names.NodeEntry;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -29,9 +30,7 @@ final class NodeTable {
     }
 
     static String endpoint(String address, int port) {
-        return (address.indexOf(':') >= 0 ? "[" + AddressText.compress(address) + "]" : address)
-                + ":"
-                + port;
+        return HostPort.text(Addresses.compress(address), port);
     }
 
     /// No peer monitors a node that is only mapped, so its state would mean nothing.

@@ -254,7 +254,7 @@ final class PeerOptions {
 
     /// The EPMD port of this host's peer.
     int port() throws ConfigurationException {
-        return Endpoint.ofPeer(sources(), Map.of()).port().orElseThrow();
+        return EndpointArgument.ofPeer(sources(), Map.of()).port().orElseThrow();
     }
 
     /// The configuration of this host's peer; empty if none is running.
@@ -291,7 +291,7 @@ final class PeerOptions {
 
     private MeshClient connect(Sources sources, Duration timeout, String token)
             throws ConfigurationException, MeshClientException {
-        Endpoint address = Endpoint.ofPeer(sources, terminal.environment());
+        EndpointArgument address = EndpointArgument.ofPeer(sources, terminal.environment());
         return MeshClient.connect(
                 address.host().orElseGet(PeerOptions::loopback),
                 address.port().orElseThrow(),

@@ -1,6 +1,6 @@
 package io.epmesh.cli;
 
-import io.epmesh.base.system.AddressText;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.node.http.MeshJson;
 import java.io.IOException;
@@ -43,7 +43,7 @@ final class PeersCommand implements Command {
                         entry.hosts().isEmpty() ? "?" : entry.hosts().getFirst(),
                         entry.state().name().toLowerCase(Locale.ROOT),
                         entry.advertise().stream()
-                                .map(AddressText::compress)
+                                .map(Addresses::compress)
                                 .collect(Collectors.joining(",")),
                         entry.epmdPort() == 0 ? "" : "" + entry.epmdPort(),
                         entry.gossipAddress(),

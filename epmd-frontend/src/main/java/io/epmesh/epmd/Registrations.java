@@ -1,7 +1,7 @@
 package io.epmesh.epmd;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.epmd.EpmdRequest.Alive2;
-import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -84,7 +84,7 @@ final class Registrations {
         }
         return entry.far()
                 ? !holder.source().equals(source)
-                : source.equals(NetUtil.createInetAddressFromIpAddressString(host));
+                : Addresses.parse(host).equals(Optional.of(source));
     }
 
     Claim claim(Alive2 request, InetAddress source, RegistrationHolder owner) {

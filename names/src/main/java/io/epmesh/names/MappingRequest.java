@@ -1,6 +1,6 @@
 package io.epmesh.names;
 
-import java.net.InetAddress;
+import io.epmesh.base.network.Addresses;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -49,11 +49,11 @@ public record MappingRequest(
     }
 
     private static String canonical(String address) {
-        try {
-            return InetAddress.ofLiteral(address).getHostAddress();
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "address: '%s' (expected: an IPv4 or IPv6 address)".formatted(address), e);
-        }
+        return Addresses.parse(address)
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "address: '%s' (expected: an IPv4 or IPv6 address)"
+                                        .formatted(address)))
+                .getHostAddress();
     }
 }

@@ -3,6 +3,7 @@ package io.epmesh.names;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.Key;
 import java.util.List;
 import java.util.Optional;
@@ -80,7 +81,7 @@ public record PeerDescription(
 
     /// {@return the address literal at which other peers reach this one}
     public String gossipHost() {
-        return gossipAddress.replaceFirst("^\\[?(.*?)\\]?:[0-9]+$", "$1");
+        return HostPort.parse(gossipAddress).map(HostPort::host).orElse(gossipAddress);
     }
 
     /// {@return a copy with another gossip address}

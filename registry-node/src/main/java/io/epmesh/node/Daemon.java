@@ -1,6 +1,6 @@
 package io.epmesh.node;
 
-import io.epmesh.base.system.AddressText;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.epmd.EpmdServer;
@@ -318,8 +318,8 @@ public final class Daemon {
                 SoftwareVersion.text(),
                 Integer.toString(epmd.port()),
                 PeerNetwork.gossipAddress(configuration),
-                http.address().map(AddressText::text).orElse("off"),
-                relay.address().map(AddressText::text).orElse("off"),
+                http.address().map(Addresses::text).orElse("off"),
+                relay.address().map(Addresses::text).orElse("off"),
                 replication.identity().peer());
         up.accept(new Ports(epmd.port(), http.address()));
         return lifetime.await(() -> close(List.of(http, epmd)));
@@ -336,7 +336,7 @@ public final class Daemon {
                                 network::current,
                                 sessions::open,
                                 dns::statistics));
-        Optional<String> nameServer = dns.address().map(AddressText::text);
+        Optional<String> nameServer = dns.address().map(Addresses::text);
         return new PeerMonitoring(
                 epmd.port(), configuration.epmd().replyDelay(), metrics, nameServer);
     }

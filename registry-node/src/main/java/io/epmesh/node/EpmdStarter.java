@@ -1,6 +1,6 @@
 package io.epmesh.node;
 
-import io.epmesh.base.system.AddressText;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SocketHolders;
@@ -237,7 +237,7 @@ final class EpmdStarter {
                 LOG.log(
                         Level.ERROR,
                         "epmd-address: cannot listen on {0}: {1}",
-                        AddressText.text(address),
+                        Addresses.text(address),
                         reason);
                 yield Optional.empty();
             }

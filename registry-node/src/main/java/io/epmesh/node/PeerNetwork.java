@@ -1,6 +1,7 @@
 package io.epmesh.node;
 
-import io.epmesh.base.system.AddressText;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.ReachableAddress;
 import io.epmesh.gossip.Changes;
@@ -111,12 +112,12 @@ final class PeerNetwork {
             LOG.log(
                     Level.INFO,
                     "other hosts reach this one at {0}, not at {1}",
-                    AddressText.compress(address.getHostAddress()),
-                    AddressText.compress(effective.gossip().address().getHostAddress()));
+                    Addresses.text(address),
+                    Addresses.text(effective.gossip().address()));
         }
         effective = effective.movedTo(address, OwnAddresses.nonLoopback());
         nodes.describe(it ->
-                it.withGossipAddress(AddressText.text(listens))
+                it.withGossipAddress(Addresses.text(listens))
                         .withHost(effective.host().names(), advertised(effective)));
         listeners.forEach(listener -> listener.accept(address));
     }
@@ -138,7 +139,7 @@ final class PeerNetwork {
 
     static String gossipAddress(Configuration configuration) {
         Configuration.Gossip gossip = configuration.gossip();
-        return AddressText.text(
+        return Addresses.text(
                 gossip.advertised()
                         .orElseGet(() -> new InetSocketAddress(gossip.address(), gossip.port())));
     }
@@ -157,22 +158,9 @@ final class PeerNetwork {
                     && changed.getValue().contains(PeerDescription.KEY)) {
                 Optional.ofNullable(owner.entries().get(PeerDescription.KEY))
                         .flatMap(PeerDescription::decode)
-                        .flatMap(PeerNetwork::gossipAddressOf)
+                        .flatMap(it -> HostPort.parseAddress(it.gossipAddress()))
                         .ifPresent(it -> to.learn(owner.id(), owner.stamp().incarnation(), it));
             }
-        }
-    }
-
-    /// A peer's gossip address; empty if its description has none.
-    private static Optional<InetSocketAddress> gossipAddressOf(PeerDescription description) {
-        String text = description.gossipAddress();
-        try {
-            return Optional.of(
-                    new InetSocketAddress(
-                            InetAddress.ofLiteral(description.gossipHost()),
-                            Integer.parseInt(text.substring(text.lastIndexOf(':') + 1))));
-        } catch (IllegalArgumentException noAddress) {
-            return Optional.empty();
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.epmesh.relay;
 
+import io.epmesh.base.network.Addresses;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
-import io.netty.util.NetUtil;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -160,7 +160,7 @@ final class TunnelClient {
                 LOG.log(
                         Level.WARNING,
                         "relay: the relay at {0} speaks versions {1} (expected: one of {2})",
-                        NetUtil.toSocketAddressString(tunnel),
+                        Addresses.text(tunnel),
                         theirs,
                         versions);
             }

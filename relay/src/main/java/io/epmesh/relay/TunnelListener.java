@@ -1,8 +1,8 @@
 package io.epmesh.relay;
 
+import io.epmesh.base.network.Addresses;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,9 +43,7 @@ final class TunnelListener implements AutoCloseable {
         if (!binding.isSuccess()) {
             throw new IOException(
                     "relay-port: cannot listen on %s: %s (expected: a free port)"
-                            .formatted(
-                                    NetUtil.toSocketAddressString(address),
-                                    binding.cause().getMessage()),
+                            .formatted(Addresses.text(address), binding.cause().getMessage()),
                     binding.cause());
         }
         return binding.channel();

@@ -1,5 +1,6 @@
 package io.epmesh.base.system;
 
+import io.epmesh.base.network.Addresses;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -40,15 +41,13 @@ public final class ListeningSockets {
     /// @param address may be the wildcard address
     /// @param inode identifies the socket until the next boot
     public record Listener(InetAddress address, long inode) {
-        private static final InetAddress LOOPBACK_V4 = InetAddress.ofLiteral("127.0.0.1");
-        private static final InetAddress LOOPBACK_V6 = InetAddress.ofLiteral("::1");
 
         /// The address at which this host reaches the socket: loopback if it has the wildcard.
         public InetAddress dialAddress() {
             if (!address.isAnyLocalAddress()) {
                 return address;
             }
-            return address instanceof Inet6Address ? LOOPBACK_V6 : LOOPBACK_V4;
+            return address instanceof Inet6Address ? Addresses.LOOPBACK_V6 : Addresses.LOOPBACK_V4;
         }
     }
 
@@ -134,11 +133,8 @@ public final class ListeningSockets {
     /// Keeps only the sockets that get connections to an address: those bound to it, otherwise to
     /// the wildcard of its family, otherwise to that of IPv6.
     ListeningSockets accepting(InetSocketAddress address) {
-        InetAddress anyV6 = InetAddress.ofLiteral("::");
-        InetAddress any =
-                address.getAddress() instanceof Inet6Address
-                        ? anyV6
-                        : InetAddress.ofLiteral("0.0.0.0");
+        InetAddress anyV6 = Addresses.ANY_V6;
+        InetAddress any = address.getAddress() instanceof Inet6Address ? anyV6 : Addresses.ANY_V4;
         for (InetAddress bound : List.of(address.getAddress(), any, anyV6)) {
             List<Listener> found =
                     at(address.getPort()).stream()

@@ -1,5 +1,6 @@
 package io.epmesh.base.system;
 
+import io.epmesh.base.network.Addresses;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.Inet4Address;
@@ -24,9 +25,6 @@ public final class OwnAddresses {
 
     private static final int DISCARD_PORT = 9;
 
-    private static final InetAddress LOOPBACK_V4 = InetAddress.ofLiteral("127.0.0.1");
-    private static final InetAddress LOOPBACK_V6 = InetAddress.ofLiteral("::1");
-
     private OwnAddresses() {}
 
     public static boolean contains(InetAddress address) {
@@ -35,18 +33,15 @@ public final class OwnAddresses {
 
     /// Whether an address literal belongs to this host. Host names are not resolved.
     public static boolean containsLiteral(String address) {
-        try {
-            return contains(InetAddress.ofLiteral(address));
-        } catch (IllegalArgumentException e) {
-            return false; // a name, not an address
-        }
+        return Addresses.parse(address).filter(OwnAddresses::contains).isPresent();
     }
 
     /// The loopback address: `127.0.0.1`, or `::1` on a host without IPv4.
     public static InetAddress loopback() {
-        return interfaceOf(LOOPBACK_V4).isEmpty() && interfaceOf(LOOPBACK_V6).isPresent()
-                ? LOOPBACK_V6
-                : LOOPBACK_V4;
+        return interfaceOf(Addresses.LOOPBACK_V4).isEmpty()
+                        && interfaceOf(Addresses.LOOPBACK_V6).isPresent()
+                ? Addresses.LOOPBACK_V6
+                : Addresses.LOOPBACK_V4;
     }
 
     /// The interface that has an address; empty if the address is not this host's or the system

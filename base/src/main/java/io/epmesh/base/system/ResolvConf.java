@@ -1,7 +1,7 @@
 package io.epmesh.base.system;
 
+import io.epmesh.base.network.Addresses;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,38 +10,43 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The system's name servers and search domains, read as Erlang's resolver reads them.
+/// The file `resolv.conf`, read as Erlang's resolver and glibc read it: of the lines `search` and
+/// `domain`, the last one counts.
 ///
-/// @param servers in the order in which they are asked
+/// @param nameservers as they are written, in the order in which they are asked
 /// @param search the domains that complete a name, in order
 /// @param domain of the line `domain`, which completes long node names
-public record ResolvConf(
-        List<InetSocketAddress> servers, List<String> search, Optional<String> domain) {
-    private static final Path FILE = Path.of("/etc/resolv.conf");
+public record ResolvConf(List<String> nameservers, List<String> search, Optional<String> domain) {
+    public static final Path FILE = Path.of("/etc/resolv.conf");
+    public static final ResolvConf EMPTY = parse(List.of());
+
     private static final int DNS_PORT = 53;
 
-    /// Reads the current `/etc/resolv.conf`.
+    /// Reads the system's file. If it is unreadable it counts as empty, as it does for Erlang.
     public static ResolvConf read() {
         try {
-            return parse(Files.readAllLines(FILE, StandardCharsets.ISO_8859_1));
+            return read(FILE);
         } catch (IOException _) {
-            return parse(List.of()); // Erlang treats such a file as empty too
+            return EMPTY;
         }
     }
 
+    /// Reads a file; a missing one is empty.
+    public static ResolvConf read(Path file) throws IOException {
+        return Files.exists(file)
+                ? parse(Files.readAllLines(file, StandardCharsets.ISO_8859_1))
+                : EMPTY;
+    }
+
     public static ResolvConf parse(List<String> lines) {
-        List<InetSocketAddress> servers = new ArrayList<>();
+        List<String> nameservers = new ArrayList<>();
         List<String> search = List.of();
         Optional<String> domain = Optional.empty();
         for (String line : lines) {
             List<String> words = List.of(line.replaceFirst("[#;].*", "").strip().split("\\s+"));
             List<String> values = words.subList(1, words.size());
             switch (words.getFirst()) {
-                case "nameserver" ->
-                        values.stream()
-                                .findFirst()
-                                .flatMap(ResolvConf::server)
-                                .ifPresent(servers::add);
+                case "nameserver" -> values.stream().limit(1).forEach(nameservers::add);
                 case "search" -> search = values;
                 case "domain" -> {
                     if (values.size() == 1) {
@@ -52,14 +57,14 @@ public record ResolvConf(
                 default -> {}
             }
         }
-        return new ResolvConf(List.copyOf(servers), search, domain);
+        return new ResolvConf(List.copyOf(nameservers), search, domain);
     }
 
-    private static Optional<InetSocketAddress> server(String literal) {
-        try {
-            return Optional.of(new InetSocketAddress(InetAddress.ofLiteral(literal), DNS_PORT));
-        } catch (IllegalArgumentException _) {
-            return Optional.empty(); // resolvers skip such a line
-        }
+    /// The name servers that resolvers ask. They skip a line that is not an address.
+    public List<InetSocketAddress> servers() {
+        return nameservers.stream()
+                .flatMap(it -> Addresses.parse(it).stream())
+                .map(it -> new InetSocketAddress(it, DNS_PORT))
+                .toList();
     }
 }

@@ -2,6 +2,8 @@ package io.epmesh.cli.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.HostsLine;
 import io.epmesh.epmd.AliveConnection;
 import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
@@ -16,7 +18,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ record FakeNode(
     static FakeNode registered(String name, Host host) throws IOException, DemoException {
         Listener listener = new Listener(host.address(), 0);
         EpmdResult.OfAlive result =
-                epmd(InetAddress.ofLiteral("127.0.0.1"), host)
+                epmd(Addresses.LOOPBACK_V4, host)
                         .alive(shortName(name), PortInfo.ofErlangNode(listener.port()));
         if (!(result instanceof EpmdResult.Registered(AliveConnection connection))) {
             throw new DemoException("%s cannot register: %s".formatted(name, result));
@@ -107,12 +108,10 @@ record FakeNode(
                 .array();
     }
 
-    private Optional<InetAddress> resolve(String other) throws IOException {
-        return Files.readAllLines(host.file("data").resolve(Inetrc.HOSTS_FILE_NAME)).stream()
-                .filter(line -> !line.startsWith("#"))
-                .map(line -> List.of(line.split("\\s+")))
-                .filter(words -> words.contains(other))
-                .map(words -> InetAddress.ofLiteral(words.getFirst()))
+    private Optional<InetAddress> resolve(String other) {
+        return HostsLine.read(host.file("data").resolve(Inetrc.HOSTS_FILE_NAME)).stream()
+                .filter(line -> line.names().contains(other))
+                .map(HostsLine::address)
                 .findFirst();
     }
 

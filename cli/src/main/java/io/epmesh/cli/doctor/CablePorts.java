@@ -1,11 +1,11 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.RelayMode;
 import io.epmesh.relay.PortRange;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -22,8 +22,7 @@ record CablePorts(Configuration configuration, Inspector inspector, Findings fin
             return;
         }
         InetSocketAddress epmd =
-                new InetSocketAddress(
-                        InetAddress.ofLiteral("127.0.0.1"), configuration.epmd().port());
+                new InetSocketAddress(Addresses.LOOPBACK_V4, configuration.epmd().port());
         if (inspector.names(epmd) instanceof EpmdResult.Listed(int _, List<NamedPort> nodes)) {
             check(range, nodes);
         } else {

@@ -1,5 +1,7 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
 import io.epmesh.cli.doctor.Inspector.KeyResult;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.JoinTarget;
@@ -113,7 +115,7 @@ final class PeerCheck {
                         .map(it ->
                                 CompletableFuture.supplyAsync(
                                         () ->
-                                                literal(it.gossipAddress())
+                                                HostPort.parseAddress(it.gossipAddress())
                                                         .flatMap(inspector::connect),
                                         Thread::startVirtualThread))
                         .toList();
@@ -162,7 +164,7 @@ final class PeerCheck {
                     "see 'A peer is quarantined' in docs/troubleshooting.md");
             return;
         }
-        if (literal(other.gossipAddress()).isEmpty()) {
+        if (HostPort.parseAddress(other.gossipAddress()).isEmpty()) {
             wrong(step, "advertises no usable address", "correct gossip-advertise there");
         } else if (failure.isPresent() && other.state() == PeerEntry.State.UP) {
             findings.note(
@@ -199,11 +201,11 @@ final class PeerCheck {
                     "set advertise to the address at which other hosts reach this one");
         }
         for (String address : self.advertise()) {
-            address(address)
+            Addresses.parse(address)
                     .map(it -> new InetSocketAddress(it, self.epmdPort()))
                     .ifPresent(it -> checkAdvertised("advertise", "this host's nodes", it));
         }
-        literal(self.gossipAddress())
+        HostPort.parseAddress(self.gossipAddress())
                 .ifPresent(it -> checkAdvertised("gossip-advertise", "this host's peer", it));
     }
 
@@ -257,28 +259,7 @@ final class PeerCheck {
     }
 
     private static boolean isLoopback(String literal) {
-        return address(literal).filter(InetAddress::isLoopbackAddress).isPresent();
-    }
-
-    /// The text comes from other peers, and may not be an address.
-    private static Optional<InetAddress> address(String literal) {
-        try {
-            return Optional.of(InetAddress.ofLiteral(literal));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
-    }
-
-    /// Parses `ADDRESS:PORT`, as a peer advertises it.
-    private static Optional<InetSocketAddress> literal(String text) {
-        int colon = text.lastIndexOf(':');
-        if (colon < 0) {
-            return Optional.empty();
-        }
-        String port = text.substring(colon + 1);
-        return address(text.substring(0, colon).replaceAll("[\\[\\]]", ""))
-                .filter(_ -> port.matches("[0-9]{1,5}") && Integer.parseInt(port) <= 65_535)
-                .map(address -> new InetSocketAddress(address, Integer.parseInt(port)));
+        return Addresses.parse(literal).filter(InetAddress::isLoopbackAddress).isPresent();
     }
 
     private void convergence(Status status) {

@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.handshake.Cookie;
@@ -142,7 +143,7 @@ final class PortCheck {
 
     /// The same port at the loopback address of the other family; empty if this is not loopback.
     static Optional<InetSocketAddress> otherLoopback(InetSocketAddress at) {
-        InetAddress other = InetAddress.ofLiteral(isIpv6(at.getAddress()) ? "127.0.0.1" : "::1");
+        InetAddress other = isIpv6(at.getAddress()) ? Addresses.LOOPBACK_V4 : Addresses.LOOPBACK_V6;
         return at.getAddress().isLoopbackAddress()
                 ? Optional.of(new InetSocketAddress(other, at.getPort()))
                 : Optional.empty();

@@ -1,8 +1,9 @@
 package io.epmesh.gossip.discovery;
 
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -10,10 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// The file in which a peer stores the addresses of other peers. With it a mesh forms again after
 /// all peers were down, even if the seeds no longer exist. One `address:port` a line, IPv6 in
@@ -23,8 +21,6 @@ public final class RememberedPeers {
     static final int MAX = 256;
 
     private static final System.Logger LOG = System.getLogger(RememberedPeers.class.getName());
-    private static final Pattern LINE =
-            Pattern.compile("(?:\\[([^\\]]+)\\]|([0-9.]+)):([0-9]{1,5})");
     private static final int MAX_FILE_BYTES = 64 * 1_024;
 
     private final Path file;
@@ -46,7 +42,8 @@ public final class RememberedPeers {
             }
             List<InetSocketAddress> addresses =
                     Files.readAllLines(file).stream()
-                            .flatMap(line -> parse(line.strip()).stream())
+                            .flatMap(line -> HostPort.parseAddress(line.strip()).stream())
+                            .filter(it -> it.getPort() != 0)
                             .limit(MAX)
                             .toList();
             stored = Set.copyOf(addresses);
@@ -86,28 +83,6 @@ public final class RememberedPeers {
     }
 
     private static List<String> lines(Collection<InetSocketAddress> addresses) {
-        return addresses.stream().map(RememberedPeers::text).sorted().limit(MAX).toList();
-    }
-
-    private static String text(InetSocketAddress address) {
-        String host = address.getAddress().getHostAddress();
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
-    }
-
-    private static Optional<InetSocketAddress> parse(String line) {
-        Matcher matcher = LINE.matcher(line);
-        if (!matcher.matches()) {
-            return Optional.empty();
-        }
-        String literal = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
-        int port = Integer.parseInt(matcher.group(3));
-        try {
-            InetAddress address = InetAddress.ofLiteral(literal);
-            return port >= 1 && port <= 65535
-                    ? Optional.of(new InetSocketAddress(address, port))
-                    : Optional.empty();
-        } catch (IllegalArgumentException notAnAddress) {
-            return Optional.empty();
-        }
+        return addresses.stream().map(Addresses::text).sorted().limit(MAX).toList();
     }
 }

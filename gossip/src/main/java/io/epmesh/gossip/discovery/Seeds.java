@@ -1,6 +1,6 @@
 package io.epmesh.gossip.discovery;
 
-import java.net.InetAddress;
+import io.epmesh.base.network.Addresses;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,11 +45,10 @@ public final class Seeds implements AutoCloseable {
     }
 
     private void resolve(JoinTarget target, String host, int port) {
-        try {
-            offer(target, List.of(new InetSocketAddress(InetAddress.ofLiteral(host), port)));
-        } catch (IllegalArgumentException name) {
-            resolvers.add(poll(target, new HostName(host, port)));
-        }
+        Addresses.parse(host)
+                .ifPresentOrElse(
+                        it -> offer(target, List.of(new InetSocketAddress(it, port))),
+                        () -> resolvers.add(poll(target, new DnsSource(host, port))));
     }
 
     /// Keeps the addresses of a target current, until the result is closed.

@@ -1,10 +1,10 @@
 package io.epmesh.gossip.jgroups;
 
+import io.epmesh.base.system.ResolvConf;
 import io.epmesh.gossip.discovery.NameServers;
 import io.epmesh.gossip.discovery.Source;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// grows with the mesh. Here hosts are resolved only until a member of the view listens there, and
 /// the [AddressBook] paces the requests.
 final class SrvPing extends DNS_PING implements Source {
-    private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
     private static final int LOOKUPS_PER_ROUND = 8;
 
     /// About this many members of a mesh query DNS in each interval.
@@ -94,7 +93,7 @@ final class SrvPing extends DNS_PING implements Source {
     private static InitialDirContext context() throws IOException {
         Properties settings = new Properties();
         settings.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-        settings.setProperty(Context.PROVIDER_URL, NameServers.url(RESOLV_CONF));
+        settings.setProperty(Context.PROVIDER_URL, NameServers.url(ResolvConf.FILE));
         settings.setProperty("com.sun.jndi.dns.timeout.retries", "2"); // 3 s for each server
         try {
             return new InitialDirContext(settings);

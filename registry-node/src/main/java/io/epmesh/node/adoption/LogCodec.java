@@ -1,6 +1,5 @@
 package io.epmesh.node.adoption;
 
-
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;

@@ -1,6 +1,6 @@
 package io.epmesh.node.adoption;
 
-import io.epmesh.base.system.AddressText;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.base.system.OwnAddresses;
@@ -32,8 +32,6 @@ import java.util.stream.Collectors;
 ///   that key until the operator sets it. The launcher and the Debian package read this file too.
 public final class SavedPort {
     private static final Logger LOG = System.getLogger(SavedPort.class.getName());
-    private static final InetAddress ANY_V4 = InetAddress.ofLiteral("0.0.0.0");
-    private static final InetAddress ANY_V6 = InetAddress.ofLiteral("::");
     private static final int PROBE_MILLIS = 1_000;
 
     private final Configuration configuration;
@@ -88,7 +86,7 @@ public final class SavedPort {
         List<InetAddress> own = new ArrayList<>(OwnAddresses.nonLoopback());
         own.add(OwnAddresses.loopback());
         List<InetAddress> open = own.stream().filter(it -> accepts(it, port)).toList();
-        return own.size() > 1 && open.equals(own) ? List.of(ANY_V6) : open;
+        return own.size() > 1 && open.equals(own) ? List.of(Addresses.ANY_V6) : open;
     }
 
     private static boolean accepts(InetAddress address, int port) {
@@ -104,12 +102,13 @@ public final class SavedPort {
     /// 127.0.0.1, so `::` alone is a socket for both families.
     static Optional<String> restriction(List<InetAddress> bound) {
         if (bound.isEmpty()
-                || (bound.contains(ANY_V6) && (bound.size() == 1 || bound.contains(ANY_V4)))) {
+                || (bound.contains(Addresses.ANY_V6)
+                        && (bound.size() == 1 || bound.contains(Addresses.ANY_V4)))) {
             return Optional.empty();
         }
         return Optional.of(
                 bound.stream()
-                        .map(it -> AddressText.compress(it.getHostAddress()))
+                        .map(it -> Addresses.text(it))
                         .sorted()
                         .collect(Collectors.joining(",")));
     }

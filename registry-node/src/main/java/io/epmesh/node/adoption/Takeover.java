@@ -1,5 +1,6 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.base.system.SocketHolders;
@@ -34,11 +35,9 @@ import java.util.stream.Collectors;
 /// system allows it, this process serves that epmd's sockets before it ends, so no client is
 /// refused. For the thread that starts the peer; blocks.
 public final class Takeover {
-    private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
-    private static final Set<InetAddress> ALL =
-            Set.of(InetAddress.ofLiteral("0.0.0.0"), InetAddress.ofLiteral("::"));
+    private static final Set<InetAddress> ALL = Set.of(Addresses.ANY_V4, Addresses.ANY_V6);
     private static final Set<InetAddress> LOOPBACKS =
-            Set.of(LOOPBACK, InetAddress.ofLiteral("::1"));
+            Set.of(Addresses.LOOPBACK_V4, Addresses.LOOPBACK_V6);
     private static final Path IPV6 = Path.of("/proc/net/if_inet6");
 
     /// Long enough for an epmd that answers late because its host is busy.
@@ -75,7 +74,7 @@ public final class Takeover {
             Duration timeout) {
         this.port = port;
         this.timeout = timeout;
-        this.epmd = new EpmdClient(new InetSocketAddress(LOOPBACK, port), timeout);
+        this.epmd = new EpmdClient(new InetSocketAddress(Addresses.LOOPBACK_V4, port), timeout);
         this.sockets = sockets;
         this.handshake = handshake;
         this.mayAsk = mayAsk;
@@ -119,7 +118,8 @@ public final class Takeover {
 
     /// A peer answers the mesh session. Erlang's epmd disconnects.
     private boolean isPeer() {
-        try (MeshClient _ = MeshClient.connect(LOOPBACK.getHostAddress(), port, timeout)) {
+        try (MeshClient _ =
+                MeshClient.connect(Addresses.LOOPBACK_V4.getHostAddress(), port, timeout)) {
             return true;
         } catch (MeshClientException e) {
             return false;
@@ -143,7 +143,7 @@ public final class Takeover {
                             info,
                             0,
                             since,
-                            LOOPBACK,
+                            Addresses.LOOPBACK_V4,
                             now.map(known -> known.soleInodeAt(info.port()))
                                     .orElse(OptionalLong.empty()),
                             Optional.empty(),

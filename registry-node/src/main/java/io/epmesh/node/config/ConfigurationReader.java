@@ -2,7 +2,8 @@ package io.epmesh.node.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.epmesh.base.system.AddressText;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.HostsLine;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.discovery.JoinTarget;
 import java.net.InetAddress;
@@ -179,7 +180,7 @@ final class ConfigurationReader {
                                         + " line such as '127.77.0.1 %s'; from %s)")
                                 .formatted(
                                         name,
-                                        HostFacts.ETC_HOSTS,
+                                        HostsLine.SYSTEM_FILE,
                                         String.join(" ", names),
                                         origin));
             }
@@ -194,7 +195,7 @@ final class ConfigurationReader {
 
     private Optional<InetSocketAddress> loopbackPort(ConfigurationKey key, int byDefault)
             throws ConfigurationException {
-        String address = AddressText.text(new InetSocketAddress(loopback, byDefault));
+        String address = Addresses.text(new InetSocketAddress(loopback, byDefault));
         return value(key, address, Syntax.LOOPBACK_PORT).stream().findFirst();
     }
 

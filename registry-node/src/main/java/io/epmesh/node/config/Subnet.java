@@ -1,5 +1,6 @@
 package io.epmesh.node.config;
 
+import io.epmesh.base.network.Addresses;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Arrays;
@@ -28,7 +29,7 @@ public record Subnet(InetAddress base, int prefix) {
     static Optional<Subnet> parse(String text) {
         String[] parts = text.split("/", -1);
         Optional<InetAddress> base =
-                text.indexOf('%') >= 0 ? Optional.empty() : Syntax.literal(parts[0]);
+                text.indexOf('%') >= 0 ? Optional.empty() : Addresses.parse(parts[0]);
         if (base.isEmpty() || parts.length > 2) {
             return Optional.empty();
         }

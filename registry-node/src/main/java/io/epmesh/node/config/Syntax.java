@@ -1,5 +1,7 @@
 package io.epmesh.node.config;
 
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
@@ -43,7 +45,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     static final Syntax<List<InetAddress>> ADDRESSES =
             new Syntax<>(
                     "all, or IPv4 and IPv6 addresses separated by commas",
-                    emptyOr(ALL, text -> list(text, Syntax::literal)));
+                    emptyOr(ALL, text -> list(text, Addresses::parse)));
 
     static final Syntax<Allowed> LOOKUPS_ALLOWED =
             new Syntax<>(
@@ -151,8 +153,6 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                                     text.equalsIgnoreCase("warn") ? "warning" : text));
 
     private static final Pattern TIME_TEXT = Pattern.compile("([0-9]{1,9})(ms|s|m|h)");
-    private static final Pattern HOST_PORT =
-            Pattern.compile("(?:\\[([^\\]]*)\\]|([^:\\[\\]]+))(?::([0-9]+))?");
 
     /// A reader that returns an empty list for `keyword`, and passes other text to `reader`.
     private static <E> Function<String, Optional<List<E>>> emptyOr(
@@ -208,24 +208,11 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
         }
     }
 
-    static Optional<Integer> port(String text, int min) {
+    public static Optional<Integer> port(String text, int min) {
         return Optional.of(text)
                 .filter(t -> t.matches("[0-9]{1,5}"))
                 .map(Integer::valueOf)
                 .filter(port -> port >= min && port <= 0xffff);
-    }
-
-    /// Parses an IP address without DNS. Short forms such as `127.1`, which the JDK accepts, are
-    /// rejected.
-    static Optional<InetAddress> literal(String text) {
-        boolean isDottedQuad = text.chars().filter(c -> c == '.').count() == 3;
-        try {
-            return isDottedQuad || text.indexOf(':') >= 0
-                    ? Optional.of(InetAddress.ofLiteral(text))
-                    : Optional.empty();
-        } catch (IllegalArgumentException notAnAddress) {
-            return Optional.empty();
-        }
     }
 
     private static <E> Optional<List<E>> list(String text, Function<String, Optional<E>> item) {
@@ -277,31 +264,27 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     }
 
     private static Optional<InetSocketAddress> listenAddress(String text) {
-        Matcher matcher = HOST_PORT.matcher(text);
-        if (!matcher.matches() || matcher.group(3) == null) {
-            return Optional.empty();
-        }
-        String host = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
-        return literal(host)
-                .filter(address -> !address.isMulticastAddress())
-                .flatMap(a -> port(matcher.group(3), 0).map(p -> new InetSocketAddress(a, p)));
+        return HostPort.parseAddress(text).filter(it -> !it.getAddress().isMulticastAddress());
     }
 
     private static Optional<InetSocketAddress> advertisedAddress(String text, int defaultPort) {
         // An IPv6 address needs no brackets if no port follows.
         Optional<InetAddress> bare = text.startsWith("[") ? Optional.empty() : bindable(text);
-        Matcher matcher = HOST_PORT.matcher(text);
-        if (bare.isPresent() || !matcher.matches()) {
-            return bare.map(address -> new InetSocketAddress(address, defaultPort));
-        }
-        String host = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
-        Optional<Integer> port =
-                matcher.group(3) == null ? Optional.of(defaultPort) : port(matcher.group(3), 1);
-        return bindable(host).flatMap(address -> port.map(p -> new InetSocketAddress(address, p)));
+        return bare.map(address -> new InetSocketAddress(address, defaultPort))
+                .or(() ->
+                        toDial(text)
+                                .filter(it -> bindable(it.host()).isPresent())
+                                .flatMap(it -> it.address(defaultPort)));
+    }
+
+    /// Parses `HOST[:PORT]` with a port other than 0.
+    public static Optional<HostPort> toDial(String text) {
+        return HostPort.parse(text).filter(it -> !it.port().equals(Optional.of(0)));
     }
 
     private static Optional<InetAddress> bindable(String text) {
-        return literal(text).filter(it -> !it.isAnyLocalAddress() && !it.isMulticastAddress());
+        return Addresses.parse(text)
+                .filter(it -> !it.isAnyLocalAddress() && !it.isMulticastAddress());
     }
 
     /// Parses `srv:`, `file:` and `jdbc:` targets. `srv:4370` and `file:4370` do not match, because
@@ -320,27 +303,24 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
     }
 
     private static Optional<JoinTarget> addressTarget(String text, int defaultPort) {
-        boolean dns = text.startsWith("dns:");
-        Matcher matcher = HOST_PORT.matcher(dns ? text.substring(4) : text);
-        if (!matcher.matches()) {
-            return Optional.empty();
+        boolean isDns = text.startsWith("dns:");
+        String target = isDns ? text.substring(4) : text;
+        if (target.startsWith("[")) {
+            return toDial(target)
+                    .filter(_ -> !isDns)
+                    .flatMap(it -> it.address(defaultPort))
+                    .map(it -> new JoinTarget.Peer(it.getAddress().getHostAddress(), it.getPort()));
         }
-        if ("multicast".equals(matcher.group(2)) && !dns) { // reserved, never a host name
-            return matcher.group(3) == null
-                    ? Optional.of(new JoinTarget.Multicast(Configuration.BEACON_PORT))
-                    : port(matcher.group(3), 1).map(JoinTarget.Multicast::new);
-        }
-        Optional<Integer> port =
-                matcher.group(3) == null ? Optional.of(defaultPort) : port(matcher.group(3), 1);
-        if (matcher.group(1) != null) {
-            return dns ? Optional.empty() : port.flatMap(p -> peer(matcher.group(1), p));
-        }
-        String name = hostPart(matcher.group(2)).orElseThrow();
-        return port.map(p -> dns ? new JoinTarget.DnsName(name, p) : new JoinTarget.Peer(name, p));
+        return toDial(target).map(it -> namedTarget(it, isDns, defaultPort));
     }
 
-    private static Optional<JoinTarget> peer(String literal, int port) {
-        return literal(literal).map(a -> new JoinTarget.Peer(a.getHostAddress(), port));
+    private static JoinTarget namedTarget(HostPort target, boolean isDns, int defaultPort) {
+        if (target.host().equals("multicast") && !isDns) { // reserved, never a host name
+            return new JoinTarget.Multicast(target.port().orElse(Configuration.BEACON_PORT));
+        }
+        String name = hostPart(target.host()).orElseThrow();
+        int port = target.port().orElse(defaultPort);
+        return isDns ? new JoinTarget.DnsName(name, port) : new JoinTarget.Peer(name, port);
     }
 
     private static Optional<StaticPort> staticPort(String text) {

@@ -1,5 +1,6 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
@@ -62,7 +63,7 @@ record MeshZone(NameIndex index, boolean isJoined) {
                 each.hasNext() && records.size() < MAX_RECORDS; ) {
             NodeEntry node = each.next();
             for (String literal : addresses(node)) {
-                DomainNames.literal(literal)
+                Addresses.parse(literal)
                         .map(address -> record(type, node, address))
                         .filter(data -> data.answers(type))
                         .ifPresent(records::add);
@@ -83,7 +84,7 @@ record MeshZone(NameIndex index, boolean isJoined) {
 
     /// Clients build `NAME@ADDRESS` from the answer, so an address in the node's name has priority.
     private List<String> addresses(NodeEntry node) {
-        if (DomainNames.literal(node.node().host()).isPresent()) {
+        if (Addresses.parse(node.node().host()).isPresent()) {
             return List.of(node.node().host());
         }
         return node.peer()

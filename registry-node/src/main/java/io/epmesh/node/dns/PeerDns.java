@@ -1,6 +1,6 @@
 package io.epmesh.node.dns;
 
-import io.epmesh.base.system.AddressText;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ResolvConf;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
@@ -71,7 +71,7 @@ public final class PeerDns implements AutoCloseable {
         } catch (IOException e) {
             String sentence =
                     "dns: cannot listen on %s: %s (expected: a free port, or dns = off)"
-                            .formatted(AddressText.text(address), e.getMessage());
+                            .formatted(Addresses.text(address), e.getMessage());
             if (!configuration.isDefault(ConfigurationKey.DNS)) {
                 throw new IOException(sentence, e);
             }
@@ -123,7 +123,7 @@ public final class PeerDns implements AutoCloseable {
             return settings;
         }
         String key = ConfigurationKey.DNS.key();
-        String bound = address().map(AddressText::text).orElse("off");
+        String bound = address().map(Addresses::text).orElse("off");
         return settings.stream()
                 .map(it -> it.key().equals(key) ? new Setting(key, bound, it.origin()) : it)
                 .toList();

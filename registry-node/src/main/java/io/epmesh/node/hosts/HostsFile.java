@@ -1,5 +1,7 @@
 package io.epmesh.node.hosts;
 
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.HostsLine;
 import io.epmesh.node.lookup.DomainNames;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -25,7 +27,7 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
             "# Hosts of the mesh that the system does not resolve. epmesh writes this file.\n";
 
     private static final List<InetAddress> LOCALHOST =
-            List.of(InetAddress.ofLiteral("127.0.0.1"), InetAddress.ofLiteral("::1"));
+            List.of(Addresses.LOOPBACK_V4, Addresses.LOOPBACK_V6);
 
     /// @param name in the letter case that its nodes use
     public record Host(String name, List<InetAddress> addresses) {}
@@ -33,12 +35,11 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
     /// Lines that are not valid are left out.
     public static HostsFile parse(String text) {
         SequencedMap<String, Host> hosts = new LinkedHashMap<>();
-        text.lines()
-                .map(line -> line.split(" ", -1))
-                .filter(words -> words.length == 2 && DomainNames.isHostName(words[1]))
-                .forEach(words ->
-                        DomainNames.literal(words[0])
-                                .ifPresent(address -> add(hosts, words[1], address)));
+        for (HostsLine line : HostsLine.parse(text)) {
+            line.names().stream()
+                    .filter(DomainNames::isHostName)
+                    .forEach(name -> add(hosts, name, line.address()));
+        }
         return new HostsFile(hosts);
     }
 

@@ -1,5 +1,6 @@
 package io.epmesh.node.hosts;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ResolvConf;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.PeerId;
@@ -81,7 +82,7 @@ final class HostsKeeper {
 
     private PMap<String, HostNodes> nodes = HashTreePMap.empty();
     private Set<String> excluded = Set.of();
-    private ResolvConf conf = ResolvConf.parse(List.of());
+    private ResolvConf conf = ResolvConf.EMPTY;
 
     /// Peers that an earlier run knew and that the table lacks.
     private List<PeerDescription> absent = List.of();
@@ -245,7 +246,7 @@ final class HostsKeeper {
         Set<InetAddress> addresses =
                 absent.stream()
                         .flatMap(it -> Stream.concat(it.advertise().stream(), it.hosts().stream()))
-                        .flatMap(it -> DomainNames.literal(it).stream())
+                        .flatMap(it -> Addresses.parse(it).stream())
                         .collect(Collectors.toSet());
         return addresses::contains;
     }

@@ -1,5 +1,6 @@
 package io.epmesh.node.hosts;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ResolvConf;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NameTable;
@@ -159,7 +160,7 @@ public final class HostsSelection {
             }
         }
         for (String literal : peer.advertise()) {
-            DomainNames.literal(literal)
+            Addresses.parse(literal)
                     .filter(address -> !address.isLoopbackAddress())
                     .ifPresent(address ->
                             names.stream()
@@ -269,7 +270,7 @@ public final class HostsSelection {
                 switch (route) {
                     case HostRoute.Direct(List<InetAddress> all) -> all;
                     case HostRoute.Mapped(List<NodeEntry> nodes) ->
-                            DomainNames.literal(nodes.getFirst().address()).stream().toList();
+                            Addresses.parse(nodes.getFirst().address()).stream().toList();
                 };
         if (system.isPending(key)) {
             pending.add(key);

@@ -2,12 +2,12 @@ package io.epmesh.node.hosts;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.local.HostAliases;
-import io.epmesh.node.lookup.DomainNames;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.lookup.HostRoute;
 import java.net.InetAddress;
@@ -47,7 +47,7 @@ public final class MappedHosts {
     /// @param hasEpmd what [#hasEpmd] has found
     InetAddress address(HostRoute.Mapped host, boolean hasEpmd) {
         NodeEntry first = host.nodes().getFirst();
-        return DomainNames.literal(first.address())
+        return Addresses.parse(first.address())
                 .filter(_ -> hasEpmd)
                 .orElseGet(() -> alias(first.node().host()));
     }
@@ -60,7 +60,7 @@ public final class MappedHosts {
     /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks.
     boolean hasEpmd(HostRoute.Mapped host) {
         List<NodeEntry> nodes = host.nodes();
-        Optional<InetAddress> address = DomainNames.literal(nodes.getFirst().address());
+        Optional<InetAddress> address = Addresses.parse(nodes.getFirst().address());
         return address.isPresent()
                 && nodes.size() < HostNodes.SAMPLE
                 && nodes.stream().map(NodeEntry::address).distinct().count() == 1

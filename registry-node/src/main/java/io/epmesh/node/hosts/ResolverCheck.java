@@ -1,5 +1,6 @@
 package io.epmesh.node.hosts;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.AddressLookup;
 import io.epmesh.node.hosts.BackgroundChecks.Result;
 import io.epmesh.node.lookup.DomainNames;
@@ -30,7 +31,7 @@ sealed interface ResolverCheck extends BackgroundChecks.Check {
             // An InetAddress caches its canonical name, so use a new one.
             String name = InetAddress.ofLiteral(address.getHostAddress()).getCanonicalHostName();
             return Result.of(
-                    DomainNames.literal(name).isEmpty()
+                    Addresses.parse(name).isEmpty()
                             && ownName.map(own -> fits(name, own)).orElse(true));
         }
 

@@ -1,13 +1,9 @@
 package io.epmesh.node.hosts;
 
 import io.epmesh.base.system.HostName;
+import io.epmesh.base.system.HostsLine;
 import io.epmesh.base.system.ResolvConf;
 import io.epmesh.node.lookup.DomainNames;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,28 +15,23 @@ import java.util.stream.Stream;
 /// @param hostName the kernel's
 /// @param canonicalName the first name on the line of `/etc/hosts` that has `hostName`
 record SystemResolver(ResolvConf conf, String hostName, Optional<String> canonicalName) {
-    private static final Path HOSTS = Path.of("/etc/hosts");
 
     static SystemResolver read() {
         String hostName = HostName.read();
-        try (Stream<String> lines = Files.lines(HOSTS, StandardCharsets.ISO_8859_1)) {
-            return new SystemResolver(ResolvConf.read(), hostName, canonicalName(hostName, lines));
-        } catch (IOException | UncheckedIOException _) {
-            return new SystemResolver(ResolvConf.read(), hostName, Optional.empty());
-        }
+        List<HostsLine> hostsFile = HostsLine.read(HostsLine.SYSTEM_FILE);
+        return new SystemResolver(ResolvConf.read(), hostName, canonicalName(hostName, hostsFile));
     }
 
     /// A fingerprint of the settings. It is cheaper than [#read], because `/etc/hosts` may be long.
     static List<Object> version() {
-        return List.of(ResolvConf.read(), HostName.read(), HOSTS.toFile().lastModified());
+        return List.of(
+                ResolvConf.read(), HostName.read(), HostsLine.SYSTEM_FILE.toFile().lastModified());
     }
 
-    static Optional<String> canonicalName(String hostName, Stream<String> hostsFile) {
-        return hostsFile
-                .filter(line -> line.contains(hostName))
-                .map(line -> List.of(line.replaceFirst("#.*", "").strip().split("\\s+")))
-                .filter(words -> words.indexOf(hostName) > 0)
-                .map(words -> words.get(1))
+    static Optional<String> canonicalName(String hostName, List<HostsLine> hostsFile) {
+        return hostsFile.stream()
+                .filter(line -> line.names().contains(hostName))
+                .map(line -> line.names().getFirst())
                 .findFirst();
     }
 

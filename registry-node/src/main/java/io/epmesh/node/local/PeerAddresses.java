@@ -1,10 +1,10 @@
 package io.epmesh.node.local;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.PeerDescription;
 import java.net.InetAddress;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -52,16 +52,7 @@ public final class PeerAddresses {
                         peer.hosts().stream(),
                         Stream.of(peer.gossipHost()))
                 .flatMap(texts -> texts)
-                .flatMap(text -> literal(text).stream())
+                .flatMap(text -> Addresses.parse(text).stream())
                 .collect(Collectors.toUnmodifiableSet());
-    }
-
-    private static Optional<InetAddress> literal(String text) {
-        boolean mayBe = text.indexOf(':') >= 0 || text.matches("[0-9]+(\\.[0-9]+){3}");
-        try {
-            return mayBe ? Optional.of(InetAddress.ofLiteral(text)) : Optional.empty();
-        } catch (IllegalArgumentException e) {
-            return Optional.empty(); // a name, not an address
-        }
     }
 }

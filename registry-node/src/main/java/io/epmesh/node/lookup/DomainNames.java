@@ -1,5 +1,6 @@
 package io.epmesh.node.lookup;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.names.FullName;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -41,7 +42,7 @@ public final class DomainNames {
             }
             label = c == '.' ? 0 : label + 1;
         }
-        return label > 0 && name.length() <= MAX_LENGTH && !NetUtil.isValidIpV4Address(name);
+        return label > 0 && name.length() <= MAX_LENGTH && Addresses.parse(name).isEmpty();
     }
 
     /// Whether other hosts can look a host part up. Resolvers read `10` and `0x7f.1` as addresses.
@@ -73,30 +74,27 @@ public final class DomainNames {
         return dot < 0 ? name : name.substring(0, dot);
     }
 
-    public static Optional<InetAddress> literal(String text) {
-        return Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(text));
-    }
-
     /// An address as one label: `10-0-0-2`.
     public static String label(InetAddress address) {
         return NetUtil.bytesToIpAddress(address.getAddress()).replace('.', '-').replace(':', '-');
     }
 
     public static Optional<InetAddress> fromLabel(String label) {
-        return literal(label.replace('-', '.')).or(() -> literal(label.replace('-', ':')));
+        return Addresses.parse(label.replace('-', '.'))
+                .or(() -> Addresses.parse(label.replace('-', ':')));
     }
 
     /// The address that a name in `in-addr.arpa` or `ip6.arpa` stands for.
     public static Optional<InetAddress> fromReverse(String name) {
         Matcher v4 = REVERSE_V4.matcher(name);
         if (v4.matches()) {
-            return literal(v4.replaceFirst("$4.$3.$2.$1"));
+            return Addresses.parse(v4.replaceFirst("$4.$3.$2.$1"));
         }
         Matcher v6 = REVERSE_V6.matcher(name);
         if (!v6.matches()) {
             return Optional.empty();
         }
         String digits = new StringBuilder(v6.group(1).replace(".", "")).reverse().toString();
-        return literal(digits.replaceAll("(.{4})(?!$)", "$1:"));
+        return Addresses.parse(digits.replaceAll("(.{4})(?!$)", "$1:"));
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.node.lookup;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.epmd.Extra;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.gossip.PeerId;
@@ -16,7 +17,6 @@ import io.epmesh.node.lookup.Resolution.Direct;
 import io.epmesh.node.lookup.Resolution.SameHost;
 import io.epmesh.node.lookup.Resolution.ViaRelay;
 import io.epmesh.relay.Place;
-import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -139,7 +139,7 @@ public final class Resolver {
     /// The client dials this host, so a mapping that leads to another one would not help it.
     private Optional<PortInfo> unregistered(String name, NameTable table) {
         for (NodeEntry mapping : table.mappingsHere(name)) {
-            if (TargetLocator.literal(mapping.address()).filter(host.isOwn()).isPresent()) {
+            if (Addresses.parse(mapping.address()).filter(host.isOwn()).isPresent()) {
                 return Optional.of(PortInfo.ofErlangNode(mapping.port()));
             }
         }
@@ -333,8 +333,7 @@ public final class Resolver {
         List<InetAddress> addresses =
                 peer.map(it -> addresses(it, places))
                         .orElseGet(() -> places.stream().map(HostNodes.Location::address))
-                        .flatMap(it ->
-                                Stream.ofNullable(NetUtil.createInetAddressFromIpAddressString(it)))
+                        .flatMap(it -> Addresses.parse(it).stream())
                         .distinct()
                         .toList();
         if (!addresses.isEmpty()) {

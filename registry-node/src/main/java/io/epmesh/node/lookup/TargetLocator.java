@@ -1,5 +1,6 @@
 package io.epmesh.node.lookup;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
@@ -33,9 +34,9 @@ public final class TargetLocator {
     TargetLocator(Function<String, Optional<LocalNode>> nodes, Set<InetAddress> meshAddresses) {
         this.nodes = nodes;
         Set<InetAddress> own = new LinkedHashSet<>();
-        own.add(InetAddress.ofLiteral("127.0.0.1"));
+        own.add(Addresses.LOOPBACK_V4);
         own.addAll(meshAddresses);
-        own.add(InetAddress.ofLiteral("::1"));
+        own.add(Addresses.LOOPBACK_V6);
         this.loopbacks = List.copyOf(own);
     }
 
@@ -108,15 +109,8 @@ public final class TargetLocator {
     }
 
     static Optional<InetSocketAddress> address(String literal, int port) {
-        return literal(literal).filter(_ -> port != 0).map(it -> new InetSocketAddress(it, port));
-    }
-
-    /// Empty for a host name, which is not resolved.
-    static Optional<InetAddress> literal(String text) {
-        try {
-            return Optional.of(InetAddress.ofLiteral(text));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return Addresses.parse(literal)
+                .filter(_ -> port != 0)
+                .map(it -> new InetSocketAddress(it, port));
     }
 }

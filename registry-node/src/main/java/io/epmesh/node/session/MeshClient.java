@@ -1,6 +1,7 @@
 package io.epmesh.node.session;
 
 import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.Event;
 import io.epmesh.names.MappingEntry;
@@ -74,7 +75,7 @@ public final class MeshClient implements AutoCloseable {
     /// @param token the operator's token, sent only to peers on this host; empty: none
     public static MeshClient connect(String host, int port, Duration timeout, String token)
             throws MeshClientException {
-        String where = (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+        String where = HostPort.text(host, port);
         long deadline = System.nanoTime() + timeout.toNanos();
         Socket socket = new Socket();
         try {

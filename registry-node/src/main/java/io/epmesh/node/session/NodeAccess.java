@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.names.FullName;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.cables.PeerRelay;
@@ -96,8 +97,8 @@ record NodeAccess(Mesh mesh, Optional<PeerRelay> relay, String client, Runnable 
 
     private static InetAddress loopback(Request.Family family) {
         return switch (family) {
-            case IPV4 -> InetAddress.ofLiteral("127.0.0.1");
-            case IPV6 -> InetAddress.ofLiteral("::1");
+            case IPV4 -> Addresses.LOOPBACK_V4;
+            case IPV6 -> Addresses.LOOPBACK_V6;
         };
     }
 }

@@ -1,6 +1,6 @@
 package io.epmesh.node.tls;
 
-import io.epmesh.base.system.AddressText;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.node.config.Configuration;
 import java.net.InetAddress;
 import java.util.List;
@@ -40,7 +40,7 @@ record CertifiedHosts(List<String> all) {
         return new CertifiedHosts(
                 Stream.concat(hosts, LOOPBACK.stream())
                         .map(host -> host.toLowerCase(Locale.ROOT))
-                        .flatMap(host -> Stream.of(host, AddressText.compress(host)))
+                        .flatMap(host -> Stream.of(host, Addresses.compress(host)))
                         .filter(CERTIFIABLE.asMatchPredicate())
                         .distinct()
                         .toList());

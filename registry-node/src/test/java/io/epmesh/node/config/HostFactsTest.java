@@ -3,6 +3,8 @@ package io.epmesh.node.config;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.system.HostsLine;
+import io.epmesh.base.system.ResolvConf;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -19,30 +21,39 @@ class HostFactsTest {
         assertThat(
                         HostFacts.names(
                                 "h1",
-                                List.of("127.0.0.1 localhost", "10.0.0.1\th1.corp.test h1 # main"),
-                                List.of(
+                                hosts("127.0.0.1 localhost", "10.0.0.1\th1.corp.test h1 # main"),
+                                resolver(
                                         "# domain no.test",
                                         "nameserver 10.0.0.53",
                                         "search a.test b")))
                 .containsExactly("h1", "h1.a.test", "h1.corp.test");
     }
 
+    /// Nodes take their long names from the last `domain`, so the certificate must have that one.
+    @Test
+    void names_severalDomainLines_followErlang() {
+        assertThat(HostFacts.names("h1", List.of(), resolver("search a.test", "domain b.test")))
+                .containsExactly("h1", "h1.b.test");
+        assertThat(HostFacts.names("h1", List.of(), resolver("search a.test", "search b.test")))
+                .containsExactly("h1", "h1.b.test");
+    }
+
     @Test
     void names_dottedHostName_isTheFullName() {
-        assertThat(HostFacts.names("h1.test", List.of("1.2.3.4 h1.test.x"), List.of("domain y")))
+        assertThat(HostFacts.names("h1.test", hosts("1.2.3.4 h1.test.x"), resolver("domain y")))
                 .containsExactly("h1", "h1.test");
     }
 
     @Test
     void names_searchOfRootOnly_addsNothing() {
-        assertThat(HostFacts.names("h1", List.of(), List.of("search ."))).containsExactly("h1");
+        assertThat(HostFacts.names("h1", List.of(), resolver("search ."))).containsExactly("h1");
     }
 
     @Test
     void addressesByName_areThoseOfEachLine() {
         assertThat(
                         HostFacts.addressesByName(
-                                List.of(
+                                hosts(
                                         "# 127.0.0.9 no",
                                         "127.77.0.1 mesh mesh.local # ours",
                                         "fd00::1\tmesh",
@@ -86,6 +97,14 @@ class HostFactsTest {
         Path file =
                 Files.writeString(
                         directory.resolve("hosts"), "127.77.0.1 mesh # Büro\n", ISO_8859_1);
-        assertThat(HostFacts.addressesByName(HostFacts.lines(file))).containsOnlyKeys("mesh");
+        assertThat(HostFacts.addressesByName(HostsLine.read(file))).containsOnlyKeys("mesh");
+    }
+
+    private static List<HostsLine> hosts(String... lines) {
+        return HostsLine.parse(String.join("\n", lines));
+    }
+
+    private static ResolvConf resolver(String... lines) {
+        return ResolvConf.parse(List.of(lines));
     }
 }

@@ -2,13 +2,13 @@ package io.epmesh.node.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.system.HostsLine;
 import io.epmesh.base.system.ResolvConf;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,7 +58,7 @@ class InetrcTest {
                 new SystemResolver(
                         new ResolvConf(List.of(), List.of(), Optional.ofNullable(ofResolvConf)),
                         hostName,
-                        SystemResolver.canonicalName(hostName, Stream.of(hostsLine)));
+                        SystemResolver.canonicalName(hostName, HostsLine.parse(hostsLine)));
         assertThat(system.domain()).isEqualTo(Optional.ofNullable(expected));
     }
 

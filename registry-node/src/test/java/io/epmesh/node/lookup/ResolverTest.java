@@ -4,7 +4,7 @@ import static io.epmesh.names.MeshState.assumed;
 import static io.epmesh.names.MeshState.verified;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.epmesh.base.system.AddressText;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.gossip.PeerId;
@@ -255,9 +255,9 @@ class ResolverTest {
             case Resolution.Direct(NodeEntry entry) -> entry.address() + ":" + entry.port();
             case Resolution.SameHost(PortInfo info) -> "port " + info.port();
             case Resolution.ViaRelay(FullName node, Place.Near(var addresses), _) ->
-                    "relay %s to %s".formatted(node, AddressText.text(addresses.getFirst()));
+                    "relay %s to %s".formatted(node, Addresses.text(addresses.getFirst()));
             case Resolution.ViaRelay(FullName node, Place.Far(var tunnel), _) ->
-                    "relay %s by %s".formatted(node, AddressText.text(tunnel));
+                    "relay %s by %s".formatted(node, Addresses.text(tunnel));
             case Resolution.Unknown _ -> "unknown";
         };
     }

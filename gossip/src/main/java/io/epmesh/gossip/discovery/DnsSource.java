@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /// Resolves a name with the system's resolver. This is not a JGroups protocol, because the result
 /// is needed before there is a channel: a peer listens on the address that leads to these hosts.
-record HostName(String name, int port) implements Source {
+record DnsSource(String name, int port) implements Source {
     @Override
     public Found find() throws IOException {
         try {

@@ -7,43 +7,33 @@ import io.epmesh.node.config.Sources;
 import io.epmesh.node.config.Syntax;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// A host and a port, as `HOST:PORT`, `[ADDRESS]:PORT`, or with one of them left out.
 ///
 /// @param host name or address literal, if given
 /// @param port 1..65535, if given
-record Endpoint(Optional<String> host, Optional<Integer> port) {
-    private static final Pattern HOST_PORT =
-            Pattern.compile("(?:\\[([0-9A-Fa-f:.%]+)\\]|([^\\s:\\[\\]@]+))(?::([0-9]{1,5}))?");
-    private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
+record EndpointArgument(Optional<String> host, Optional<Integer> port) {
 
     /// Reads `[HOST:]PORT`.
-    static Optional<Endpoint> parsePort(String text) {
-        if (PORT.matcher(text).matches()) {
-            return checked(Optional.empty(), text);
+    static Optional<EndpointArgument> parsePort(String text) {
+        if (text.matches("[0-9]{1,5}")) {
+            return Syntax.port(text, 1)
+                    .map(it -> new EndpointArgument(Optional.empty(), Optional.of(it)));
         }
         return parseHost(text).filter(address -> address.port().isPresent());
     }
 
     /// Reads `HOST[:PORT]`.
-    static Optional<Endpoint> parseHost(String text) {
-        Matcher matcher = HOST_PORT.matcher(text);
-        if (!matcher.matches()) {
-            return Optional.empty();
-        }
-        String host = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
-        return matcher.group(3) == null
-                ? Optional.of(new Endpoint(Optional.of(host), Optional.empty()))
-                : checked(Optional.of(host), matcher.group(3));
+    static Optional<EndpointArgument> parseHost(String text) {
+        return Syntax.toDial(text)
+                .map(it -> new EndpointArgument(Optional.of(it.host()), it.port()));
     }
 
     /// Finds the peer to ask: `EPMESH_PEER`, or loopback at `epmd-port`.
-    static Endpoint ofPeer(Sources sources, Map<String, String> environment)
+    static EndpointArgument ofPeer(Sources sources, Map<String, String> environment)
             throws ConfigurationException {
         String text = environment.get("EPMESH_PEER");
-        Optional<Endpoint> given = Optional.empty();
+        Optional<EndpointArgument> given = Optional.empty();
         if (text != null) {
             given = parseHost(text);
             if (given.isEmpty()) {
@@ -51,7 +41,7 @@ record Endpoint(Optional<String> host, Optional<Integer> port) {
                         "EPMESH_PEER: '%s' (expected: HOST[:PORT], port 1..65535)".formatted(text));
             }
         }
-        Optional<Integer> port = given.flatMap(Endpoint::port);
+        Optional<Integer> port = given.flatMap(EndpointArgument::port);
         if (port.isEmpty()) {
             int configured =
                     sources.value(
@@ -63,12 +53,6 @@ record Endpoint(Optional<String> host, Optional<Integer> port) {
             }
             port = Optional.of(configured);
         }
-        return new Endpoint(given.flatMap(Endpoint::host), port);
-    }
-
-    private static Optional<Endpoint> checked(Optional<String> host, String port) {
-        return Optional.of(Integer.valueOf(port))
-                .filter(number -> number >= 1 && number <= 0xffff)
-                .map(number -> new Endpoint(host, Optional.of(number)));
+        return new EndpointArgument(given.flatMap(EndpointArgument::host), port);
     }
 }

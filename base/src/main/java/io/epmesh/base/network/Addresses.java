@@ -1,0 +1,73 @@
+package io.epmesh.base.network;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+
+/// Parses and formats IP addresses. It never queries DNS.
+public final class Addresses {
+    public static final InetAddress LOOPBACK_V4 = InetAddress.ofLiteral("127.0.0.1");
+    public static final InetAddress LOOPBACK_V6 = InetAddress.ofLiteral("::1");
+    public static final InetAddress ANY_V4 = InetAddress.ofLiteral("0.0.0.0");
+    public static final InetAddress ANY_V6 = InetAddress.ofLiteral("::");
+
+    private Addresses() {}
+
+    /// Parses an address; empty for any other text, also for short forms such as `127.1`.
+    ///
+    /// Another host may send an IPv6 address with the name of its interface. If this host has no
+    /// such interface, the name is dropped, unless the address is link-local and so needs it.
+    public static Optional<InetAddress> parse(String text) {
+        if (text.indexOf(':') < 0 && !isDottedQuad(text)) {
+            return Optional.empty(); // without an exception, since most host names come this way
+        }
+        try {
+            return Optional.of(InetAddress.ofLiteral(text));
+        } catch (IllegalArgumentException _) {
+            int scope = text.indexOf('%');
+            return scope < 0
+                    ? Optional.empty()
+                    : parse(text.substring(0, scope))
+                            .filter(it -> it instanceof Inet6Address && !it.isLinkLocalAddress());
+        }
+    }
+
+    private static boolean isDottedQuad(String text) {
+        int dots = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '.') {
+                dots++;
+            } else if (c < '0' || c > '9') {
+                return false;
+            }
+        }
+        return dots == 3;
+    }
+
+    /// Compresses an IPv6 literal as in RFC 5952: `2001:db8::7`. Other text is returned unchanged.
+    public static String compress(String literal) {
+        if (literal.indexOf(':') < 0 || literal.contains("::")) {
+            return literal;
+        }
+        for (int zeros = 8; zeros > 1; zeros--) {
+            String run = "(^|:)0(:0){%d}(:|$)".formatted(zeros - 1);
+            String shorter = literal.replaceFirst(run, "::");
+            if (!shorter.equals(literal)) {
+                return shorter;
+            }
+        }
+        return literal;
+    }
+
+    /// Formats an address in its shortest form.
+    public static String text(InetAddress address) {
+        return compress(address.getHostAddress());
+    }
+
+    /// Formats `ADDRESS:PORT`, with an IPv6 address in brackets.
+    public static String text(InetSocketAddress address) {
+        return HostPort.text(text(address.getAddress()), address.getPort());
+    }
+}

@@ -1,0 +1,50 @@
+package io.epmesh.base.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AddressesTest {
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.1, 10.0.0.1",
+        "2001:db8:0:0:0:0:0:7, 2001:db8::7",
+        "::ffff:10.0.0.1, 10.0.0.1",
+        "fe80::1%7, fe80::1%7",
+        "2001:db8::7%gone0, 2001:db8::7"
+    })
+    void parse_address_isFormattedInItsShortestForm(String text, String shortest) {
+        assertThat(Addresses.parse(text).map(Addresses::text)).contains(shortest);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"", "h1", "a.b.c.d", "127.1", "10", "10.0.0.256", "1:2", "fe80::1%gone0"})
+    void parse_otherText_isEmpty(String text) {
+        assertThat(Addresses.parse(text)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.1:4370", "[2001:db8::7]:65535", "127.0.0.1:0"})
+    void parseAddress_andText_areInverse(String text) {
+        assertThat(HostPort.parseAddress(text).map(Addresses::text)).contains(text);
+    }
+
+    @Test
+    void hostPort_nameOrNoPort_isNoSocketAddress() {
+        assertThat(HostPort.parse("h1:1")).contains(new HostPort("h1", Optional.of(1)));
+        assertThat(HostPort.parse("[::1]")).contains(new HostPort("::1", Optional.empty()));
+        assertThat(HostPort.parseAddress("h1:1")).isEmpty();
+        assertThat(HostPort.parseAddress("[::1]")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ":1", "h1:", "h1:65536", "h1:-1", "::1", "[h1]:1", "a@h1", "h 1"})
+    void hostPort_otherText_isEmpty(String text) {
+        assertThat(HostPort.parse(text)).isEmpty();
+    }
+}
