@@ -1,4 +1,4 @@
-/// Reads text files that people edit: the key file, and those of other modules.
+/// Files: text as people save it, and atomic writes.
 @NullMarked
 package io.epmesh.base.files;
 

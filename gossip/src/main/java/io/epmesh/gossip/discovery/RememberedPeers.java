@@ -1,5 +1,6 @@
 package io.epmesh.gossip.discovery;
 
+import io.epmesh.base.files.AtomicFile;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import java.io.IOException;
@@ -8,10 +9,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The file in which a peer stores the addresses of other peers. With it a mesh forms again after
 /// all peers were down, even if the seeds no longer exist. One `address:port` a line, IPv6 in
@@ -62,9 +63,7 @@ public final class RememberedPeers {
             return;
         }
         try {
-            Path draft = file.resolveSibling(file.getFileName() + ".new");
-            Files.write(draft, lines(addresses));
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.write(file, text(addresses));
             stored = addresses;
         } catch (IOException e) {
             warnOnce(e);
@@ -82,7 +81,11 @@ public final class RememberedPeers {
         }
     }
 
-    private static List<String> lines(Collection<InetSocketAddress> addresses) {
-        return addresses.stream().map(Addresses::text).sorted().limit(MAX).toList();
+    private static String text(Collection<InetSocketAddress> addresses) {
+        return addresses.stream()
+                .map(Addresses::text)
+                .sorted()
+                .limit(MAX)
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 }

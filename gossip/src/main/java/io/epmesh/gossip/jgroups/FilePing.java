@@ -1,7 +1,10 @@
 package io.epmesh.gossip.jgroups;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.DSYNC;
 
+import io.epmesh.base.files.AtomicFile;
 import io.epmesh.gossip.PeerId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,8 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -130,10 +131,11 @@ final class FilePing extends FILE_PING implements SharedList.Store {
                 Files.deleteIfExists(own);
             } else if (members.size() != written.size()
                     || !SharedList.missing(members, written).isEmpty()) {
-                Path draft = Files.createDirectories(directory).resolve(own.getFileName() + ".new");
-                Files.deleteIfExists(draft);
-                Files.write(draft, encode(members), StandardOpenOption.CREATE_NEW);
-                Files.move(draft, own, StandardCopyOption.ATOMIC_MOVE);
+                Files.createDirectories(directory);
+                try (AtomicFile atomic = new AtomicFile(own)) {
+                    Files.write(atomic.draft(), encode(members), CREATE_NEW, DSYNC);
+                    atomic.commit();
+                }
             }
             for (Map.Entry<Path, List<PingData>> file : files.entrySet()) {
                 if (isAbandoned(file.getValue(), expired)) {

@@ -1,12 +1,12 @@
 package io.epmesh.gossip.journal;
 
+import io.epmesh.base.files.AtomicFile;
 import io.epmesh.gossip.PeerId;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
@@ -83,10 +83,9 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
     }
 
     private void store(Path file) throws IOException {
-        Path draft = file.resolveSibling(FILE + ".new");
         String text = "peer = %s%nincarnation = %d%n".formatted(peer, incarnation);
         try {
-            overwrite(draft, text);
+            AtomicFile.write(file, text);
         } catch (IOException noDraft) {
             if (!Files.exists(file)) {
                 throw noDraft;
@@ -95,9 +94,7 @@ public record Identity(PeerId peer, long incarnation, boolean persistent) {
             overwrite(file, text);
             return;
         }
-        Files.move(
-                draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Journal.forceDirectoryOf(file);
+        AtomicFile.forceDirectoryOf(file);
     }
 
     private static void overwrite(Path file, String text) throws IOException {

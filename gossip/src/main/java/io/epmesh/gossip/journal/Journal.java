@@ -1,14 +1,13 @@
 package io.epmesh.gossip.journal;
 
-import static java.util.Objects.requireNonNull;
 
+import io.epmesh.base.files.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,7 +137,7 @@ public final class Journal implements AutoCloseable {
     public void force() throws IOException {
         channel.force(false);
         if (renamed) {
-            forceDirectoryOf(file);
+            AtomicFile.forceDirectoryOf(file);
             renamed = false;
         }
     }
@@ -173,52 +172,35 @@ public final class Journal implements AutoCloseable {
     private static Journal create(Path file, UnaryOperator<FileChannel> disk, List<byte[]> payloads)
             throws IOException {
         FileChannel channel = replace(file, disk, payloads);
-        forceDirectoryOf(file);
+        AtomicFile.forceDirectoryOf(file);
         return new Journal(file, disk, channel, channel.position());
     }
 
     /// Replaces `file` with a synced file of these records. If that fails, `file` is unchanged.
     private static FileChannel replace(
             Path file, UnaryOperator<FileChannel> disk, List<byte[]> payloads) throws IOException {
-        Path draft = file.resolveSibling(file.getFileName() + ".new");
-        FileChannel out =
-                disk.apply(
-                        FileChannel.open(
-                                draft,
-                                StandardOpenOption.CREATE,
-                                StandardOpenOption.WRITE,
-                                StandardOpenOption.TRUNCATE_EXISTING));
-        try {
-            ByteBuffer header = ByteBuffer.allocate(FILE_HEADER);
-            header.putInt(MAGIC).putShort(FORMAT).putShort((short) 0).flip();
-            write(out, header);
-            for (byte[] payload : payloads) {
-                write(out, record(payload));
-            }
-            out.force(true);
-            Files.move(
-                    draft,
-                    file,
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
-            return out;
-        } catch (IOException e) {
+        try (AtomicFile atomic = new AtomicFile(file)) {
+            FileChannel out =
+                    disk.apply(
+                            FileChannel.open(
+                                    atomic.draft(),
+                                    StandardOpenOption.CREATE_NEW,
+                                    StandardOpenOption.WRITE));
             try {
-                out.close();
-                Files.deleteIfExists(draft); // it would waste space on a full disk
-            } catch (IOException cleanup) {
-                e.addSuppressed(cleanup);
+                ByteBuffer header = ByteBuffer.allocate(FILE_HEADER);
+                header.putInt(MAGIC).putShort(FORMAT).putShort((short) 0).flip();
+                write(out, header);
+                for (byte[] payload : payloads) {
+                    write(out, record(payload));
+                }
+                out.force(true);
+                atomic.commit();
+                return out;
+            } catch (IOException e) {
+                try (out) {
+                    throw e;
+                }
             }
-            throw e;
-        }
-    }
-
-    /// Makes the rename of `file` durable.
-    public static void forceDirectoryOf(Path file) throws IOException {
-        Path directory =
-                requireNonNull(file.toAbsolutePath().getParent(), "a file has a directory");
-        try (FileChannel handle = FileChannel.open(directory, StandardOpenOption.READ)) {
-            handle.force(true);
         }
     }
 

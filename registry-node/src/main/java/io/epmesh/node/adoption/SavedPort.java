@@ -1,5 +1,6 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.files.AtomicFile;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.ListeningSockets.Listener;
@@ -17,8 +18,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -178,14 +177,7 @@ public final class SavedPort {
                 Files.delete(file);
                 return;
             }
-            Path next = file.resolveSibling(file.getFileName() + ".new");
-            Files.deleteIfExists(next);
-            Files.writeString(
-                    next,
-                    line.get() + "\n",
-                    StandardOpenOption.CREATE_NEW,
-                    StandardOpenOption.DSYNC);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.write(file, line.get() + "\n");
         } catch (IOException e) {
             LOG.log(Level.WARNING, "cannot update {0} for the next start: {1}", file, e.toString());
         }

@@ -1,12 +1,16 @@
 package io.epmesh.node.hosts;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DSYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+
+import io.epmesh.base.files.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
@@ -46,26 +50,18 @@ public record ResolverFile(Path path) {
         }
         boolean exists = Files.exists(path);
         Path target = exists ? path.toRealPath() : path;
-        Path temporary =
-                target.resolveSibling(
-                        target.getFileName() + "." + Long.toHexString(System.nanoTime()));
-        try {
+        // Several commands may write an application's inetrc at the same time.
+        try (AtomicFile atomic = new AtomicFile(target, Long.toHexString(System.nanoTime()))) {
+            Path draft = atomic.draft();
             if (exists) {
-                Files.copy(target, temporary, StandardCopyOption.COPY_ATTRIBUTES);
+                Files.copy(target, draft, StandardCopyOption.COPY_ATTRIBUTES);
             }
             Files.writeString(
-                    temporary,
-                    text,
-                    StandardCharsets.ISO_8859_1,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.DSYNC);
-            // A copy that may not set the owner, as under systemd, skips the permissions too.
+                    draft, text, StandardCharsets.ISO_8859_1, CREATE, TRUNCATE_EXISTING, DSYNC);
+            // A copy that may not set the owner, as under systemd, skips the mode too.
             Files.setPosixFilePermissions(
-                    temporary, exists ? Files.getPosixFilePermissions(target) : PUBLIC);
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(temporary);
+                    draft, exists ? Files.getPosixFilePermissions(target) : PUBLIC);
+            atomic.commit();
         }
     }
 

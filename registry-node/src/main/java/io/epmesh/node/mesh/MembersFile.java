@@ -2,6 +2,7 @@ package io.epmesh.node.mesh;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.epmesh.base.files.AtomicFile;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.Limits;
 import java.io.IOException;
@@ -10,14 +11,13 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The file `members`, with a line for each [RememberedMember]. The thread `members` writes it, and
@@ -79,14 +79,8 @@ final class MembersFile implements AutoCloseable {
             return;
         }
         try {
-            Path temporary = file.resolveSibling(NAME + ".new");
-            Files.write(
-                    temporary,
-                    lines,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.DSYNC);
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.write(
+                    file, lines.stream().map(it -> it + "\n").collect(Collectors.joining()));
             written = lines;
             hasWarned = false;
         } catch (IOException e) {

@@ -1,17 +1,13 @@
 package io.epmesh.node.mesh;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.SYNC;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
-import io.epmesh.gossip.journal.Journal;
+import io.epmesh.base.files.AtomicFile;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 
@@ -71,7 +67,7 @@ final class MeshFiles {
     private static boolean move(Path from, Path to) throws IOException {
         List<String> present = FILES.stream().filter(it -> Files.exists(from.resolve(it))).toList();
         for (String name : present) {
-            Journal.forceDirectoryOf(Files.move(from.resolve(name), to.resolve(name)));
+            AtomicFile.forceDirectoryOf(Files.move(from.resolve(name), to.resolve(name)));
         }
         return !present.isEmpty();
     }
@@ -86,9 +82,8 @@ final class MeshFiles {
     }
 
     private static void writeLabel(Path directory, String mesh) throws IOException {
-        Path temporary = directory.resolve(LABEL + ".new");
-        Files.writeString(temporary, mesh + "\n", CREATE, TRUNCATE_EXISTING, SYNC);
-        Journal.forceDirectoryOf(
-                Files.move(temporary, directory.resolve(LABEL), StandardCopyOption.ATOMIC_MOVE));
+        Path file = directory.resolve(LABEL);
+        AtomicFile.write(file, mesh + "\n");
+        AtomicFile.forceDirectoryOf(file);
     }
 }

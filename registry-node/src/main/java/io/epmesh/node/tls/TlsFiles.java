@@ -2,17 +2,14 @@ package io.epmesh.node.tls;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.base.files.AtomicFile;
 import io.epmesh.gossip.transport.Pem;
 import io.epmesh.node.config.DirectoryTrust;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -190,24 +187,6 @@ public final class TlsFiles {
                 && Arrays.equals(Files.readAllBytes(file), wanted)) {
             return;
         }
-        Path draft = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(draft);
-        try {
-            try (FileChannel out =
-                    FileChannel.open(
-                            draft,
-                            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                            PosixFilePermissions.asFileAttribute(FILE_MODE))) {
-                ByteBuffer bytes = ByteBuffer.wrap(wanted);
-                while (bytes.hasRemaining()) {
-                    out.write(bytes);
-                }
-                out.force(true);
-            }
-            Files.setPosixFilePermissions(draft, FILE_MODE); // whatever the umask
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(draft);
-        }
+        AtomicFile.write(file, text, FILE_MODE);
     }
 }
