@@ -12,5 +12,14 @@
 
   <artifactId>epmesh-base</artifactId>
   <name>epmesh base</name>
-  <description>Bytes, addresses, files, threads, and queries to the operating system.</description>
+  <description>Bytes, addresses, files, certificates, threads, and queries to the operating system.</description>
+
+  <dependencies>
+    <!-- Among the program's jars, but not on the class path: IssuerLoader says why. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
 </project>

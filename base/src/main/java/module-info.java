@@ -1,10 +1,12 @@
-/// Bytes, addresses, files, threads, and queries to the operating system. Independent of the mesh
-/// and of Erlang.
+/// Bytes, addresses, files, certificates, threads, and queries to the operating system. Independent
+/// of the mesh and of Erlang.
 module io.epmesh.base {
     requires static transitive org.jspecify;
+    requires static org.bouncycastle.provider;
     requires java.management;
 
     exports io.epmesh.base.bytes;
+    exports io.epmesh.base.certificates;
     exports io.epmesh.base.files;
     exports io.epmesh.base.network;
     exports io.epmesh.base.system;

@@ -1,6 +1,5 @@
 package io.epmesh.gossip.journal;
 
-
 import io.epmesh.base.files.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,6 +2,8 @@ package io.epmesh.gossip.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.base.certificates.Issuer;
+import io.epmesh.base.certificates.IssuerLoader;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
@@ -20,7 +22,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
+import java.security.KeyPair;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
@@ -47,13 +49,6 @@ import org.jspecify.annotations.Nullable;
 /// the file: first the old one in front, on all hosts, then the new one in front, then the new one
 /// alone.
 public final class MeshKey {
-    /// A shared identity ends when it is replaced, not on a date that everyone has forgotten.
-    private static final int DAYS = 36_500;
-
-    private static final String ALIAS = "mesh";
-
-    /// For a file that exists for a moment, in its own directory.
-    private static final String PASSWORD = "for-a-moment";
 
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -110,63 +105,19 @@ public final class MeshKey {
         }
     }
 
-    /// Creates a new identity.
+    /// Creates a new identity. It never expires: a shared identity ends when it is replaced.
     ///
     /// @param file must not exist yet; readable only by its owner from the first moment
     /// @throws IOException says in one sentence why that failed
     public static void create(Path file) throws IOException {
-        Path directory = Files.createTempDirectory("epmesh-key");
-        Path store = directory.resolve("store");
-        try {
-            keytool(store);
-            KeyStore made = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
-            PrivateKey key = (PrivateKey) made.getKey(ALIAS, PASSWORD.toCharArray());
-            X509Certificate certificate = (X509Certificate) made.getCertificate(ALIAS);
-            String pem = new Pem(List.of(key), List.of(certificate)).text();
+        try (IssuerLoader library = new IssuerLoader()) {
+            KeyPair pair = Issuer.newKeyPair();
+            X509Certificate certificate = library.issuer().selfSigned("epmesh", pair);
+            String pem = new Pem(List.of(pair.getPrivate()), List.of(certificate)).text();
             Files.createFile(file, OWNER_ONLY);
             Files.writeString(file, pem);
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot read the key that keytool created: " + e.getMessage(), e);
-        } finally {
-            Files.deleteIfExists(store);
-            Files.deleteIfExists(directory);
-        }
-    }
-
-    /// The JDK creates certificates only by this tool.
-    private static void keytool(Path store) throws IOException {
-        Path tool = Path.of(System.getProperty("java.home"), "bin", "keytool");
-        List<String> command =
-                List.of(
-                        tool.toString(),
-                        "-genkeypair",
-                        "-alias",
-                        ALIAS,
-                        "-keyalg",
-                        "EC",
-                        "-groupname",
-                        "secp256r1",
-                        "-sigalg",
-                        "SHA256withECDSA",
-                        "-dname",
-                        "CN=epmesh",
-                        "-validity",
-                        Integer.toString(DAYS),
-                        "-storetype",
-                        "PKCS12",
-                        "-storepass",
-                        PASSWORD,
-                        "-keystore",
-                        store.toString());
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-        try {
-            if (process.waitFor() != 0) {
-                throw new IOException("keytool: " + said);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while creating the key", e);
+            throw new IOException("cannot generate a key: " + e.getMessage(), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epmesh.node.tls;
 
+import io.epmesh.base.certificates.Issuer;
 import io.epmesh.gossip.transport.MeshKey;
 import java.math.BigInteger;
 import java.security.AlgorithmParameters;
@@ -17,7 +18,6 @@ import java.util.List;
 ///
 /// Peers of all versions must agree on this: changing the label or the method splits clusters.
 final class AuthorityKeys {
-    static final String CURVE = "secp256r1";
 
     private static final String LABEL = "epmesh node authority 1";
 
@@ -29,7 +29,7 @@ final class AuthorityKeys {
     /// One key for each identity in the key file. The first one issues; all are trusted.
     static List<ECPrivateKey> of(MeshKey mesh) throws GeneralSecurityException {
         AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
-        parameters.init(new ECGenParameterSpec(CURVE));
+        parameters.init(new ECGenParameterSpec(Issuer.CURVE));
         ECParameterSpec curve = parameters.getParameterSpec(ECParameterSpec.class);
         BigInteger range = curve.getOrder().subtract(BigInteger.ONE);
         List<ECPrivateKey> keys = new ArrayList<>();

@@ -1,14 +1,14 @@
 package io.epmesh.node.tls;
 
+import io.epmesh.base.certificates.Issuer;
+import io.epmesh.base.certificates.IssuerLoader;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.gossip.transport.Pem;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
-import java.security.spec.ECGenParameterSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +18,9 @@ import java.util.Set;
 /// Works out a host's certificate and authorities, and keeps what still fits. If everything does,
 /// as after most restarts, the certificate library is not loaded.
 final class Renewal {
+    private static final String AUTHORITY_NAME = "epmesh nodes";
+    private static final String NODE_NAME = "epmesh node";
+
     private Renewal() {}
 
     /// @param old what the files hold now
@@ -32,7 +35,10 @@ final class Renewal {
                                 .flatMap(it -> it.authorities().stream())
                                 .filter(it -> Pem.isPair(key, it))
                                 .findFirst();
-                authorities.add(known.isPresent() ? known.get() : library.issuer().authority(key));
+                authorities.add(
+                        known.isPresent()
+                                ? known.get()
+                                : library.issuer().authority(AUTHORITY_NAME, key));
             }
             X509Certificate issuer = authorities.getFirst();
             // The order of the key file changes during a key change; this file need not.
@@ -50,17 +56,17 @@ final class Renewal {
             KeyPair pair =
                     kept.isPresent()
                             ? new KeyPair(kept.get().certificate().getPublicKey(), kept.get().key())
-                            : newKeyPair();
+                            : Issuer.newKeyPair();
             return new NodeCertificate(
                     pair.getPrivate(),
-                    library.issuer().node(pair.getPublic(), hosts.all(), issuer, keys.getFirst()),
+                    library.issuer()
+                            .leaf(
+                                    NODE_NAME,
+                                    pair.getPublic(),
+                                    hosts.all(),
+                                    issuer,
+                                    keys.getFirst()),
                     authorities);
         }
-    }
-
-    private static KeyPair newKeyPair() throws GeneralSecurityException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-        generator.initialize(new ECGenParameterSpec(AuthorityKeys.CURVE));
-        return generator.generateKeyPair();
     }
 }

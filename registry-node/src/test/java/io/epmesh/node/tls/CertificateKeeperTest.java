@@ -3,6 +3,7 @@ package io.epmesh.node.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.certificates.BouncyCastleIssuer;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.gossip.transport.Pem;
 import io.netty.buffer.ByteBufAllocator;
@@ -80,7 +81,7 @@ class CertificateKeeperTest {
         KeyPair pair = KeyPairGenerator.getInstance("EC").generateKeyPair();
         X509Certificate forged =
                 new BouncyCastleIssuer()
-                        .node(pair.getPublic(), List.of("h2"), node.certificate(), node.key());
+                        .leaf("forged", pair.getPublic(), List.of("h2"), node.certificate(), node.key());
         SslContext client =
                 SslContextBuilder.forClient()
                         .keyManager(pair.getPrivate(), forged, node.certificate())

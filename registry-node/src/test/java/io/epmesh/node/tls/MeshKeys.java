@@ -1,5 +1,7 @@
 package io.epmesh.node.tls;
 
+import io.epmesh.base.certificates.BouncyCastleIssuer;
+import io.epmesh.base.certificates.Issuer;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.gossip.transport.Pem;
 import java.io.IOException;
@@ -36,9 +38,10 @@ public final class MeshKeys {
 
     static Pem identity(ECPrivateKey key) throws IOException, GeneralSecurityException {
         Issuer issuer = new BouncyCastleIssuer();
-        X509Certificate own = issuer.authority(key);
+        X509Certificate own = issuer.authority("test", key);
         return new Pem(
-                List.of(key), List.of(issuer.node(own.getPublicKey(), List.of("peer"), own, key)));
+                List.of(key),
+                List.of(issuer.leaf("peer", own.getPublicKey(), List.of("peer"), own, key)));
     }
 
     /// Reads a key file with these identities, in this order.

@@ -1,9 +1,10 @@
-package io.epmesh.node.tls;
+package io.epmesh.base.certificates;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -60,7 +61,15 @@ public final class BouncyCastleIssuer implements Issuer {
     public BouncyCastleIssuer() {}
 
     @Override
-    public X509Certificate authority(ECPrivateKey key)
+    public X509Certificate selfSigned(String commonName, KeyPair keys)
+            throws GeneralSecurityException, IOException {
+        X500Name name = new X500Name("CN=" + commonName);
+        SubjectPublicKeyInfo key = SubjectPublicKeyInfo.getInstance(keys.getPublic().getEncoded());
+        return sign(name, key, new ExtensionsGenerator(), name, keys.getPrivate());
+    }
+
+    @Override
+    public X509Certificate authority(String commonName, ECPrivateKey key)
             throws GeneralSecurityException, IOException {
         byte[] point =
                 new FixedPointCombMultiplier()
@@ -73,8 +82,8 @@ public final class BouncyCastleIssuer implements Issuer {
                         new AlgorithmIdentifier(
                                 X9ObjectIdentifiers.id_ecPublicKey, X9ObjectIdentifiers.prime256v1),
                         point);
-        // Erlang finds an issuer by its name, so the authorities of two keys need different ones.
-        X500Name name = new X500Name("CN=epmesh nodes " + HexFormat.of().formatHex(id(subject)));
+        X500Name name =
+                new X500Name("CN=" + commonName + " " + HexFormat.of().formatHex(id(subject)));
         ExtensionsGenerator extensions = new ExtensionsGenerator();
         extensions.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
         extensions.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
@@ -82,7 +91,8 @@ public final class BouncyCastleIssuer implements Issuer {
     }
 
     @Override
-    public X509Certificate node(
+    public X509Certificate leaf(
+            String commonName,
             PublicKey key,
             Collection<String> hosts,
             X509Certificate authority,
@@ -105,14 +115,14 @@ public final class BouncyCastleIssuer implements Issuer {
                 false,
                 new AuthorityKeyIdentifier(id(issuer.getSubjectPublicKeyInfo())));
         return sign(
-                new X500Name("CN=epmesh node"),
+                new X500Name("CN=" + commonName),
                 SubjectPublicKeyInfo.getInstance(key.getEncoded()),
                 extensions,
                 issuer.getSubject(),
                 authorityKey);
     }
 
-    /// OTP 25 compares the host part of a node name with DNS names only, even if it is an address.
+    /// An address is listed as a DNS name too, because some clients (OTP 25) compare only those.
     private static GeneralNames names(Collection<String> hosts) {
         List<GeneralName> names = new ArrayList<>();
         for (String host : hosts) {

@@ -1,4 +1,4 @@
-package io.epmesh.node.tls;
+package io.epmesh.base.certificates;
 
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -14,11 +14,11 @@ import java.util.List;
 ///
 /// Bouncy Castle's jar lies next to the program's, but is not on the class path. The JVM opens
 /// every jar of the class path at each start, and keeps its index in memory; this one has 9 MB.
-final class IssuerLoader extends URLClassLoader {
-    private static final String IMPLEMENTATION = "io.epmesh.node.tls.BouncyCastleIssuer";
+public final class IssuerLoader extends URLClassLoader {
+    private static final String IMPLEMENTATION = "io.epmesh.base.certificates.BouncyCastleIssuer";
     private static final String LIBRARY = "bcprov-*.jar";
 
-    IssuerLoader() throws IOException {
+    public IssuerLoader() throws IOException {
         super(jars(), IssuerLoader.class.getClassLoader());
     }
 
@@ -38,7 +38,7 @@ final class IssuerLoader extends URLClassLoader {
     }
 
     /// {@return an issuer that works until this loader is closed}
-    Issuer issuer() throws IOException {
+    public Issuer issuer() throws IOException {
         try {
             return loadClass(IMPLEMENTATION)
                     .asSubclass(Issuer.class)
