@@ -8,7 +8,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -39,7 +38,7 @@ final class RelayLoop {
             new MultiThreadIoEventLoopGroup(
                     1,
                     new DefaultThreadFactory("relay", true),
-                    epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                    epoll ? HalfCloseSafeEpoll.newFactory() : NioIoHandler.newFactory());
 
     private final ExecutorService computing = computingThread();
 

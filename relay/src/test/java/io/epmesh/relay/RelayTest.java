@@ -101,7 +101,19 @@ class RelayTest {
 
     @Test
     void cable_toOneThatDoesNotRead_holdsBackTheSender() throws Exception {
+        assertWaitsForTheTarget(join());
+    }
+
+    /// Netty could not wait for a half-closed socket, so the data ended early, and without a reset.
+    @Test
+    void cable_toOneThatHasHalfClosedAndReadsLate_losesNothing() throws Exception {
         Pair pair = join();
+        pair.target().shutdownOutput();
+        assertThat(pair.source().getInputStream().read()).isEqualTo(-1);
+        assertWaitsForTheTarget(pair);
+    }
+
+    private void assertWaitsForTheTarget(Pair pair) throws Exception {
         pair.source().setSendBufferSize(64 << 10);
         Thread sender = Thread.startVirtualThread(() -> flood(pair.source(), 64 << 20));
         long[] last = {-1};

@@ -1,0 +1,86 @@
+package io.epmesh.relay;
+
+import io.netty.channel.IoHandle;
+import io.netty.channel.IoHandler;
+import io.netty.channel.IoHandlerContext;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.IoOps;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollIoOps;
+
+/// Netty's epoll, with a workaround for a bug of 4.2.18. Owned by the event loop.
+///
+/// A socket whose other side has half-closed waits for no event. Netty then removes it from epoll,
+/// and never adds it again. So the next write that must wait fails, and the rest of the data is
+/// lost. Here such a socket stays in epoll. It is edge-triggered meanwhile, because a hang-up would
+/// otherwise wake the loop without end.
+final class HalfCloseSafeEpoll implements IoHandler {
+    private final IoHandler epoll;
+
+    private HalfCloseSafeEpoll(IoHandler epoll) {
+        this.epoll = epoll;
+    }
+
+    static IoHandlerFactory newFactory() {
+        return executor -> new HalfCloseSafeEpoll(EpollIoHandler.newFactory().newHandler(executor));
+    }
+
+    @Override
+    public IoRegistration register(IoHandle handle) throws Exception {
+        return new Registration(epoll.register(handle));
+    }
+
+    @Override
+    public void initialize() {
+        epoll.initialize();
+    }
+
+    @Override
+    public int run(IoHandlerContext context) {
+        return epoll.run(context);
+    }
+
+    @Override
+    public void wakeup() {
+        epoll.wakeup();
+    }
+
+    @Override
+    public boolean isCompatible(Class<? extends IoHandle> handleType) {
+        return epoll.isCompatible(handleType);
+    }
+
+    @Override
+    public void prepareToDestroy() {
+        epoll.prepareToDestroy();
+    }
+
+    @Override
+    public void destroy() {
+        epoll.destroy();
+    }
+
+    private record Registration(IoRegistration socket) implements IoRegistration {
+        @Override
+        public long submit(IoOps ops) {
+            return socket.submit(ops.equals(EpollIoOps.NONE) ? EpollIoOps.EPOLLET : ops);
+        }
+
+        @Override
+        @SuppressWarnings("TypeParameterUnusedInFormals") // Netty's signature
+        public <T> T attachment() {
+            return socket.attachment();
+        }
+
+        @Override
+        public boolean isValid() {
+            return socket.isValid();
+        }
+
+        @Override
+        public boolean cancel() {
+            return socket.cancel();
+        }
+    }
+}
