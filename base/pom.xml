@@ -15,6 +15,20 @@
   <description>Bytes, addresses, files, certificates, threads, and queries to the operating system.</description>
 
   <dependencies>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
+    </dependency>
     <!-- Among the program's jars, but not on the class path: IssuerLoader says why. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>

@@ -3,6 +3,9 @@
 module io.epmesh.base {
     requires static transitive org.jspecify;
     requires static org.bouncycastle.provider;
+    requires io.netty.common;
+    requires transitive io.netty.transport;
+    requires io.netty.transport.classes.epoll;
     requires java.management;
 
     exports io.epmesh.base.bytes;

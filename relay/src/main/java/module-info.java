@@ -1,13 +1,12 @@
 /// Cables between sockets, which can be cut, slowed and fixed. Independent of the mesh.
 module io.epmesh.relay {
     requires static transitive org.jspecify;
-    requires io.epmesh.base;
+    requires transitive io.epmesh.base;
     requires io.netty.buffer;
     requires io.netty.codec;
     requires io.netty.common;
     requires transitive io.netty.handler; // callers pass in the tunnel's SslContext
     requires transitive io.netty.transport; // a Handover has a channel
-    requires io.netty.transport.classes.epoll;
 
     exports io.epmesh.relay;
 }

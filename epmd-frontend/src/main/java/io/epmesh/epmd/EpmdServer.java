@@ -1,19 +1,18 @@
 package io.epmesh.epmd;
 
+import io.epmesh.base.threads.IoThread;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -39,7 +37,7 @@ public final class EpmdServer implements AutoCloseable {
     /// How long [#close] waits for the last answers.
     private static final long LAST_ANSWERS_MILLIS = 500;
 
-    private final EventLoopGroup group;
+    private final IoThread group;
 
     /// The listeners and all connections, including those of extensions.
     private final ChannelGroup channels;
@@ -53,7 +51,7 @@ public final class EpmdServer implements AutoCloseable {
     private final ServiceManager manager;
 
     private EpmdServer(
-            EventLoopGroup group,
+            IoThread group,
             ChannelGroup channels,
             List<Channel> listeners,
             PendingConnections pending,
@@ -140,8 +138,7 @@ public final class EpmdServer implements AutoCloseable {
             }
         }
         LongSupplier nanoTime = System::nanoTime;
-        ThreadFactory thread = task -> new FastThreadLocalThread(task, "epmd");
-        EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, thread, transport.ioHandlers());
+        IoThread group = transport.newThread();
         EventLoop loop = group.next();
         EpmdLimits limits = settings.limits();
         RequestCounters counters = new RequestCounters();
@@ -208,7 +205,7 @@ public final class EpmdServer implements AutoCloseable {
                                         extensions.keySet()));
         return switch (Listeners.bind(bootstrap, transport, settings, manager.sockets())) {
             case Listeners.Bound.Failed(StartResult result) -> {
-                group.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS).syncUninterruptibly();
+                group.stop(Duration.ofSeconds(CLOSE_SECONDS));
                 yield result;
             }
             case Listeners.Bound.All(List<Channel> listeners) -> {
@@ -331,10 +328,8 @@ public final class EpmdServer implements AutoCloseable {
         manager.stopping(group);
         awaitLastAnswers();
         group.next().execute(claims::close);
-        // Closed here: a loop that is shut down at the wrong moment leaves its channels open.
         channels.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
-        group.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
-                .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+        group.stop(Duration.ofSeconds(CLOSE_SECONDS));
     }
 
     private void awaitLastAnswers() {

@@ -1,34 +1,29 @@
 package io.epmesh.epmd;
 
+import io.epmesh.base.threads.IoThread;
+import io.epmesh.base.threads.IoThread.Poller;
 import io.epmesh.epmd.ListenPlan.Family;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.Errors.NativeIoException;
 import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.net.BindException;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.Objects;
 import java.util.Optional;
 
-/// How sockets are driven: epoll on Linux, NIO elsewhere.
+/// The listeners of the EPMD port, and what the system can tell about its connections: with epoll
+/// on Linux, with NIO elsewhere.
 enum Transport {
-    EPOLL {
-        @Override
-        IoHandlerFactory ioHandlers() {
-            return EpollIoHandler.newFactory();
-        }
-
+    EPOLL(Poller.EPOLL) {
         @Override
         ServerChannel listener(Family family) {
             if (family == Family.IPV4) {
@@ -61,12 +56,7 @@ enum Transport {
             }
         }
     },
-    NIO {
-        @Override
-        IoHandlerFactory ioHandlers() {
-            return NioIoHandler.newFactory();
-        }
-
+    NIO(Poller.NIO) {
         @Override
         ServerChannel listener(Family family) {
             return family == Family.IPV4
@@ -105,11 +95,20 @@ enum Transport {
     private static final int PROBE_EVERY_SECONDS = 5;
     private static final int PROBES = 3;
 
-    static Transport best() {
-        return Epoll.isAvailable() ? EPOLL : NIO;
+    private final Poller poller;
+
+    Transport(Poller poller) {
+        this.poller = poller;
     }
 
-    abstract IoHandlerFactory ioHandlers();
+    static Transport best() {
+        return Poller.best() == Poller.EPOLL ? EPOLL : NIO;
+    }
+
+    /// The thread `epmd`. It is no daemon, so it keeps the process alive.
+    IoThread newThread() {
+        return new IoThread(task -> new FastThreadLocalThread(task, "epmd"), poller);
+    }
 
     /// A new, unbound listener.
     abstract ServerChannel listener(Family family);

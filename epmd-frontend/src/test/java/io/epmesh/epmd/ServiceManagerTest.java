@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDomainDatagramChannel;
@@ -37,7 +36,7 @@ class ServiceManagerTest {
     @BeforeEach
     void assumeEpoll() {
         assumeTrue(Epoll.isAvailable(), "skipped: no native epoll on this system");
-        group = new MultiThreadIoEventLoopGroup(1, Transport.EPOLL.ioHandlers());
+        group = Transport.EPOLL.newThread();
     }
 
     @AfterEach

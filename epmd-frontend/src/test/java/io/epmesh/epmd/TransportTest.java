@@ -10,7 +10,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.util.concurrent.Promise;
@@ -26,7 +25,7 @@ class TransportTest {
     @Test
     void hasHungUp_clientClosesAndNobodyReads_isTrue() throws Exception {
         assumeTrue(Epoll.isAvailable(), "skipped: no native epoll on this system");
-        EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, Transport.EPOLL.ioHandlers());
+        EventLoopGroup group = Transport.EPOLL.newThread();
         try {
             Promise<Channel> accepted = group.next().newPromise();
             Channel listener =

@@ -1,18 +1,12 @@
 package io.epmesh.relay;
 
+import io.epmesh.base.threads.IoThread;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -33,12 +27,7 @@ final class RelayLoop {
     private static final WriteBufferWaterMark WATER_MARK =
             new WriteBufferWaterMark(32 << 10, 64 << 10);
 
-    private final boolean epoll = Epoll.isAvailable();
-    private final MultiThreadIoEventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(
-                    1,
-                    new DefaultThreadFactory("relay", true),
-                    epoll ? HalfCloseSafeEpoll.newFactory() : NioIoHandler.newFactory());
+    private final IoThread group = new IoThread("relay");
 
     private final ExecutorService computing = computingThread();
 
@@ -66,18 +55,14 @@ final class RelayLoop {
     }
 
     ServerBootstrap accepting() {
-        return new ServerBootstrap()
-                .group(group)
-                .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+        return group.tcpServer()
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
     }
 
     Bootstrap connecting(Duration deadline) {
-        return new Bootstrap()
-                .group(group)
-                .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
+        return group.tcpClient()
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) deadline.toMillis())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
@@ -115,7 +100,6 @@ final class RelayLoop {
     /// Stops the threads, within a few seconds. Must not be called on the loop.
     void shutDown() {
         computing.shutdown();
-        group.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
-                .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+        group.stop(Duration.ofSeconds(CLOSE_SECONDS));
     }
 }

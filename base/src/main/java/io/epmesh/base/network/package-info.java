@@ -1,4 +1,4 @@
-/// Addresses as text, and the threads that drive sockets.
+/// Addresses as text, and the effects of a faulty network on a connection.
 @NullMarked
 package io.epmesh.base.network;
 

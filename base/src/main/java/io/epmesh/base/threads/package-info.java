@@ -1,4 +1,4 @@
-/// Single-threaded executors that report failed tasks.
+/// Threads that own state: one kind runs tasks, the other drives sockets.
 @NullMarked
 package io.epmesh.base.threads;
 

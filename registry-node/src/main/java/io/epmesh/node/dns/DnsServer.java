@@ -1,31 +1,22 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.base.threads.IoThread;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollDatagramChannel;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioDatagramChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.function.Supplier;
 
 /// The DNS port, UDP and TCP. One thread, named `dns`, owns its channels.
@@ -39,12 +30,7 @@ final class DnsServer implements AutoCloseable {
     /// A port that is free for TCP may be taken for UDP.
     private static final int FREE_PORT_ATTEMPTS = 8;
 
-    private final boolean epoll = Epoll.isAvailable();
-    private final EventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(
-                    1,
-                    new DefaultThreadFactory("dns", true),
-                    epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    private final IoThread group = new IoThread("dns");
     private final ChannelGroup listeners = new DefaultChannelGroup(group.next());
     private final ChannelGroup accepted = new DefaultChannelGroup(group.next(), true);
     private final QueryHandler handler;
@@ -83,25 +69,21 @@ final class DnsServer implements AutoCloseable {
     }
 
     private Bootstrap udp() {
-        int datagramBytes =
-                DnsCodec.MAX_QUERY_BYTES + 1; // the extra byte shows that a datagram is too long
+        // The extra byte shows that a datagram is too long.
+        int datagramBytes = DnsCodec.MAX_QUERY_BYTES + 1;
         Bootstrap udp =
-                new Bootstrap()
-                        .group(group)
+                group.udp()
                         .handler(handler)
                         .option(
                                 ChannelOption.RECVBUF_ALLOCATOR,
                                 new FixedRecvByteBufAllocator(datagramBytes * DATAGRAMS_PER_READ));
-        return epoll
-                ? udp.channel(EpollDatagramChannel.class)
-                        .option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, datagramBytes)
-                : udp.channel(NioDatagramChannel.class);
+        return group.isEpoll()
+                ? udp.option(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, datagramBytes)
+                : udp;
     }
 
     private ServerBootstrap tcp() {
-        return new ServerBootstrap()
-                .group(group)
-                .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+        return group.tcpServer()
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childHandler(new Connections());
     }
@@ -116,10 +98,9 @@ final class DnsServer implements AutoCloseable {
 
     @Override
     public void close() {
-        // Close the channels first: an event loop that shuts down can leave them open.
         listeners.close().awaitUninterruptibly(CLOSE_MILLIS);
         accepted.close().awaitUninterruptibly(CLOSE_MILLIS);
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MILLIS);
+        group.stop(Duration.ofMillis(CLOSE_MILLIS));
     }
 
     /// Sets up connections, up to the limit. Each message follows its length in 16 bits.

@@ -1,5 +1,6 @@
 package io.epmesh.node.handshake;
 
+import io.epmesh.base.threads.IoThread;
 import io.epmesh.node.handshake.HandshakeResult.Accepts;
 import io.epmesh.node.handshake.HandshakeResult.Encrypted;
 import io.epmesh.node.handshake.HandshakeResult.OutOfSockets;
@@ -15,11 +16,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslContext;
@@ -62,9 +60,8 @@ public final class DistributionHandshake implements AutoCloseable {
     /// Far more than the handshakes that ever run with one node at the same time.
     static final int NAME_POOL_SIZE = 1_024;
 
-    private final EventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(
-                    1, new DefaultThreadFactory("handshake", true), NioIoHandler.newFactory());
+    private final IoThread group =
+            new IoThread(new DefaultThreadFactory("handshake", true), IoThread.Poller.NIO);
     private final Duration deadline;
     private final Supplier<Optional<SslContext>> tls;
     private final ChannelFactory<? extends Channel> sockets;

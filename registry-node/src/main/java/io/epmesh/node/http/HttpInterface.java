@@ -1,5 +1,6 @@
 package io.epmesh.node.http;
 
+import io.epmesh.base.threads.IoThread;
 import io.epmesh.names.cuts.Cuts;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.Mesh;
@@ -12,11 +13,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -28,7 +26,7 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.nio.channels.spi.SelectorProvider;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /// The HTTP server of one port. One thread, `http` or `metrics`, owns all of its connections.
 public final class HttpInterface implements AutoCloseable {
@@ -42,11 +40,11 @@ public final class HttpInterface implements AutoCloseable {
 
     private static final long CLOSE_MILLIS = 2_000;
 
-    private final EventLoopGroup group;
+    private final IoThread group;
     private final Channel listener;
     private final ChannelGroup accepted;
 
-    private HttpInterface(EventLoopGroup group, Channel listener, ChannelGroup accepted) {
+    private HttpInterface(IoThread group, Channel listener, ChannelGroup accepted) {
         this.group = group;
         this.listener = listener;
         this.accepted = accepted;
@@ -86,11 +84,10 @@ public final class HttpInterface implements AutoCloseable {
                         : SocketProtocolFamily.INET6;
         ChannelFactory<NioServerSocketChannel> channels =
                 () -> new NioServerSocketChannel(SelectorProvider.provider(), family);
-        EventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(
-                        1,
+        IoThread group =
+                new IoThread(
                         Thread.ofPlatform().name(policy.key()).daemon().factory(),
-                        NioIoHandler.newFactory());
+                        IoThread.Poller.NIO);
         ChannelGroup accepted = new DefaultChannelGroup(group.next(), true);
         Connections connections =
                 new Connections(
@@ -105,7 +102,7 @@ public final class HttpInterface implements AutoCloseable {
                         .bind(address)
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            shutDown(group);
+            group.stop(Duration.ofMillis(CLOSE_MILLIS));
             throw new IOException(
                     "%s: cannot listen on %s:%d: %s (expected: a free port, or %1$s = off)"
                             .formatted(
@@ -124,15 +121,9 @@ public final class HttpInterface implements AutoCloseable {
 
     @Override
     public void close() {
-        // Close the channels first: an event loop that shuts down at the wrong moment leaves them
-        // open.
         listener.close().awaitUninterruptibly(CLOSE_MILLIS);
         accepted.close().awaitUninterruptibly(CLOSE_MILLIS);
-        shutDown(group);
-    }
-
-    private static void shutDown(EventLoopGroup group) {
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MILLIS);
+        group.stop(Duration.ofMillis(CLOSE_MILLIS));
     }
 
     /// Sets up connections, up to the limit. Owned by the port's thread.

@@ -81,7 +81,12 @@ class CertificateKeeperTest {
         KeyPair pair = KeyPairGenerator.getInstance("EC").generateKeyPair();
         X509Certificate forged =
                 new BouncyCastleIssuer()
-                        .leaf("forged", pair.getPublic(), List.of("h2"), node.certificate(), node.key());
+                        .leaf(
+                                "forged",
+                                pair.getPublic(),
+                                List.of("h2"),
+                                node.certificate(),
+                                node.key());
         SslContext client =
                 SslContextBuilder.forClient()
                         .keyManager(pair.getPrivate(), forged, node.certificate())

@@ -1,4 +1,4 @@
-package io.epmesh.relay;
+package io.epmesh.base.threads;
 
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;

@@ -1,0 +1,79 @@
+package io.epmesh.base.threads;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/// One event loop of Netty, and the kinds of sockets that fit it. The thread starts with the first
+/// task. Thread-safe.
+public final class IoThread extends MultiThreadIoEventLoopGroup {
+    /// What waits for the sockets.
+    public enum Poller {
+        /// Needs Linux, and loads a native library.
+        EPOLL,
+        NIO;
+
+        public static Poller best() {
+            return Epoll.isAvailable() ? EPOLL : NIO;
+        }
+    }
+
+    private final boolean isEpoll;
+
+    /// A daemon thread with the best poller of this system.
+    public IoThread(String name) {
+        this(new DefaultThreadFactory(name, true), Poller.best());
+    }
+
+    public IoThread(ThreadFactory thread, Poller poller) {
+        super(
+                1,
+                thread,
+                poller == Poller.EPOLL
+                        ? HalfCloseSafeEpoll.newFactory()
+                        : NioIoHandler.newFactory());
+        this.isEpoll = poller == Poller.EPOLL;
+    }
+
+    /// Whether the sockets accept the options of epoll.
+    public boolean isEpoll() {
+        return isEpoll;
+    }
+
+    public ServerBootstrap tcpServer() {
+        return new ServerBootstrap()
+                .group(this)
+                .channel(isEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+    }
+
+    public Bootstrap tcpClient() {
+        return new Bootstrap()
+                .group(this)
+                .channel(isEpoll ? EpollSocketChannel.class : NioSocketChannel.class);
+    }
+
+    public Bootstrap udp() {
+        return new Bootstrap()
+                .group(this)
+                .channel(isEpoll ? EpollDatagramChannel.class : NioDatagramChannel.class);
+    }
+
+    /// Ends the thread, and waits for that at most `timeout`. Close its channels first: a loop that
+    /// is stopped at the wrong moment leaves them open.
+    public void stop(Duration timeout) {
+        shutdownGracefully(0, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly(timeout.toMillis());
+    }
+}
