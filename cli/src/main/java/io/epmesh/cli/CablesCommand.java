@@ -1,9 +1,10 @@
 package io.epmesh.cli;
 
-import io.epmesh.names.cuts.CableEntry;
-import io.epmesh.names.cuts.CableList;
 import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.node.cables.CableEntry;
+import io.epmesh.node.cables.CableList;
 import io.epmesh.node.http.CableJson;
+import io.epmesh.relay.CableView;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -61,9 +62,10 @@ final class CablesCommand implements Command {
                         "AGE",
                         "BYTES TO",
                         "BYTES FROM");
-        for (CableEntry cable : list.cables()) {
+        for (CableEntry entry : list.cables()) {
+            CableView cable = entry.cable();
             cables.row(
-                    cable.peer(),
+                    entry.peer(),
                     cable.source(),
                     cable.target(),
                     switch (cable.state()) {
@@ -71,8 +73,8 @@ final class CablesCommand implements Command {
                         case JOINED -> "joined";
                         case BROKEN -> "broken";
                     },
-                    cable.toTarget().toString(),
-                    cable.toSource().toString(),
+                    cable.treatment().toTarget().toString(),
+                    cable.treatment().toSource().toString(),
                     seconds(cable.age()),
                     Long.toString(cable.bytesToTarget()),
                     Long.toString(cable.bytesToSource()));

@@ -1,8 +1,8 @@
 package io.epmesh.cli;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.Effect;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.epmesh.cli;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.names.cuts.CutRequest;
-import io.epmesh.names.cuts.Effect;
 import java.io.IOException;
 
 final class SlowCommand implements Command {

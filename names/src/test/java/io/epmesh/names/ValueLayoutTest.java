@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Key;
 import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.cuts.CableOrder;
-import io.epmesh.names.cuts.Effect;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;

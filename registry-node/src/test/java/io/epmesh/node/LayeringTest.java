@@ -41,7 +41,7 @@ class LayeringTest {
         mayKnow("mesh", "config", "disk", "handshake", "local", "lookup");
         mayKnow("adoption", "config", "disk", "handshake", "local", "mesh", "session", "tls");
         mayKnow("session", "cables", "config", "disk", "mesh");
-        mayKnow("http", "config", "disk", "mesh", "session");
+        mayKnow("http", "cables", "config", "disk", "mesh", "session");
         mayKnow("log", "config", "http");
         mayKnow("metrics", "cables", "config", "disk", "dns", "log", "mesh");
     }

@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.names.Event;
 import io.epmesh.names.FullName;
@@ -7,16 +8,17 @@ import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
-import io.epmesh.names.cuts.CableEntry;
-import io.epmesh.names.cuts.CableList;
 import io.epmesh.names.cuts.CutEntry;
 import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.Effect;
 import io.epmesh.names.cuts.NodePair;
+import io.epmesh.node.cables.CableEntry;
+import io.epmesh.node.cables.CableList;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
+import io.epmesh.relay.CableView;
+import io.epmesh.relay.Treatment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -91,14 +93,14 @@ public final class Samples {
                     List.of(
                             new CableEntry(
                                     "h1",
-                                    "?@h1",
-                                    "b@h2",
-                                    CableEntry.State.BROKEN,
-                                    Effect.open(),
-                                    Effect.stall(),
-                                    Duration.ofSeconds(7),
-                                    258,
-                                    65_537)),
+                                    new CableView(
+                                            "?@h1",
+                                            "b@h2",
+                                            CableView.State.BROKEN,
+                                            new Treatment(Effect.open(), Effect.stall()),
+                                            Duration.ofSeconds(7),
+                                            258,
+                                            65_537))),
                     List.of("h3 (" + ID_2 + ")"));
 
     /// The peer that answers.

@@ -1,5 +1,6 @@
 package io.epmesh.relay;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.relay.Gatekeeper.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -53,7 +54,7 @@ final class Cable {
     private @Nullable HandshakeCheck check = new HandshakeCheck(); // null once it has passed
     private @Nullable Supplier<CompletionStage<Boolean>> allowsTls; // null while waiting
     private boolean wantsTls;
-    private Treatment.Carry treatment;
+    private Treatment treatment;
     private boolean seeking;
     private boolean isOver;
 
@@ -64,7 +65,7 @@ final class Cable {
             String target,
             Policy.Span span,
             Channel sourceEnd,
-            Treatment.Carry treatment,
+            Treatment treatment,
             HeldBytes held,
             Consumer<Cable> seek,
             Owner owner) {
@@ -134,14 +135,14 @@ final class Cable {
 
     /// Applies a new treatment.
     void govern(Treatment fresh) {
-        switch (fresh) {
-            case Treatment.Reset() -> reset();
-            case Treatment.Carry carry when !carry.equals(treatment) -> carry(carry);
-            case Treatment.Carry _ -> {}
+        if (fresh.equals(Treatment.RESET)) {
+            reset();
+        } else if (!fresh.equals(treatment)) {
+            carry(fresh);
         }
     }
 
-    private void carry(Treatment.Carry fresh) {
+    private void carry(Treatment fresh) {
         treatment = fresh;
         boolean healed =
                 heals(toTarget, fresh.toTarget())
@@ -150,15 +151,15 @@ final class Cable {
             reset();
             return;
         }
-        toTarget.passage(fresh.toTarget());
+        toTarget.effect(fresh.toTarget());
         if (toSource != null) {
-            toSource.passage(fresh.toSource());
+            toSource.effect(fresh.toSource());
         }
         seekTarget();
     }
 
-    private static boolean heals(Direction direction, Passage fresh) {
-        return direction.isLost() && !(fresh instanceof Passage.Stalled);
+    private static boolean heals(Direction direction, Effect fresh) {
+        return direction.isLost() && !(fresh instanceof Effect.Stall);
     }
 
     void received(Channel end, ByteBuf bytes) {
@@ -337,7 +338,6 @@ final class Cable {
                         ? CableView.State.BROKEN
                         : toSource == null ? CableView.State.WAITING : CableView.State.JOINED;
         return new CableView(
-                id,
                 source,
                 target,
                 state,

@@ -4,14 +4,13 @@ import java.time.Duration;
 
 /// One cable at one moment. Immutable.
 ///
-/// @param id unique in one relay, never reused
-/// @param source name of the node that opened it
+/// @param source name of the node that opened it; `?@host` if the node has no name, `unknown@host`
+///   if it could not be identified
 /// @param target name of the node at the other end
 /// @param age since its connection was accepted
 /// @param bytesToTarget forwarded so far
 /// @param bytesToSource forwarded so far
 public record CableView(
-        long id,
         String source,
         String target,
         State state,
@@ -24,7 +23,7 @@ public record CableView(
         WAITING,
         /// Both ends are connected.
         JOINED,
-        /// An end was lost while its direction was stalled: reset when that opens.
+        /// One end closed while its direction was stalled. The cable is reset when the stall ends.
         BROKEN
     }
 }

@@ -48,20 +48,16 @@ final class Cables implements Cable.Owner {
             String target,
             Policy.Span span,
             Consumer<Cable> seek) {
-        return switch (policy.between(source, target, span)) {
-            case Treatment.Reset() -> {
-                Cable.abort(sourceEnd);
-                yield Optional.empty();
-            }
-            case Treatment.Carry carry -> {
-                Cable cable =
-                        new Cable(
-                                ++lastId, source, target, span, sourceEnd, carry, held, seek, this);
-                cables.put(cable.id(), cable);
-                sourceEnd.pipeline().addLast(new CableEnd(cable));
-                yield Optional.of(cable);
-            }
-        };
+        Treatment treatment = policy.between(source, target, span);
+        if (treatment.equals(Treatment.RESET)) {
+            Cable.abort(sourceEnd);
+            return Optional.empty();
+        }
+        Cable cable =
+                new Cable(++lastId, source, target, span, sourceEnd, treatment, held, seek, this);
+        cables.put(cable.id(), cable);
+        sourceEnd.pipeline().addLast(new CableEnd(cable));
+        return Optional.of(cable);
     }
 
     @Override
@@ -97,8 +93,11 @@ final class Cables implements Cable.Owner {
         }
     }
 
-    List<CableView> views() {
-        return cables.values().stream().map(Cable::view).toList();
+    /// The cables by their ids, oldest first.
+    Map<Long, CableView> views() {
+        Map<Long, CableView> views = new LinkedHashMap<>();
+        cables.forEach((id, cable) -> views.put(id, cable.view()));
+        return views;
     }
 
     void close() {

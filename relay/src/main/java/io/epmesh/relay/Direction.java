@@ -1,5 +1,6 @@
 package io.epmesh.relay;
 
+import io.epmesh.base.network.Effect;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -36,7 +37,7 @@ final class Direction {
     private final HeldBytes held;
     private final Runnable whenFinished;
     private @Nullable Channel to; // null until the target is connected
-    private Passage passage;
+    private Effect effect;
     private final Queue<Item> queue = new ArrayDeque<>();
     private long queuedBytes;
     private long heldBytes;
@@ -51,10 +52,10 @@ final class Direction {
 
     /// @param held by all directions of the relay
     /// @param whenFinished called after the end of the data was forwarded, and when it is sent
-    Direction(Channel from, Passage passage, HeldBytes held, Runnable whenFinished) {
+    Direction(Channel from, Effect effect, HeldBytes held, Runnable whenFinished) {
         this.from = from;
         this.held = held;
-        this.passage = passage;
+        this.effect = effect;
         this.whenFinished = whenFinished;
     }
 
@@ -79,7 +80,7 @@ final class Direction {
     }
 
     boolean isStalled() {
-        return passage instanceof Passage.Stalled;
+        return effect instanceof Effect.Stall;
     }
 
     /// Whether the sender ended or sent too much while stalled: the receiver never gets the rest.
@@ -104,8 +105,8 @@ final class Direction {
     }
 
     /// Changes how data passes, including queued data.
-    void passage(Passage fresh) {
-        passage = fresh;
+    void effect(Effect fresh) {
+        effect = fresh;
         lastDue = System.nanoTime();
         pump();
     }
@@ -115,7 +116,7 @@ final class Direction {
     /// @param bytes owned by this direction from now on
     void received(ByteBuf bytes) {
         Channel receiver = to;
-        if (receiver != null && !withheld && queue.isEmpty() && passage instanceof Passage.Open) {
+        if (receiver != null && !withheld && queue.isEmpty() && effect instanceof Effect.Open) {
             hold(cost(bytes));
             pass(receiver, bytes);
             if (held.isFull() || !receiver.isWritable()) {
@@ -170,7 +171,7 @@ final class Direction {
 
     private void enqueue(Optional<ByteBuf> bytes) {
         long now = System.nanoTime();
-        if (passage instanceof Passage.Delayed(var latency, var jitter)) {
+        if (effect instanceof Effect.Slow(var latency, var jitter)) {
             long random = jitter.isZero() ? 0 : nextLong(jitter.toNanos());
             lastDue = Math.max(lastDue, now + latency.toNanos() + random);
         } else {
@@ -202,7 +203,7 @@ final class Direction {
         while (!queue.isEmpty() && receiver.isWritable()) {
             Item next = queue.element();
             long wait = next.due() - now;
-            if (wait > 0 && passage instanceof Passage.Delayed) {
+            if (wait > 0 && effect instanceof Effect.Slow) {
                 timer = from.eventLoop().schedule(() -> pump(), wait, TimeUnit.NANOSECONDS);
                 break;
             }

@@ -1,10 +1,12 @@
 package io.epmesh.relay;
 
+import io.epmesh.base.network.Effect;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// The wire format of the answer to [TunnelRequest.ListCables], defined only here:
@@ -12,8 +14,8 @@ import java.util.Optional;
 /// ```
 /// status:8=0 length:32 total:32 cable*             length of all that follows, at most 4 MiB
 /// cable    size:16 id:64 source target state:8 treatment age:64 toTarget:64 toSource:64
-/// treatment  0:8 passage passage (to the target, to the source)   or   1:8 (reset)
-/// passage    0:8 (open)   or   1:8 latency:64 jitter:64   or   2:8 (stalled)
+/// treatment  0:8 effect effect (to the target, to the source)   or   1:8 (reset)
+/// effect     0:8 (open)   or   1:8 latency:64 jitter:64   or   2:8 (stalled)
 /// ```
 ///
 /// A name is a 16-bit length and UTF-8; durations are in nanoseconds. A cable has a size because
@@ -31,32 +33,32 @@ final class ListingCodec {
 
     private ListingCodec() {}
 
-    static void encode(List<CableView> cables, ByteBuf out) {
+    /// @param cables by their ids
+    static void encode(Map<Long, CableView> cables, ByteBuf out) {
         out.writeByte(TunnelAnswer.JOINED.code());
         int start = out.writerIndex();
         out.writeInt(0).writeInt(cables.size());
-        for (CableView cable : cables) {
+        for (Map.Entry<Long, CableView> cable : cables.entrySet()) {
             if (out.writerIndex() - start + MAX_CABLE_BYTES > MAX_BYTES) {
                 break;
             }
-            encode(cable, out);
+            encode(cable.getKey(), cable.getValue(), out);
         }
         out.setInt(start, out.writerIndex() - start - LENGTH_BYTES);
     }
 
-    private static void encode(CableView cable, ByteBuf out) {
+    private static void encode(long id, CableView cable, ByteBuf out) {
         int start = out.writerIndex();
-        out.writeShort(0).writeLong(cable.id());
+        out.writeShort(0).writeLong(id);
         TunnelCodec.writeName(out, cable.source());
         TunnelCodec.writeName(out, cable.target());
         out.writeByte(STATES.indexOf(cable.state()));
-        switch (cable.treatment()) {
-            case Treatment.Carry(Passage toTarget, Passage toSource) -> {
-                out.writeByte(0);
-                encode(toTarget, out);
-                encode(toSource, out);
-            }
-            case Treatment.Reset() -> out.writeByte(1);
+        if (cable.treatment().equals(Treatment.RESET)) {
+            out.writeByte(1);
+        } else {
+            out.writeByte(0);
+            encode(cable.treatment().toTarget(), out);
+            encode(cable.treatment().toSource(), out);
         }
         out.writeLong(cable.age().toNanos())
                 .writeLong(cable.bytesToTarget())
@@ -64,12 +66,13 @@ final class ListingCodec {
         out.setShort(start, out.writerIndex() - start - 2);
     }
 
-    private static void encode(Passage passage, ByteBuf out) {
-        switch (passage) {
-            case Passage.Open() -> out.writeByte(0);
-            case Passage.Delayed(Duration latency, Duration jitter) ->
+    private static void encode(Effect effect, ByteBuf out) {
+        switch (effect) {
+            case Effect.Open() -> out.writeByte(0);
+            case Effect.Slow(Duration latency, Duration jitter) ->
                     out.writeByte(1).writeLong(latency.toNanos()).writeLong(jitter.toNanos());
-            case Passage.Stalled() -> out.writeByte(2);
+            case Effect.Stall() -> out.writeByte(2);
+            case Effect.Reset() -> throw new IllegalStateException("a reset has its own code");
         }
     }
 
@@ -104,8 +107,8 @@ final class ListingCodec {
     }
 
     private static CableView cable(ByteBuf in) {
+        in.skipBytes(Long.BYTES); // only the relay's log has a use for the id
         return new CableView(
-                in.readLong(),
                 TunnelCodec.readName(in),
                 TunnelCodec.readName(in),
                 STATES.get(in.readUnsignedByte()),
@@ -118,21 +121,21 @@ final class ListingCodec {
     private static Treatment treatment(ByteBuf in) {
         int kind = in.readUnsignedByte();
         return switch (kind) {
-            case 0 -> new Treatment.Carry(passage(in), passage(in));
-            case 1 -> new Treatment.Reset();
+            case 0 -> new Treatment(effect(in), effect(in));
+            case 1 -> Treatment.RESET;
             default -> throw new IllegalArgumentException("treatment " + kind);
         };
     }
 
-    private static Passage passage(ByteBuf in) {
+    private static Effect effect(ByteBuf in) {
         int kind = in.readUnsignedByte();
         return switch (kind) {
-            case 0 -> new Passage.Open();
+            case 0 -> Effect.open();
             case 1 ->
-                    new Passage.Delayed(
+                    new Effect.Slow(
                             Duration.ofNanos(in.readLong()), Duration.ofNanos(in.readLong()));
-            case 2 -> new Passage.Stalled();
-            default -> throw new IllegalArgumentException("passage " + kind);
+            case 2 -> Effect.stall();
+            default -> throw new IllegalArgumentException("effect " + kind);
         };
     }
 }

@@ -193,7 +193,9 @@ public final class Relay implements AutoCloseable {
     /// Lists the cables, oldest first; none if the relay is closed.
     public CompletionStage<List<CableView>> cables() {
         CompletableFuture<List<CableView>> views = new CompletableFuture<>();
-        loop.run(() -> views.complete(cables.views()), () -> views.complete(List.of()));
+        loop.run(
+                () -> views.complete(List.copyOf(cables.views().values())),
+                () -> views.complete(List.of()));
         return views;
     }
 

@@ -1,16 +1,23 @@
 package io.epmesh.relay;
 
-/// How a relay treats a cable. Immutable.
-public sealed interface Treatment {
-    /// Data passes both ways without delay.
-    Treatment OPEN = new Carry(new Passage.Open(), new Passage.Open());
+import io.epmesh.base.network.Effect;
 
-    /// The cable carries data.
-    ///
-    /// @param toTarget for data from the source
-    /// @param toSource for data from the target
-    record Carry(Passage toTarget, Passage toSource) implements Treatment {}
+/// How a relay treats a cable. Immutable.
+///
+/// @param toTarget for data from the source
+/// @param toSource for data from the target
+public record Treatment(Effect toTarget, Effect toSource) {
+    /// Data passes both ways without delay.
+    public static final Treatment OPEN = new Treatment(Effect.open(), Effect.open());
 
     /// Both connections of the cable are reset, and so are new ones.
-    record Reset() implements Treatment {}
+    public static final Treatment RESET = new Treatment(Effect.reset(), Effect.reset());
+
+    /// A reset in one direction ends the whole cable, so it applies to both.
+    public Treatment {
+        if (toTarget instanceof Effect.Reset || toSource instanceof Effect.Reset) {
+            toTarget = Effect.reset();
+            toSource = Effect.reset();
+        }
+    }
 }

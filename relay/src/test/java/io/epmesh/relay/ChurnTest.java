@@ -11,6 +11,7 @@ import static io.epmesh.relay.Nodes.read;
 import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.network.Effect;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -31,8 +32,7 @@ import org.junit.jupiter.api.Test;
 class ChurnTest {
     private static final int CABLES = 1_000;
     private static final int CUT = 100;
-    private static final Treatment STALLED =
-            new Treatment.Carry(new Passage.Stalled(), new Passage.Stalled());
+    private static final Treatment STALLED = new Treatment(Effect.stall(), Effect.stall());
 
     private record Pair(Socket source, Socket target) {}
 

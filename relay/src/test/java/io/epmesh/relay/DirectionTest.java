@@ -2,13 +2,14 @@ package io.epmesh.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.network.Effect;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class DirectionTest {
-    private static final Passage SLOW = new Passage.Delayed(Duration.ofMinutes(1), Duration.ZERO);
+    private static final Effect SLOW = new Effect.Slow(Duration.ofMinutes(1), Duration.ZERO);
 
     private final HeldBytes held = new HeldBytes(1_000);
     private final EmbeddedChannel one = new EmbeddedChannel();
@@ -33,7 +34,7 @@ class DirectionTest {
         second.received(Unpooled.buffer().writeZero(1));
         assertThat(two.config().isAutoRead()).isFalse();
 
-        first.passage(new Passage.Open());
+        first.effect(Effect.open());
         assertThat(one.config().isAutoRead()).isTrue();
         second.pump();
         assertThat(two.config().isAutoRead()).isTrue();

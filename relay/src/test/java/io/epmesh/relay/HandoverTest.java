@@ -10,6 +10,7 @@ import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.network.Effect;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
@@ -122,7 +123,7 @@ class HandoverTest {
 
     @Test
     void handover_whileCut_waitsForTheFix() throws Exception {
-        Treatment cut = new Treatment.Carry(new Passage.Stalled(), new Passage.Stalled());
+        Treatment cut = new Treatment(Effect.stall(), Effect.stall());
         get(relay.govern((_, _, _) -> cut));
 
         try (Socket source = Nodes.connect(port)) {

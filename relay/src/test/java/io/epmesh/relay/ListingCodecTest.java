@@ -3,6 +3,7 @@ package io.epmesh.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.network.Effect;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.CorruptedFrameException;
@@ -10,12 +11,13 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ListingCodecTest {
     private static final CableView PLAIN =
             new CableView(
-                    7,
                     "a@h1",
                     "b@h2",
                     CableView.State.JOINED,
@@ -32,7 +34,7 @@ class ListingCodecTest {
     void cable_hasTheseBytes_andIsReadWhenTheyAreWhole() {
         byte[] bytes = HexFormat.of().parseHex(BYTES.replace(" ", ""));
         ByteBuf out = Unpooled.buffer();
-        ListingCodec.encode(List.of(PLAIN), out);
+        ListingCodec.encode(Map.of(7L, PLAIN), out);
         assertThat(out).isEqualTo(Unpooled.wrappedBuffer(bytes));
         ByteBuf in = Unpooled.buffer();
         for (byte each : bytes) {
@@ -47,14 +49,14 @@ class ListingCodecTest {
     void everyTreatment_isReadAsItWasWritten() {
         List<CableView> cables =
                 List.of(
-                        treated(new Treatment.Reset()),
+                        treated(Treatment.RESET),
                         treated(
-                                new Treatment.Carry(
-                                        new Passage.Stalled(),
-                                        new Passage.Delayed(
+                                new Treatment(
+                                        Effect.stall(),
+                                        new Effect.Slow(
                                                 Duration.ofMillis(50), Duration.ofMillis(7)))));
         ByteBuf bytes = Unpooled.buffer();
-        ListingCodec.encode(cables, bytes);
+        ListingCodec.encode(byId(cables), bytes);
         assertThat(ListingCodec.decode(bytes)).contains(new CableListing(cables, 2));
     }
 
@@ -62,7 +64,7 @@ class ListingCodecTest {
     void cables_beyondTheLimit_areCountedOnly() {
         int many = ListingCodec.MAX_BYTES / 50;
         ByteBuf bytes = Unpooled.buffer();
-        ListingCodec.encode(Collections.nCopies(many, PLAIN), bytes);
+        ListingCodec.encode(byId(Collections.nCopies(many, PLAIN)), bytes);
         CableListing listing = ListingCodec.decode(bytes).orElseThrow();
         assertThat(listing.total()).isEqualTo(many);
         assertThat(listing.cables()).hasSizeBetween(many / 2, many - 1);
@@ -94,9 +96,14 @@ class ListingCodecTest {
         }
     }
 
+    private static Map<Long, CableView> byId(List<CableView> cables) {
+        Map<Long, CableView> byId = new TreeMap<>();
+        cables.forEach(cable -> byId.put(byId.size() + 1L, cable));
+        return byId;
+    }
+
     private static CableView treated(Treatment treatment) {
         return new CableView(
-                8,
                 "?@h1",
                 "ä@h2",
                 CableView.State.WAITING,

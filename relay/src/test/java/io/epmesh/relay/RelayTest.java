@@ -13,6 +13,7 @@ import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.network.Effect;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -29,9 +30,9 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the cables of one relay, between real sockets.
 class RelayTest {
-    private static final Passage OPEN = new Passage.Open();
-    private static final Passage STALLED = new Passage.Stalled();
-    private static final Treatment CUT = new Treatment.Carry(STALLED, STALLED);
+    private static final Effect OPEN = Effect.open();
+    private static final Effect STALLED = Effect.stall();
+    private static final Treatment CUT = new Treatment(STALLED, STALLED);
     private static final RelayLimits LIMITS =
             new RelayLimits(
                     4,
@@ -183,7 +184,7 @@ class RelayTest {
     @Test
     void cutOneWay_carriesTheOther() throws Exception {
         Pair pair = join();
-        govern(new Treatment.Carry(STALLED, OPEN));
+        govern(new Treatment(STALLED, OPEN));
         send(pair.source(), "no");
         send(pair.target(), "yes");
         assertThat(read(pair.source(), 3)).isEqualTo("yes");
@@ -220,7 +221,7 @@ class RelayTest {
     @Test
     void policyOfReset_resetsOldAndNewCables() throws Exception {
         Pair pair = join();
-        govern(new Treatment.Reset());
+        govern(Treatment.RESET);
         assertThatThrownBy(() -> pair.target().getInputStream().read())
                 .isInstanceOf(SocketException.class);
         assertThatThrownBy(() -> pair.source().getInputStream().read())
@@ -246,9 +247,7 @@ class RelayTest {
     @Test
     void delay_ofOneWay_keepsOrderAndTakesItsTime() throws Exception {
         Pair pair = join();
-        govern(
-                new Treatment.Carry(
-                        new Passage.Delayed(Duration.ofMillis(80), Duration.ofMillis(40)), OPEN));
+        govern(new Treatment(new Effect.Slow(Duration.ofMillis(80), Duration.ofMillis(40)), OPEN));
         long start = System.nanoTime();
         StringBuilder sent = new StringBuilder();
         for (int i = 0; i < 50; i++) {
@@ -264,9 +263,7 @@ class RelayTest {
     @Test
     void delay_lifted_passesWhatWaits() throws Exception {
         Pair pair = join();
-        govern(
-                new Treatment.Carry(
-                        new Passage.Delayed(Duration.ofMinutes(1), Duration.ZERO), OPEN));
+        govern(new Treatment(new Effect.Slow(Duration.ofMinutes(1), Duration.ZERO), OPEN));
         send(pair.source(), "soon");
         assertSilent(pair.target());
         govern(Treatment.OPEN);

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.epmesh.base.network.Effect;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,8 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests cables between two relays with mutual TLS.
 @Tag("integration")
 class TunnelTest {
-    private static final Treatment CUT =
-            new Treatment.Carry(new Passage.Stalled(), new Passage.Stalled());
+    private static final Treatment CUT = new Treatment(Effect.stall(), Effect.stall());
 
     @TempDir private static Path directory;
     private static TunnelSettings.Tls key;

@@ -1,6 +1,7 @@
 package io.epmesh.simulator;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.names.FullName;
@@ -11,7 +12,6 @@ import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.Effect;
 import io.epmesh.names.cuts.EffectiveCuts;
 import io.epmesh.names.cuts.FixPlan;
 import io.epmesh.simulator.Event.Operation;

@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.names.FullName;
@@ -7,7 +8,6 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.Effect;
 import io.epmesh.names.cuts.NodePair;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.local.HostAliases;

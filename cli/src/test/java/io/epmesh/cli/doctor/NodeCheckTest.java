@@ -3,6 +3,7 @@ package io.epmesh.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.epmd.PortInfo;
@@ -11,7 +12,6 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.Effect;
 import io.epmesh.names.cuts.NodePair;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.handshake.HandshakeResult;

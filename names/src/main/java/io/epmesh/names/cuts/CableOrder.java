@@ -3,6 +3,7 @@ package io.epmesh.names.cuts;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.network.Effect;
 import io.epmesh.names.Ranges;
 import java.time.Duration;
 import java.util.Optional;

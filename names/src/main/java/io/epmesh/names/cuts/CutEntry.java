@@ -1,5 +1,6 @@
 package io.epmesh.names.cuts;
 
+import io.epmesh.base.network.Effect;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

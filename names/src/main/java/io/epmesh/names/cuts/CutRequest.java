@@ -1,5 +1,6 @@
 package io.epmesh.names.cuts;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.names.Ranges;
 import java.time.Duration;

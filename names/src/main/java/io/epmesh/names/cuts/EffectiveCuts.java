@@ -1,5 +1,6 @@
 package io.epmesh.names.cuts;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodePattern;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.epmesh.names.cuts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.names.NodePattern;
 import java.time.Duration;
 import java.util.List;

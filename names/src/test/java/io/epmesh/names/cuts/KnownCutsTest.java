@@ -3,6 +3,7 @@ package io.epmesh.names.cuts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;

@@ -1,6 +1,5 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.names.cuts.CableEntry;
 import io.epmesh.relay.Policy;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

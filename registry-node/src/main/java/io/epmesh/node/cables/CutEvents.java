@@ -1,9 +1,9 @@
 package io.epmesh.node.cables;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.names.Event.Draft;
 import io.epmesh.names.Event.Kind;
 import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.Effect;
 import io.epmesh.names.cuts.EffectiveCuts;
 import io.epmesh.names.cuts.KnownCuts;
 import io.epmesh.names.cuts.NodePair;

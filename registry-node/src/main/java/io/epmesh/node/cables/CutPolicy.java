@@ -1,9 +1,8 @@
 package io.epmesh.node.cables;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.names.FullName;
-import io.epmesh.names.cuts.Effect;
 import io.epmesh.names.cuts.EffectiveCuts;
-import io.epmesh.relay.Passage;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.Treatment;
 import java.util.List;
@@ -29,38 +28,14 @@ record CutPolicy(
         if (from.isEmpty() || to.isEmpty()) {
             return Treatment.OPEN; // no order can name it
         }
-        Effect there = table.effect(from.get(), to.get(), hostNames);
-        Effect back = table.effect(to.get(), from.get(), hostNames);
-        return there.equals(Effect.reset()) || back.equals(Effect.reset())
-                ? new Treatment.Reset()
-                : new Treatment.Carry(
-                        passage(there, from.get(), span), passage(back, to.get(), span));
+        return new Treatment(
+                effect(from.get(), to.get(), span), effect(to.get(), from.get(), span));
     }
 
-    private Passage passage(Effect effect, FullName sender, Span span) {
-        return switch (effect) {
-            case Effect.Open _ -> new Passage.Open();
-            case Effect.Slow slow ->
-                    span == Span.HALF && slowedElsewhere.test(sender)
-                            ? new Passage.Open()
-                            : new Passage.Delayed(slow.latency(), slow.jitter());
-            case Effect.Stall _ -> new Passage.Stalled();
-            case Effect.Reset _ -> throw new IllegalStateException("a reset is of both ways");
-        };
-    }
-
-    /// How a relay treats one direction of a cable.
-    ///
-    /// @param way selects the direction
-    static Effect effect(Treatment treatment, Function<Treatment.Carry, Passage> way) {
-        return switch (treatment) {
-            case Treatment.Reset _ -> Effect.reset();
-            case Treatment.Carry carry ->
-                    switch (way.apply(carry)) {
-                        case Passage.Open _ -> Effect.open();
-                        case Passage.Stalled _ -> Effect.stall();
-                        case Passage.Delayed slow -> new Effect.Slow(slow.latency(), slow.jitter());
-                    };
-        };
+    private Effect effect(FullName sender, FullName receiver, Span span) {
+        Effect effect = table.effect(sender, receiver, hostNames);
+        return effect instanceof Effect.Slow && span == Span.HALF && slowedElsewhere.test(sender)
+                ? Effect.open()
+                : effect;
     }
 }

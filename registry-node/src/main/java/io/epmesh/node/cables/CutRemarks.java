@@ -4,11 +4,11 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
-import io.epmesh.names.cuts.CableEntry;
 import io.epmesh.names.cuts.CutResult.Remark;
 import io.epmesh.names.cuts.CutSides;
 import io.epmesh.names.cuts.EffectiveCuts;
 import io.epmesh.names.cuts.NodePair;
+import io.epmesh.relay.CableView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,12 +56,13 @@ record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List
     List<Remark> remarks() {
         List<Remark> remarks = new ArrayList<>();
         Set<NodePair> joined = new HashSet<>();
-        for (CableEntry cable : cables) {
+        for (CableEntry entry : cables) {
+            CableView cable = entry.cable();
             List<NodePattern> lefts = ends(sides.left(), cable);
             List<NodePattern> rights = ends(sides.right(), cable);
             lefts.forEach(left -> rights.forEach(right -> joined.add(NodePair.of(left, right))));
             boolean isJoined = !lefts.isEmpty() && !rights.isEmpty();
-            if (cable.isUnattributed() && !isJoined && isOnEitherSide(cable.target())) {
+            if (isUnattributed(cable) && !isJoined && isOnEitherSide(cable.target())) {
                 remarks.add(new Remark(Remark.Kind.UNATTRIBUTED, cable.source(), cable.target()));
             }
         }
@@ -79,6 +80,10 @@ record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List
         return remarks.stream().distinct().toList();
     }
 
+    private static boolean isUnattributed(CableView cable) {
+        return cable.source().startsWith("unknown@") || cable.source().startsWith("?@");
+    }
+
     private boolean isOnEitherSide(String target) {
         return FullName.read(target)
                 .filter(node ->
@@ -91,7 +96,7 @@ record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List
     private Set<FullName> nodes() {
         return Stream.concat(
                         names.entries().stream().map(NodeEntry::node),
-                        cables.stream().flatMap(CutRemarks::nodes))
+                        cables.stream().flatMap(it -> nodes(it.cable())))
                 .collect(Collectors.toSet());
     }
 
@@ -102,7 +107,7 @@ record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List
                 .collect(Collectors.toSet());
     }
 
-    private List<NodePattern> ends(List<NodePattern> side, CableEntry cable) {
+    private List<NodePattern> ends(List<NodePattern> side, CableView cable) {
         return nodes(cable)
                 .flatMap(node -> {
                     List<String> hostNames = names.hostNamesOf(node);
@@ -111,7 +116,7 @@ record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List
                 .toList();
     }
 
-    private static Stream<FullName> nodes(CableEntry cable) {
+    private static Stream<FullName> nodes(CableView cable) {
         return Stream.of(cable.source(), cable.target())
                 .flatMap(end -> FullName.read(end).stream());
     }

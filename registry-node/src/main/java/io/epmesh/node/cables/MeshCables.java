@@ -1,6 +1,5 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.names.cuts.CableEntry;
 import java.util.List;
 
 /// The cables of the mesh. Immutable.

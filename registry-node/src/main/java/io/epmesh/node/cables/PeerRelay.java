@@ -13,7 +13,6 @@ import io.epmesh.node.lookup.Resolver;
 import io.epmesh.relay.CableListing;
 import io.epmesh.relay.CableView;
 import io.epmesh.relay.Handover;
-import io.epmesh.relay.Onlooker;
 import io.epmesh.relay.OpenResult;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.PortRange;
@@ -40,7 +39,8 @@ import java.util.function.Supplier;
 /// The relay of a peer. Thread-safe.
 ///
 /// Nodes on hosts without an epmd, and clients of a forwarded port, need cables even if the relay
-/// is configured off. In that case a relay without a tunnel port starts for the first of them.
+/// is configured off, and a listing needs those of other relays. In that case a relay without a
+/// tunnel port starts on first use.
 public final class PeerRelay implements AutoCloseable {
     private static final Logger LOG = System.getLogger(PeerRelay.class.getName());
 
@@ -52,9 +52,6 @@ public final class PeerRelay implements AutoCloseable {
     private final CableGatekeeper keeper;
     private final LimitedLog refusedPorts = new LimitedLog(LOG, Level.WARNING);
     private final LimitedLog forwarded = new LimitedLog(LOG, Level.INFO);
-
-    /// Queries the other relays while this one is configured off.
-    private final Optional<Onlooker> onlooker;
 
     // All three are guarded by this.
     private Optional<Relay> started = Optional.empty();
@@ -74,8 +71,6 @@ public final class PeerRelay implements AutoCloseable {
         this.table = table;
         this.sources = sources;
         this.keeper = new CableGatekeeper(resolver, table);
-        this.onlooker =
-                configuration.relay().isOn() ? Optional.empty() : Optional.of(new Onlooker(key));
     }
 
     /// Opens the tunnel port if the relay is configured on. Call it before any other method.
@@ -294,8 +289,11 @@ public final class PeerRelay implements AutoCloseable {
     }
 
     CompletionStage<Optional<CableListing>> cablesOf(InetSocketAddress tunnel) {
-        return onlooker.map(it -> it.cablesOf(tunnel))
-                .orElseGet(() -> started().orElseThrow().cablesOf(tunnel));
+        try {
+            return running().cablesOf(tunnel);
+        } catch (IOException stopping) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
     }
 
     private synchronized Optional<Relay> started() {
@@ -309,7 +307,6 @@ public final class PeerRelay implements AutoCloseable {
             isClosed = true;
         }
         started().ifPresent(Relay::close); // outside the lock: it waits for the relay's thread
-        onlooker.ifPresent(Onlooker::close);
         keeper.close();
     }
 }

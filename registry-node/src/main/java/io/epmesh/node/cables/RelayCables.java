@@ -2,12 +2,10 @@ package io.epmesh.node.cables;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NameTable;
-import io.epmesh.names.cuts.CableEntry;
 import io.epmesh.node.lookup.TargetLocator;
 import io.epmesh.relay.CableListing;
 import io.epmesh.relay.CableView;
 import io.epmesh.relay.Policy;
-import io.epmesh.relay.Treatment;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,27 +66,10 @@ record RelayCables(PeerRelay relay, Supplier<NameTable> table) implements CableC
 
     private List<CableEntry> entries(PeerId peer, List<CableView> cables) {
         String host = host(peer);
-        return cables.stream().map(cable -> entry(host, cable)).toList();
+        return cables.stream().map(cable -> new CableEntry(host, cable)).toList();
     }
 
     private String host(PeerId peer) {
         return table.get().description(peer).map(it -> it.hosts().getFirst()).orElse("");
-    }
-
-    private static CableEntry entry(String host, CableView cable) {
-        return new CableEntry(
-                host,
-                cable.source(),
-                cable.target(),
-                switch (cable.state()) {
-                    case WAITING -> CableEntry.State.WAITING;
-                    case JOINED -> CableEntry.State.JOINED;
-                    case BROKEN -> CableEntry.State.BROKEN;
-                },
-                CutPolicy.effect(cable.treatment(), Treatment.Carry::toTarget),
-                CutPolicy.effect(cable.treatment(), Treatment.Carry::toSource),
-                cable.age(),
-                cable.bytesToTarget(),
-                cable.bytesToSource());
     }
 }

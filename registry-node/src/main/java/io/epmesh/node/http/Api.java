@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.epmesh.names.Glob;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.names.cuts.Cuts;
+import io.epmesh.node.cables.Cuts;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;

@@ -1,11 +1,12 @@
 package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.epmesh.names.cuts.CableEntry;
-import io.epmesh.names.cuts.CableList;
+import io.epmesh.base.network.Effect;
 import io.epmesh.names.cuts.CutEntry;
 import io.epmesh.names.cuts.CutResult.Remark;
-import io.epmesh.names.cuts.Effect;
+import io.epmesh.node.cables.CableEntry;
+import io.epmesh.node.cables.CableList;
+import io.epmesh.relay.CableView;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -49,14 +50,15 @@ public final class CableJson {
         json.writeEndObject();
     }
 
-    private static void cable(JsonGenerator json, CableEntry cable) throws IOException {
+    private static void cable(JsonGenerator json, CableEntry entry) throws IOException {
+        CableView cable = entry.cable();
         json.writeStartObject();
-        json.writeStringField("relay", cable.peer());
+        json.writeStringField("relay", entry.peer());
         json.writeStringField("source", cable.source());
         json.writeStringField("target", cable.target());
         json.writeStringField("state", MeshJson.lower(cable.state()));
-        effect(json, "toTarget", cable.toTarget());
-        effect(json, "toSource", cable.toSource());
+        effect(json, "toTarget", cable.treatment().toTarget());
+        effect(json, "toSource", cable.treatment().toSource());
         json.writeNumberField("ageMs", cable.age().toMillis());
         json.writeNumberField("bytesToTarget", cable.bytesToTarget());
         json.writeNumberField("bytesToSource", cable.bytesToSource());

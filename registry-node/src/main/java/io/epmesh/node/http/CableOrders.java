@@ -1,10 +1,10 @@
 package io.epmesh.node.http;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.Cuts;
-import io.epmesh.names.cuts.Effect;
+import io.epmesh.node.cables.Cuts;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

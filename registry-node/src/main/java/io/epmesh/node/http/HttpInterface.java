@@ -1,7 +1,7 @@
 package io.epmesh.node.http;
 
 import io.epmesh.base.threads.IoThread;
-import io.epmesh.names.cuts.Cuts;
+import io.epmesh.node.cables.Cuts;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.session.MeshSessions;

@@ -1,6 +1,6 @@
 package io.epmesh.node.http;
 
-import io.epmesh.names.cuts.Cuts;
+import io.epmesh.node.cables.Cuts;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.Mesh;

@@ -7,7 +7,7 @@ import io.epmesh.gossip.runtime.GossipStatistics;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.names.cuts.CableEntry;
+import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.disk.UnwrittenFile;
@@ -16,6 +16,7 @@ import io.epmesh.node.log.DaemonLog;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.metrics.Exposition.MetricType;
+import io.epmesh.relay.CableView;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -310,9 +311,9 @@ public final class PeerMetrics {
 
     private void cables(Exposition out, List<CableEntry> cables) {
         out.metric("epmesh_cables", MetricType.GAUGE, "Cables of this peer's relay, by state.");
-        for (CableEntry.State state : CableEntry.State.values()) {
+        for (CableView.State state : CableView.State.values()) {
             out.sample(
-                    cables.stream().filter(cable -> cable.state() == state).count(),
+                    cables.stream().filter(it -> it.cable().state() == state).count(),
                     "state",
                     lower(state));
         }

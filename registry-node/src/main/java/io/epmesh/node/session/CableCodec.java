@@ -3,12 +3,14 @@ package io.epmesh.node.session;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.base.network.Effect;
 import io.epmesh.names.NodePattern;
-import io.epmesh.names.cuts.CableEntry;
 import io.epmesh.names.cuts.CutEntry;
 import io.epmesh.names.cuts.CutResult.Remark;
-import io.epmesh.names.cuts.Effect;
 import io.epmesh.names.cuts.NodePair;
+import io.epmesh.node.cables.CableEntry;
+import io.epmesh.relay.CableView;
+import io.epmesh.relay.Treatment;
 import java.time.Duration;
 import java.util.List;
 
@@ -16,8 +18,8 @@ import java.util.List;
 final class CableCodec {
     private static final List<Request.Cut.Treatment> TREATMENTS =
             List.of(Request.Cut.Treatment.STALL, Request.Cut.Treatment.RESET);
-    private static final List<CableEntry.State> STATES =
-            List.of(CableEntry.State.WAITING, CableEntry.State.JOINED, CableEntry.State.BROKEN);
+    private static final List<CableView.State> STATES =
+            List.of(CableView.State.WAITING, CableView.State.JOINED, CableView.State.BROKEN);
     private static final List<Remark.Kind> REMARKS =
             List.of(Remark.Kind.NO_CABLE, Remark.Kind.UNATTRIBUTED, Remark.Kind.SILENT);
 
@@ -125,27 +127,28 @@ final class CableCodec {
                 in.time("when"));
     }
 
-    private static void cable(FieldWriter out, CableEntry cable) {
-        out.string(cable.peer())
+    private static void cable(FieldWriter out, CableEntry entry) {
+        CableView cable = entry.cable();
+        out.string(entry.peer())
                 .string(cable.source())
                 .string(cable.target())
                 .choice(cable.state(), STATES);
-        effect(out, cable.toTarget());
-        effect(out, cable.toSource());
+        effect(out, cable.treatment().toTarget());
+        effect(out, cable.treatment().toSource());
         out.i64(cable.age().toMillis()).i64(cable.bytesToTarget()).i64(cable.bytesToSource());
     }
 
     private static CableEntry cable(FieldReader in) {
         return new CableEntry(
                 in.string("peer"),
-                in.string("source"),
-                in.string("target"),
-                in.choice("state", STATES),
-                effect(in),
-                effect(in),
-                Duration.ofMillis(in.i64("age")),
-                in.i64("bytesToTarget"),
-                in.i64("bytesToSource"));
+                new CableView(
+                        in.string("source"),
+                        in.string("target"),
+                        in.choice("state", STATES),
+                        new Treatment(effect(in), effect(in)),
+                        Duration.ofMillis(in.i64("age")),
+                        in.i64("bytesToTarget"),
+                        in.i64("bytesToSource")));
     }
 
     private static void effect(FieldWriter out, Effect effect) {

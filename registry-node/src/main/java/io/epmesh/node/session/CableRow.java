@@ -1,8 +1,8 @@
 package io.epmesh.node.session;
 
-import io.epmesh.names.cuts.CableEntry;
-import io.epmesh.names.cuts.CableList;
 import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.node.cables.CableEntry;
+import io.epmesh.node.cables.CableList;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.epmesh.node.session;
 
 import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.base.network.Effect;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.Event;
@@ -11,11 +12,10 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.names.cuts.CableList;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.Effect;
+import io.epmesh.node.cables.CableList;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;

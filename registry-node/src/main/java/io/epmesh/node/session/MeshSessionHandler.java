@@ -1,6 +1,7 @@
 package io.epmesh.node.session;
 
 import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.base.network.Effect;
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.RegistrationHolder;
 import io.epmesh.gossip.UnavailableException;
@@ -13,8 +14,7 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.Cuts;
-import io.epmesh.names.cuts.Effect;
+import io.epmesh.node.cables.Cuts;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Mesh;
 import io.netty.buffer.ByteBuf;

@@ -3,7 +3,7 @@ package io.epmesh.node.session;
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.SourceShares;
-import io.epmesh.names.cuts.Cuts;
+import io.epmesh.node.cables.Cuts;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Mesh;

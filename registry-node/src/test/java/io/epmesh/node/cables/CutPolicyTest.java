@@ -2,13 +2,12 @@ package io.epmesh.node.cables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.Effect;
 import io.epmesh.names.cuts.EffectiveCuts;
 import io.epmesh.names.cuts.NodePair;
-import io.epmesh.relay.Passage;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.Policy.Span;
 import io.epmesh.relay.Treatment;
@@ -20,9 +19,8 @@ import org.junit.jupiter.api.Test;
 
 class CutPolicyTest {
     private static final Effect.Slow SLOW = new Effect.Slow(Duration.ofMillis(50), Duration.ZERO);
-    private static final Passage DELAYED =
-            new Passage.Delayed(Duration.ofMillis(50), Duration.ZERO);
-    private static final Passage OPEN = new Passage.Open();
+    private static final Effect DELAYED = new Effect.Slow(Duration.ofMillis(50), Duration.ZERO);
+    private static final Effect OPEN = Effect.open();
 
     /// a@h1 is nearer to another relay, which slows only what a@h1 sends into a tunnel.
     private final CutPolicy policy =
@@ -44,13 +42,13 @@ class CutPolicyTest {
     @Test
     void cableThroughATunnel_isSlowedOnceEachWay() {
         assertThat(policy.between("a@h1", "b@h2", Span.HALF))
-                .isEqualTo(new Treatment.Carry(OPEN, DELAYED));
+                .isEqualTo(new Treatment(OPEN, DELAYED));
     }
 
     @Test
     void cableBetweenTwoHostsThatOneRelayHas_isSlowedThere() {
         assertThat(policy.between("a@h1", "b@h2", Span.WHOLE))
-                .isEqualTo(new Treatment.Carry(DELAYED, DELAYED));
+                .isEqualTo(new Treatment(DELAYED, DELAYED));
     }
 
     @Test
@@ -72,7 +70,7 @@ class CutPolicyTest {
                 new CutPolicy(
                         new EffectiveCuts(List.of(cut)), _ -> false, mesh.table(1)::hostNamesOf);
         assertThat(byHost.between("a@10.0.0.1", "b@db.example", Policy.Span.WHOLE))
-                .isEqualTo(new Treatment.Reset());
+                .isEqualTo(Treatment.RESET);
         assertThat(byHost.between("a@10.0.0.1", "c@h1", Policy.Span.WHOLE))
                 .isEqualTo(Treatment.OPEN);
     }

@@ -2,6 +2,7 @@ package io.epmesh.node.cables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.MappingChange;
@@ -9,19 +10,17 @@ import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.Event;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
-import io.epmesh.names.cuts.CableEntry;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutResult.Remark;
 import io.epmesh.names.cuts.CutResult.Remark.Kind;
 import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.Effect;
 import io.epmesh.names.cuts.KnownCuts;
 import io.epmesh.node.Await;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.mesh.FakeNetwork;
 import io.epmesh.node.mesh.Replication;
-import io.epmesh.relay.Passage;
+import io.epmesh.relay.CableView;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.Treatment;
 import java.nio.file.Path;
@@ -49,8 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests cuts in a mesh of one peer. The test supplies the names. Orders go through replication to
 /// a fake relay that only records them.
 class MeshCutsTest {
-    private static final Treatment STALLED =
-            new Treatment.Carry(new Passage.Stalled(), new Passage.Stalled());
+    private static final Treatment STALLED = new Treatment(Effect.stall(), Effect.stall());
 
     private final MeshState mesh = new MeshState();
     private final LocalNodes nodes =
@@ -136,23 +134,21 @@ class MeshCutsTest {
     @Test
     void cut_oneWay_stallsWhatTheLeftSends_whoeverOpenedTheCable() {
         done(cuts.cut(request("b@h2", "a@h1", Effect.stall(), true)));
-        awaitTreatment(
-                "a@h1", "b@h2", new Treatment.Carry(new Passage.Open(), new Passage.Stalled()));
+        awaitTreatment("a@h1", "b@h2", new Treatment(Effect.open(), Effect.stall()));
         assertThat(relay.between("b@h2", "a@h1"))
-                .isEqualTo(new Treatment.Carry(new Passage.Stalled(), new Passage.Open()));
+                .isEqualTo(new Treatment(Effect.stall(), Effect.open()));
     }
 
     @Test
     void resetAndSlow_areWhatTheRelayIsTold() {
         Duration latency = Duration.ofMillis(50);
         done(cuts.cut(request("a@h1", "b@h2", Effect.reset(), false)));
-        awaitTreatment("a@h1", "b@h2", new Treatment.Reset());
+        awaitTreatment("a@h1", "b@h2", Treatment.RESET);
         done(cuts.cut(request("a@h1", "b@h2", new Effect.Slow(latency, Duration.ZERO), true)));
         awaitTreatment(
                 "a@h1",
                 "b@h2",
-                new Treatment.Carry(
-                        new Passage.Delayed(latency, Duration.ZERO), new Passage.Open()));
+                new Treatment(new Effect.Slow(latency, Duration.ZERO), Effect.open()));
         assertThat(relay.between("no name", "b@h2")).isEqualTo(Treatment.OPEN);
     }
 
@@ -422,14 +418,14 @@ class MeshCutsTest {
     private static CableEntry cable(String source, String target) {
         return new CableEntry(
                 "h1",
-                source,
-                target,
-                CableEntry.State.JOINED,
-                Effect.open(),
-                Effect.open(),
-                Duration.ofSeconds(1),
-                2,
-                3);
+                new CableView(
+                        source,
+                        target,
+                        CableView.State.JOINED,
+                        Treatment.OPEN,
+                        Duration.ofSeconds(1),
+                        2,
+                        3));
     }
 
     private static void failOnBug(Throwable bug) {

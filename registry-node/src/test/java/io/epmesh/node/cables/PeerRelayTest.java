@@ -12,7 +12,6 @@ import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
-import io.epmesh.names.cuts.CableEntry;
 import io.epmesh.node.Await;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
@@ -93,7 +92,7 @@ class PeerRelayTest {
 
         MeshCables cables = cablesOfAll(h1.control());
         assertThat(cables.cables())
-                .extracting(CableEntry::peer, CableEntry::source, CableEntry::target)
+                .extracting(CableEntry::peer, it -> it.cable().source(), it -> it.cable().target())
                 .containsExactly(tuple("h1", "a@mesh", "x@mesh"), tuple("h2", "a@mesh", "x@mesh"));
     }
 
@@ -187,7 +186,7 @@ class PeerRelayTest {
         assertThat(way.port()).isNotEqualTo(x.getLocalPort());
         assertReached(way.port(), LOOPBACK);
         assertThat(get(h1.control().cables()))
-                .extracting(CableEntry::source)
+                .extracting(it -> it.cable().source())
                 .containsExactly("client@h1");
     }
 
@@ -222,7 +221,7 @@ class PeerRelayTest {
                 h1.control()
                         .govern((source, target, _) ->
                                 source.equals("client@h1") && target.equals("x@h2")
-                                        ? new Treatment.Reset()
+                                        ? Treatment.RESET
                                         : Treatment.OPEN));
         try (Socket source = new Socket(LOOPBACK, between(h1, "x@h2").port())) {
             assertThatThrownBy(() -> source.getInputStream().read())

@@ -2,6 +2,7 @@ package io.epmesh.node.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.epmd.AliveConnection;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
@@ -9,7 +10,6 @@ import io.epmesh.epmd.PortInfo;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.Effect;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.session.MeshClient;

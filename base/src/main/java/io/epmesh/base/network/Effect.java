@@ -1,11 +1,10 @@
-package io.epmesh.names.cuts;
+package io.epmesh.base.network;
 
-import io.epmesh.names.Ranges;
 import java.time.Duration;
 import java.util.Comparator;
 
-/// What happens to the data that one node sends to another over a cable. Ordered by severity: if
-/// several orders apply to a cable, the most severe counts.
+/// What happens to the data in one direction of a connection. Ordered by severity: if several
+/// effects apply, the most severe counts.
 public sealed interface Effect extends Comparable<Effect> {
     /// {@return the effect that lets data pass}
     static Effect open() {
@@ -17,7 +16,7 @@ public sealed interface Effect extends Comparable<Effect> {
         return new Stall();
     }
 
-    /// {@return the effect that resets the cable and new ones}
+    /// {@return the effect that resets the connection and new ones}
     static Effect reset() {
         return new Reset();
     }
@@ -39,8 +38,16 @@ public sealed interface Effect extends Comparable<Effect> {
         public static final Duration LONGEST = Duration.ofSeconds(60);
 
         public Slow {
-            Ranges.check("latency in ms", latency.toMillis(), 0, LONGEST.toMillis());
-            Ranges.check("jitter in ms", jitter.toMillis(), 0, LONGEST.toMillis());
+            check("latency", latency);
+            check("jitter", jitter);
+        }
+
+        private static void check(String what, Duration value) {
+            if (value.isNegative() || value.compareTo(LONGEST) > 0) {
+                throw new IllegalArgumentException(
+                        "%s in ms: %d (expected: 0..%d)"
+                                .formatted(what, value.toMillis(), LONGEST.toMillis()));
+            }
         }
 
         @Override
@@ -59,7 +66,7 @@ public sealed interface Effect extends Comparable<Effect> {
         }
     }
 
-    /// The cable is reset, and so are new ones.
+    /// The connection is reset, and so are new ones.
     record Reset() implements Effect {
         @Override
         public String toString() {

@@ -1,5 +1,8 @@
-package io.epmesh.names.cuts;
+package io.epmesh.node.cables;
 
+import io.epmesh.names.cuts.CutRequest;
+import io.epmesh.names.cuts.CutResult;
+import io.epmesh.names.cuts.CutSides;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

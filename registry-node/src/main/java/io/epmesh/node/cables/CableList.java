@@ -1,5 +1,6 @@
-package io.epmesh.names.cuts;
+package io.epmesh.node.cables;
 
+import io.epmesh.names.cuts.CutEntry;
 import java.util.List;
 
 /// The cables of the mesh and the orders for them.
