@@ -4,9 +4,9 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.lookup.DomainNames;
+import io.epmesh.node.lookup.HostLocator;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.lookup.HostRoute;
-import io.epmesh.node.lookup.Resolver;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +17,7 @@ record HostNames(NameIndex index) {
     /// @param name in lower case
     Optional<HostRoute> route(String name) {
         return DomainNames.isHostName(name)
-                ? Resolver.resolveHost(index.peers(name), nodes(name), index.table())
+                ? HostLocator.route(index.peers(name), nodes(name), index.table())
                 : Optional.empty();
     }
 

@@ -1,10 +1,9 @@
 package io.epmesh.node.dns;
 
 import io.epmesh.base.network.Addresses;
-import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.PeerDescription;
 import io.epmesh.node.lookup.DomainNames;
+import io.epmesh.node.lookup.HostLocator;
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -62,7 +61,7 @@ record MeshZone(NameIndex index, boolean isJoined) {
         for (Iterator<NodeEntry> each = nodes.iterator();
                 each.hasNext() && records.size() < MAX_RECORDS; ) {
             NodeEntry node = each.next();
-            for (String literal : addresses(node)) {
+            for (String literal : HostLocator.addressesOf(node, index.table())) {
                 Addresses.parse(literal)
                         .map(address -> record(type, node, address))
                         .filter(data -> data.answers(type))
@@ -80,19 +79,6 @@ record MeshZone(NameIndex index, boolean isJoined) {
                     .toList();
         }
         return name.equals(DOMAIN) ? List.of() : index.named(before(NODES, name));
-    }
-
-    /// Clients build `NAME@ADDRESS` from the answer, so an address in the node's name has priority.
-    private List<String> addresses(NodeEntry node) {
-        if (Addresses.parse(node.node().host()).isPresent()) {
-            return List.of(node.node().host());
-        }
-        return node.peer()
-                .map(PeerId::parse)
-                .flatMap(index.table()::description)
-                .map(PeerDescription::advertise)
-                .filter(all -> all.contains(node.address()))
-                .orElse(List.of(node.address()));
     }
 
     private DnsAnswer.Data record(DnsRecordType type, NodeEntry node, InetAddress address) {

@@ -7,10 +7,10 @@ import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.lookup.DomainNames;
+import io.epmesh.node.lookup.HostLocator;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,11 +78,7 @@ final class NameIndex {
 
     /// One of [#peers], preferably a living one.
     Optional<PeerDescription> peer(String host) {
-        return peers(host).stream()
-                .min(
-                        Comparator.comparing((PeerId id) -> !table().isLiving(id))
-                                .thenComparing(id -> id))
-                .flatMap(table()::description);
+        return HostLocator.preferredPeer(peers(host).stream(), table());
     }
 
     private void replace(FullName name, NameHistory before) {

@@ -9,9 +9,9 @@ import io.epmesh.names.PeerDescription;
 import io.epmesh.node.hosts.HostsFile.Host;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.lookup.DomainNames;
+import io.epmesh.node.lookup.HostLocator;
 import io.epmesh.node.lookup.HostNodes;
 import io.epmesh.node.lookup.HostRoute;
-import io.epmesh.node.lookup.Resolver;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -329,7 +329,7 @@ public final class HostsSelection {
     }
 
     private Optional<HostRoute> route(String key) {
-        return Resolver.resolveHost(
+        return HostLocator.route(
                 peersByName.getOrDefault(key, List.of()),
                 nodesByName.getOrDefault(key, HostNodes.NONE),
                 mesh.table());

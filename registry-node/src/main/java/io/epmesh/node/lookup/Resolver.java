@@ -3,12 +3,10 @@ package io.epmesh.node.lookup;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.epmd.Extra;
 import io.epmesh.epmd.PortInfo;
-import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameLookup;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.PeerDescription;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.MeshHost;
 import io.epmesh.node.config.RelayMode;
@@ -21,16 +19,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
-/// Decides where a lookup leads: [#resolve] for a node, [#resolveHost] for a host name. A result
-/// depends only on the question, the name table, [ThisHost] and the configuration. The resolver
-/// changes nothing, so callers open the relay's listeners and encode the answers. Thread-safe.
+/// Decides where the lookup of a node leads. A result depends only on the question, the name table,
+/// [ThisHost] and the configuration. The resolver changes nothing, so callers open the relay's
+/// listeners and encode the answers. Thread-safe.
 public final class Resolver {
     private static final Resolution UNKNOWN = new Resolution.Unknown();
 
@@ -255,9 +251,7 @@ public final class Resolver {
                         new NodeEntry(
                                 node,
                                 NodeEntry.HostIs.ASSUMED,
-                                table.peerOfHost(node.host())
-                                        .map(peer -> peer.advertise().getFirst())
-                                        .orElse(node.host()),
+                                HostLocator.peerAddress(node.host(), table).orElse(node.host()),
                                 port,
                                 NodeEntry.Type.NORMAL,
                                 NodeEntry.Source.STATIC,
@@ -308,49 +302,5 @@ public final class Resolver {
 
     private static Extra extra(String address) {
         return Extra.of(address.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /// Finds where a host name leads, for DNS and the hosts file. A peer's own names come first,
-    /// then mappings, then what registered nodes claim, since any user can start such a node. Of
-    /// several peers with one name, the one where its nodes run is chosen.
-    ///
-    /// @param peers the peers that have the host name
-    /// @param nodes the nodes that have it as their host part
-    public static Optional<HostRoute> resolveHost(
-            List<PeerId> peers, HostNodes nodes, NameTable table) {
-        List<HostNodes.Location> places =
-                nodes.registered().stream()
-                        .filter(it -> nodes.mayClaim(it.owner(), peers))
-                        .toList();
-        List<PeerId> owners = places.stream().map(HostNodes.Location::owner).toList();
-        Optional<PeerDescription> peer =
-                peers.stream()
-                        .filter(id -> owners.isEmpty() || owners.contains(id))
-                        .min(
-                                Comparator.comparing((PeerId id) -> !table.isLiving(id))
-                                        .thenComparing(id -> id))
-                        .flatMap(table::description);
-        List<InetAddress> addresses =
-                peer.map(it -> addresses(it, places))
-                        .orElseGet(() -> places.stream().map(HostNodes.Location::address))
-                        .flatMap(it -> Addresses.parse(it).stream())
-                        .distinct()
-                        .toList();
-        if (!addresses.isEmpty()) {
-            return Optional.of(new HostRoute.Direct(addresses));
-        }
-        return nodes.mapped().isEmpty()
-                ? Optional.empty()
-                : Optional.of(new HostRoute.Mapped(nodes.mapped()));
-    }
-
-    /// If a node is bound to another address of the host, that comes first: nodes that are not
-    /// bound listen there too.
-    private static Stream<String> addresses(PeerDescription peer, List<HostNodes.Location> places) {
-        return Stream.concat(
-                places.stream()
-                        .map(HostNodes.Location::address)
-                        .filter(it -> !peer.advertise().contains(it) && peer.hosts().contains(it)),
-                peer.advertise().stream());
     }
 }

@@ -19,6 +19,7 @@ import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
+import io.epmesh.node.lookup.HostLocator;
 import io.epmesh.node.lookup.Question;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
@@ -265,20 +266,20 @@ public final class ReplicatedMesh implements Mesh {
                 || description.filter(it -> it.hosts().contains(peer)).isPresent();
     }
 
-    /// The node's address: that of the given host, or else of the peer on its own host, or else
-    /// what its host name resolves to here and now.
+    /// The node's address: that of the given host. Without one it is that of the peer on the node's
+    /// host, or what the node's host name resolves to here and now.
     private Optional<String> address(FullName name, Optional<String> host) {
-        if (host.isEmpty()) {
-            Optional<PeerDescription> peer = table().peerOfHost(name.host());
-            if (peer.isPresent()) {
-                return Optional.of(peer.get().advertise().getFirst());
-            }
-        }
-        if (MappingRequest.isShortAddress(host.orElse(name.host()))) {
+        return host.isPresent()
+                ? resolve(host.get())
+                : HostLocator.peerAddress(name.host(), table()).or(() -> resolve(name.host()));
+    }
+
+    private static Optional<String> resolve(String host) {
+        if (MappingRequest.isShortAddress(host)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(InetAddress.getByName(host.orElse(name.host())).getHostAddress());
+            return Optional.of(InetAddress.getByName(host).getHostAddress());
         } catch (UnknownHostException e) {
             return Optional.empty();
         }

@@ -220,7 +220,7 @@ class ResolverTest {
                         .filter(id -> table.hostsOf(id).contains(name))
                         .toList();
 
-        Optional<HostRoute> route = Resolver.resolveHost(peers, HostNodes.of(table, name), table);
+        Optional<HostRoute> route = HostLocator.route(peers, HostNodes.of(table, name), table);
 
         assertThat(route.map(ResolverTest::text).orElse("unknown")).isEqualTo(expected);
     }

@@ -1,0 +1,85 @@
+package io.epmesh.node.lookup;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerDescription;
+import java.net.InetAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Decides where a host is: for DNS, the hosts file, new mappings and `static-port`. Pure.
+public final class HostLocator {
+    private HostLocator() {}
+
+    /// Finds where a host name leads, for DNS and the hosts file. A peer's own names come first,
+    /// then mappings, then what registered nodes claim, since any user can start such a node. Of
+    /// several peers with one name, the one where its nodes run is chosen.
+    ///
+    /// @param peers the peers that have the host name
+    /// @param nodes the nodes that have it as their host part
+    public static Optional<HostRoute> route(List<PeerId> peers, HostNodes nodes, NameTable table) {
+        List<HostNodes.Location> places =
+                nodes.registered().stream()
+                        .filter(it -> nodes.mayClaim(it.owner(), peers))
+                        .toList();
+        List<PeerId> owners = places.stream().map(HostNodes.Location::owner).toList();
+        Optional<PeerDescription> peer =
+                preferredPeer(
+                        peers.stream().filter(id -> owners.isEmpty() || owners.contains(id)),
+                        table);
+        List<InetAddress> addresses =
+                peer.map(it -> addresses(it, places))
+                        .orElseGet(() -> places.stream().map(HostNodes.Location::address))
+                        .flatMap(it -> Addresses.parse(it).stream())
+                        .distinct()
+                        .toList();
+        if (!addresses.isEmpty()) {
+            return Optional.of(new HostRoute.Direct(addresses));
+        }
+        return nodes.mapped().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new HostRoute.Mapped(nodes.mapped()));
+    }
+
+    /// If a node is bound to another address of the host, that comes first: nodes that are not
+    /// bound listen there too.
+    private static Stream<String> addresses(PeerDescription peer, List<HostNodes.Location> places) {
+        return Stream.concat(
+                places.stream()
+                        .map(HostNodes.Location::address)
+                        .filter(it -> !peer.advertise().contains(it) && peer.hosts().contains(it)),
+                peer.advertise().stream());
+    }
+
+    /// Chooses among peers with the same host name: a living one, then the one of least id.
+    public static Optional<PeerDescription> preferredPeer(Stream<PeerId> peers, NameTable table) {
+        return peers.min(
+                        Comparator.comparing((PeerId id) -> !table.isLiving(id))
+                                .thenComparing(id -> id))
+                .flatMap(table::description);
+    }
+
+    /// The main address of the living peer that has a host name.
+    public static Optional<String> peerAddress(String host, NameTable table) {
+        return table.peerOfHost(host).map(peer -> peer.advertise().getFirst());
+    }
+
+    /// The addresses at which clients reach a node: all of its peer's, unless it is bound to
+    /// another. Clients build `NAME@ADDRESS` from them, so an address in the node's name has
+    /// priority.
+    public static List<String> addressesOf(NodeEntry node, NameTable table) {
+        if (Addresses.parse(node.node().host()).isPresent()) {
+            return List.of(node.node().host());
+        }
+        return node.peer()
+                .map(PeerId::parse)
+                .flatMap(table::description)
+                .map(PeerDescription::advertise)
+                .filter(all -> all.contains(node.address()))
+                .orElse(List.of(node.address()));
+    }
+}
