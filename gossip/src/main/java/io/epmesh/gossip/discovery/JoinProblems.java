@@ -2,6 +2,7 @@ package io.epmesh.gossip.discovery;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.transport.DialFailure;
 import io.netty.util.NetUtil;
 import java.lang.System.Logger.Level;
@@ -131,7 +132,7 @@ public final class JoinProblems {
         String where =
                 "%s (%s)"
                         .formatted(
-                                NetUtil.toSocketAddressString(
+                                HostPort.text(
                                         address.getAddress().getHostAddress(), address.getPort()),
                                 failure.reason());
         return switch (failure.step()) {

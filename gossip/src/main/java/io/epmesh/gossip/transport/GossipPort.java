@@ -1,24 +1,17 @@
 package io.epmesh.gossip.transport;
 
+import io.epmesh.base.threads.IoThread;
 import io.epmesh.gossip.PeerId;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -86,11 +79,7 @@ public final class GossipPort implements AutoCloseable {
         void rejected();
     }
 
-    private final EventLoopGroup loop =
-            new MultiThreadIoEventLoopGroup(
-                    1,
-                    new DefaultThreadFactory("gossip-io", true),
-                    Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    private final IoThread loop = new IoThread("gossip-io");
 
     /// Its thread only exists while there are handshakes.
     private final ExecutorService handshakeExecutor =
@@ -155,21 +144,14 @@ public final class GossipPort implements AutoCloseable {
     }
 
     private Bootstrap connector(InetAddress source) {
-        return new Bootstrap()
-                .group(loop)
-                .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+        return loop.tcpClient()
                 .localAddress(source, 0)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .option(ChannelOption.TCP_NODELAY, true);
     }
 
     private ServerBootstrap acceptor() {
-        return new ServerBootstrap()
-                .group(loop)
-                .channel(
-                        Epoll.isAvailable()
-                                ? EpollServerSocketChannel.class
-                                : NioServerSocketChannel.class)
+        return loop.tcpServer()
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -238,15 +220,13 @@ public final class GossipPort implements AutoCloseable {
     public void close() {
         if (!loop.isShuttingDown()) {
             server.close().awaitUninterruptibly(SHUTDOWN_MILLIS);
-            // A loop that is shut down at the wrong moment leaves its channels open.
             loop.submit(connections::close).awaitUninterruptibly(SHUTDOWN_MILLIS);
             stopThreads();
         }
     }
 
     private void stopThreads() {
-        loop.shutdownGracefully(0, SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(SHUTDOWN_MILLIS);
+        loop.stop(Duration.ofMillis(SHUTDOWN_MILLIS));
         handshakeExecutor.shutdown();
     }
 }

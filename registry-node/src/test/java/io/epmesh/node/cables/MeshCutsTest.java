@@ -200,7 +200,7 @@ class MeshCutsTest {
                         new Remark(Kind.SILENT, "h3 (id)", ""));
         assertThat(done(cut("h1", "h2"))).extracting(Remark::kind).containsExactly(Kind.SILENT);
         assertThat(outcome(cuts.cables()).cables())
-                .extracting(cable -> cable.peer() + " " + cable.source())
+                .extracting(it -> it.peer() + " " + it.cable().source())
                 .containsExactly("h1 b@h2", "h1 unknown@h1", "h1 ?@h1");
     }
 
