@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -57,7 +58,9 @@ public final class ResolverFiles implements AutoCloseable {
         thread = new TaskThread("resolver-files", onBug);
         thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after close
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        hosts = new HostsKeeper(mesh, mapped, thread, this::write);
+        // The system's resolver would block the carrier of a virtual thread.
+        Executor workers = Thread.ofPlatform().name("host-check").daemon()::start;
+        hosts = new HostsKeeper(mesh, mapped, thread, workers, this::write);
     }
 
     /// Call this when the names or the peers of the mesh have changed. Any thread.

@@ -1,0 +1,70 @@
+package io.epmesh.node.hosts;
+
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameHistory;
+import io.epmesh.names.NameTable;
+import io.epmesh.node.lookup.DomainNames;
+import io.epmesh.node.lookup.HostNodes;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/// The nodes of each host part in the mesh. It follows the history, so an update costs only as much
+/// as has changed. Owned by the thread `resolver-files`.
+final class NodesByHost {
+    private Optional<NameHistory> followed = Optional.empty();
+    private PMap<String, HostNodes> nodes = HashTreePMap.empty();
+
+    /// Immutable; no value is empty.
+    Map<String, HostNodes> current() {
+        return nodes;
+    }
+
+    /// Returns whether the nodes of any host may have changed.
+    boolean follow(NameHistory newest) {
+        NameTable table = newest.table();
+        Optional<Set<FullName>> names = followed.flatMap(it -> newest.changedSince(it.version()));
+        Set<String> hosts = new HashSet<>(hosts(names.orElseGet(table::names)));
+        followed.ifPresent(it -> hosts.addAll(withOtherMappings(it.table(), table)));
+        followed = Optional.of(newest);
+        boolean hasChanged = names.isEmpty();
+        if (hasChanged) {
+            nodes = HashTreePMap.empty();
+        }
+        for (String host : hosts) {
+            HostNodes now = HostNodes.of(table, host);
+            if (!now.equals(nodes.getOrDefault(host, HostNodes.NONE))) {
+                nodes = now.isEmpty() ? nodes.minus(host) : nodes.plus(host, now);
+                hasChanged = true;
+            }
+        }
+        return hasChanged;
+    }
+
+    /// The history has only changes of winners, so it lacks a mapping that a registration hides.
+    @SuppressWarnings("ReferenceEquality") // unchanged parts are shared, and equals would walk them
+    private List<String> withOtherMappings(NameTable before, NameTable table) {
+        if (before.snapshot().mappings() == table.snapshot().mappings()) {
+            return List.of();
+        }
+        return nodes.entrySet().stream()
+                .filter(it -> !it.getValue().registered().isEmpty())
+                .filter(it ->
+                        !it.getValue().mapped().equals(HostNodes.mappings(table, it.getKey())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static List<String> hosts(Collection<FullName> names) {
+        return names.stream()
+                .map(FullName::host)
+                .distinct()
+                .filter(DomainNames::isHostName)
+                .toList();
+    }
+}
