@@ -128,6 +128,14 @@ final class TidyTest {
         assertClean(".java", lines(line -> sleep.matcher(line).find()));
     }
 
+    /// Only helpers may pause, between two checks of a condition.
+    @Test
+    void test_neverPausesByOtherMeans() throws IOException {
+        Pattern pause =
+                Pattern.compile("park" + "Nanos\\(|S\\.sle" + "ep\\(|throughout\\(.*-> \\{\\}");
+        assertClean("Test.java", lines(line -> pause.matcher(line).find()));
+    }
+
     @Test
     void readme_tellsInsteadOfPraising() throws IOException {
         String readme = Files.readString(ROOT.resolve("README.md")).toLowerCase(Locale.ROOT);

@@ -15,8 +15,12 @@ import java.net.Socket;
 import java.util.List;
 
 /// Asks one name server, with a new socket for each query. All methods block.
-public record DnsClient(InetSocketAddress server) {
-    private static final int TIMEOUT_MILLIS = 2_000;
+public record DnsClient(InetSocketAddress server, int timeoutMillis) {
+    static final int TIMEOUT_MILLIS = 2_000;
+
+    public DnsClient(InetSocketAddress server) {
+        this(server, TIMEOUT_MILLIS);
+    }
 
     /// {@return whether a name is in the domain where applications discover their nodes}
     public static boolean isInMeshZone(String name) {
@@ -55,7 +59,7 @@ public record DnsClient(InetSocketAddress server) {
     private ByteBuf byUdp(byte[] message) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(server);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.setSoTimeout(timeoutMillis);
             socket.send(new DatagramPacket(message, message.length));
             byte[] buffer = new byte[DnsCodec.MAX_MESSAGE_BYTES];
             DatagramPacket response = new DatagramPacket(buffer, buffer.length);
@@ -66,8 +70,8 @@ public record DnsClient(InetSocketAddress server) {
 
     private ByteBuf byTcp(byte[] message) throws IOException {
         try (Socket socket = new Socket()) {
-            socket.connect(server, TIMEOUT_MILLIS);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.connect(server, timeoutMillis);
+            socket.setSoTimeout(timeoutMillis);
             socket.getOutputStream()
                     .write(
                             ByteBufUtil.getBytes(

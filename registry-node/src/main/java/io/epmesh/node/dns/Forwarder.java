@@ -49,12 +49,15 @@ final class Forwarder {
     private record Question(String bytesAfterId, Query.Transport transport) {}
 
     private final Supplier<List<InetSocketAddress>> servers;
+    private final int timeoutMillis;
     private final Cache<Question, CompletableFuture<Outcome>> slowQueries =
             Responder.shortLivedCache();
 
     /// @param servers supplies the system's current servers; may block
-    Forwarder(Supplier<List<InetSocketAddress>> servers) {
+    /// @param timeoutMillis for each of them
+    Forwarder(Supplier<List<InetSocketAddress>> servers, int timeoutMillis) {
         this.servers = servers;
+        this.timeoutMillis = timeoutMillis;
     }
 
     /// The future fails only on a bug.
@@ -106,9 +109,9 @@ final class Forwarder {
         }
     }
 
-    private static Outcome ask(InetSocketAddress server, Query query, Query.Transport transport) {
+    private Outcome ask(InetSocketAddress server, Query query, Query.Transport transport) {
         try {
-            ByteBuf response = new DnsClient(server).exchange(query, transport);
+            ByteBuf response = new DnsClient(server, timeoutMillis).exchange(query, transport);
             DnsResponseCode code = DnsCodec.code(response);
             return code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN)
                     ? new Answered(response)

@@ -55,7 +55,7 @@ public final class PeerDns implements AutoCloseable {
                         new Responder(
                                 mesh,
                                 files::selection,
-                                new Forwarder(this::systemServers),
+                                new Forwarder(this::systemServers, DnsClient.TIMEOUT_MILLIS),
                                 mapped));
         files.start(server.map(DnsServer::address));
         running = Optional.of(new Running(files, server));

@@ -37,7 +37,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -77,7 +76,7 @@ class TakeoverTest {
         }
     }
 
-    private static Process startEpmd(int port, String... flags) throws IOException {
+    private static Process startEpmd(int port, String... flags) throws Exception {
         assumeTrue(
                 List.of(System.getenv("PATH").split(":", -1)).stream()
                         .anyMatch(directory -> new File(directory, "epmd").canExecute()),
@@ -86,10 +85,7 @@ class TakeoverTest {
         command.command().addAll(List.of(flags));
         command.environment().remove("ERL_EPMD_RELAXED_COMMAND_CHECK");
         Process epmd = command.start();
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (!(client(port).names() instanceof EpmdResult.Listed) && System.nanoTime() < end) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
+        Await.until("epmd answers", () -> client(port).names() instanceof EpmdResult.Listed);
         return epmd;
     }
 

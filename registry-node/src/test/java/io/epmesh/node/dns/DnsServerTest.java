@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /// The DNS port as BIND's `dig` sees it.
 @Tag("integration")
 class DnsServerTest {
+    private static final int LONGER_THAN_DIG_MILLIS = 120_000;
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(LOOPBACK, 0);
 
@@ -152,16 +153,16 @@ class DnsServerTest {
         }
     }
 
-    /// The server would wait 2 s for the dead one, and `dig` gives up after 1 s.
+    /// The server would wait for the dead one until after `dig` has given up.
     @Test
     void deadServer_holdsUpNeitherTheNextOneNorTheMesh() throws Exception {
         try (DatagramSocket dead = new DatagramSocket(ANY_PORT);
                 DnsServer upstream = upstream()) {
             assertThat(records("h1")).containsExactly("10.0.0.1");
             system.add((InetSocketAddress) dead.getLocalSocketAddress());
-            assertThat(records("+time=1 +tries=1 h2.example")).containsExactly("10.0.0.2");
+            assertThat(records("+tries=1 h2.example")).containsExactly("10.0.0.2");
             system.add(upstream.address());
-            assertThat(records("+time=1 +tries=1 www.example")).containsExactly("10.9.9.9");
+            assertThat(records("+tries=1 www.example")).containsExactly("10.9.9.9");
         }
     }
 
@@ -281,7 +282,7 @@ class DnsServerTest {
         return new Responder(
                 of,
                 () -> HostsSelection.Result.restored(listed, resolved),
-                new Forwarder(() -> servers),
+                new Forwarder(() -> servers, LONGER_THAN_DIG_MILLIS),
                 new MappedHosts(aliases, epmd.getLocalPort()));
     }
 

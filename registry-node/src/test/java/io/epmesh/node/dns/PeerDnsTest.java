@@ -4,6 +4,7 @@ import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.node.Await;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
@@ -12,6 +13,7 @@ import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.lookup.FakeView;
+import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -24,17 +26,18 @@ import org.junit.jupiter.api.io.TempDir;
 class PeerDnsTest {
     @Test
     void start_portIsTaken_failsOnlyIfTheOperatorChoseIt(@TempDir Path directory) throws Exception {
-        // The first one takes the default port, unless another program has it.
-        try (PeerDns _ = start(directory, Map.of());
-                PeerDns second = start(directory, Map.of())) {
-            assertThat(
-                            second.withBoundAddress(
-                                    List.of(new Setting("dns", "127.0.0.1:4373", "default"))))
-                    .extracting(Setting::value)
-                    .containsExactly("off");
-            assertThatThrownBy(
-                            () -> start(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:4373")))
-                    .hasMessageContainingAll("dns: cannot listen on 127.0.0.1:4373", "dns = off");
+        try (DatagramSocket taken = new DatagramSocket(0, Addresses.LOOPBACK_V4)) {
+            String address = "127.0.0.1:" + taken.getLocalPort();
+            Configuration chosen = configuration(directory, Map.of(ConfigurationKey.DNS, address));
+            assertThatThrownBy(() -> start(chosen))
+                    .hasMessageContainingAll("dns: cannot listen on " + address, "dns = off");
+
+            List<Setting> byDefault = List.of(new Setting("dns", address, "default"));
+            try (PeerDns dns = start(withSettings(chosen, byDefault))) {
+                assertThat(dns.withBoundAddress(byDefault))
+                        .extracting(Setting::value)
+                        .containsExactly("off");
+            }
         }
     }
 
@@ -71,14 +74,39 @@ class PeerDnsTest {
 
     private static PeerDns start(Path directory, Map<ConfigurationKey, String> flags)
             throws Exception {
-        HostFacts facts = new HostFacts(List.of("here"), List.of(), Map.of(), directory);
-        PeerDns dns =
-                new PeerDns(
-                        Configuration.of(Sources.read(flags, Optional.empty(), Map.of()), facts),
-                        new FakeView(),
-                        new HostAliases(),
-                        _ -> {});
+        return start(configuration(directory, flags));
+    }
+
+    private static PeerDns start(Configuration configuration) throws Exception {
+        PeerDns dns = new PeerDns(configuration, new FakeView(), new HostAliases(), _ -> {});
         dns.start(1);
         return dns;
+    }
+
+    private static Configuration configuration(Path directory, Map<ConfigurationKey, String> flags)
+            throws Exception {
+        HostFacts facts = new HostFacts(List.of("here"), List.of(), Map.of(), directory);
+        return Configuration.of(Sources.read(flags, Optional.empty(), Map.of()), facts);
+    }
+
+    private static Configuration withSettings(Configuration c, List<Setting> settings) {
+        return new Configuration(
+                c.epmd(),
+                c.takeover(),
+                c.host(),
+                c.gossip(),
+                c.nodeTls(),
+                c.leavesOnStop(),
+                c.operatorFile(),
+                c.dataDir(),
+                c.http(),
+                c.metrics(),
+                c.dns(),
+                c.relay(),
+                c.staticPorts(),
+                c.logLevel(),
+                c.logFile(),
+                c.logFormat(),
+                settings);
     }
 }
