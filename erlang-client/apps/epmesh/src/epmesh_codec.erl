@@ -19,7 +19,7 @@
 -define(ANSWER, 128).
 
 %% A feature in the welcome.
--define(ASK_THE_WAY, 1).
+-define(ASK_FOR_ROUTES, 1).
 
 %% EPMD's NodeType of Erlang nodes, including hidden ones.
 -define(NORMAL, 77).
@@ -34,7 +34,7 @@
     | {remove_mapping, Node :: binary()}
     | {watch, Glob :: binary() | undefined, Since :: version() | undefined}
     | {unwatch, Watch :: non_neg_integer()}
-    | {way, Node :: binary(), inet | inet6}
+    | {route, Node :: binary(), inet | inet6}
     | {connect, Node :: binary()}
     | {register, registration()}
     | cables
@@ -127,7 +127,7 @@
         peer := binary(),
         mesh := binary(),
         software := binary(),
-        ask_the_way := boolean()
+        ask_for_routes := boolean()
     }}
     | {answer, Request :: non_neg_integer(), answer()}
     | {error, Request :: non_neg_integer(), Code :: atom() | integer(), Text :: binary()}
@@ -138,7 +138,7 @@
     | {found, node_record() | undefined}
     | {part, More :: boolean(), [node_record()] | [peer()] | [mapping()] | [remark()] | [row()]}
     | {watched, changes | snapshot, More :: boolean(), version(), [node_record()], [binary()]}
-    | {way, {inet:ip_address() | string(), inet:port_number()} | undefined}
+    | {route, {inet:ip_address() | string(), inet:port_number()} | undefined}
     | {registered, Creation :: non_neg_integer(), Resume :: binary()}.
 
 %% The first frame of a session, framed like an EPMD request.
@@ -183,9 +183,9 @@ body({watch, Glob, Since}) ->
     {32, <<(optional(Glob, fun string/1))/binary, (optional(Since, fun point/1))/binary>>};
 body({unwatch, Watch}) ->
     {33, <<Watch:32>>};
-body({way, Node, inet}) ->
+body({route, Node, inet}) ->
     {52, <<(string(Node))/binary, 0>>};
-body({way, Node, inet6}) ->
+body({route, Node, inet6}) ->
     {52, <<(string(Node))/binary, 1>>};
 body({connect, Node}) ->
     {53, string(Node)};
@@ -249,7 +249,7 @@ message(?ANSWER, 0, Body) ->
         peer => Peer,
         mesh => Mesh,
         software => Software,
-        ask_the_way => Features band ?ASK_THE_WAY =/= 0
+        ask_for_routes => Features band ?ASK_FOR_ROUTES =/= 0
     }};
 message(255, Number, Body) ->
     {Code, B1} = u16(Body),
@@ -288,8 +288,8 @@ answer(40, Body) ->
     {Resume, _} = string_field(B1),
     {registered, Creation, binary:copy(Resume)};
 answer(52, Body) ->
-    {Way, _} = optional_field(Body, fun way/1),
-    {way, Way};
+    {Route, _} = optional_field(Body, fun route/1),
+    {route, Route};
 answer(Done, _) when Done =:= 5; Done =:= 6; Done =:= 11; Done =:= 33; Done =:= 53 ->
     ok;
 answer(_, _) ->
@@ -300,7 +300,7 @@ part(Body, Read) ->
     {List, _} = list(B1, Read),
     {part, More, List}.
 
-way(Bytes) ->
+route(Bytes) ->
     {Address, B1} = string_field(Bytes),
     {Port, B2} = u16(B1),
     {{address(Address), Port}, B2}.

@@ -168,14 +168,14 @@ via(Node, Family) ->
 version({_Address, _Port, Version}) -> Version;
 version(undefined) -> 6.
 
-%% If the peer routes connections through its relay, asks it for the way. If it does not answer, the
+%% If the peer routes connections through its relay, asks it for the route. If it does not answer, the
 %% node is reached directly, since the relay is gone too.
 led(Node, Family, {ok, _, _, Version} = Direct) ->
-    case self() =/= whereis(net_kernel) andalso asks_the_way() of
+    case self() =/= whereis(net_kernel) andalso asks_for_routes() of
         true ->
-            case epmesh_session:request({way, Node, Family}, ?ASK_MS) of
-                {ok, {way, {Address, Port}}} -> reach({Address, Port, Version}, Family);
-                {ok, {way, undefined}} -> {error, no_way};
+            case epmesh_session:request({route, Node, Family}, ?ASK_MS) of
+                {ok, {route, {Address, Port}}} -> reach({Address, Port, Version}, Family);
+                {ok, {route, undefined}} -> {error, no_way};
                 {error, _} -> Direct
             end;
         false ->
@@ -184,8 +184,8 @@ led(Node, Family, {ok, _, _, Version} = Direct) ->
 led(_Node, _Family, Unknown) ->
     Unknown.
 
-asks_the_way() ->
-    whereis(epmesh_sup) =/= undefined andalso epmesh_names:get(ask_the_way, false).
+asks_for_routes() ->
+    whereis(epmesh_sup) =/= undefined andalso epmesh_names:get(ask_for_routes, false).
 
 %% net_kernel only checks that there may be an address. A separate process then asks again, and may
 %% wait (OTP 24 and 25; later releases only ask from such a process).

@@ -261,7 +261,7 @@ plain(_, State) ->
 
 welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
-    ok = epmesh_names:set(ask_the_way, maps:get(ask_the_way, Welcome)),
+    ok = epmesh_names:set(ask_for_routes, maps:get(ask_for_routes, Welcome)),
     Up = State#state{
         link = {up, Socket},
         welcome = Welcome,

@@ -38,7 +38,7 @@ requests() ->
         {"fix-all", {fix, undefined}},
         {"cables", cables},
         {"connect", {connect, <<"b@h2">>}},
-        {"way", {way, <<"b@h2">>, inet6}},
+        {"route", {route, <<"b@h2">>, inet6}},
         {"register", {register, Registration}}
     ].
 
@@ -80,7 +80,7 @@ welcome_isRead_test() ->
             peer => ?ID_1,
             mesh => <<"epmesh">>,
             software => <<"0.1.0">>,
-            ask_the_way => false
+            ask_for_routes => false
         }},
         decoded("welcome")
     ).
@@ -89,7 +89,7 @@ welcome_ofAPeerThatLeads_saysSo_test() ->
     {ok, Frame, <<>>} = epmesh_codec:split(golden("welcome")),
     Start = binary:part(Frame, 0, byte_size(Frame) - 4),
     ?assertMatch(
-        {welcome, #{ask_the_way := true}}, epmesh_codec:decode(<<Start/binary, 1:32>>)
+        {welcome, #{ask_for_routes := true}}, epmesh_codec:decode(<<Start/binary, 1:32>>)
     ).
 
 connect_isAnsweredWithoutABody_test() ->
@@ -97,7 +97,7 @@ connect_isAnsweredWithoutABody_test() ->
 
 way_isRead_test() ->
     ?assertEqual(
-        {answer, ?ANSWERED, {way, {{0, 0, 0, 0, 0, 0, 0, 1}, 40001}}}, decoded("answer-way")
+        {answer, ?ANSWERED, {route, {{0, 0, 0, 0, 0, 0, 0, 1}, 40001}}}, decoded("answer-route")
     ).
 
 lookup_isRead_test() ->

@@ -1,8 +1,8 @@
 package io.epmesh.cli;
 
+import io.epmesh.cli.doctor.CheckResult;
+import io.epmesh.cli.doctor.CheckResultJson;
 import io.epmesh.cli.doctor.Doctor;
-import io.epmesh.cli.doctor.Finding;
-import io.epmesh.cli.doctor.FindingJson;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.config.Configuration;
@@ -47,15 +47,15 @@ final class DoctorCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        List<Finding> findings = findings();
+        List<CheckResult> findings = findings();
         switch (peer.format) {
-            case JSON -> peer.json(out -> FindingJson.write(out, findings));
+            case JSON -> peer.json(out -> CheckResultJson.write(out, findings));
             case TABLE -> findings.forEach(this::print);
         }
-        return findings.stream().allMatch(Finding::isOk) ? ExitCode.OK : ExitCode.NO;
+        return findings.stream().allMatch(CheckResult::isOk) ? ExitCode.OK : ExitCode.NO;
     }
 
-    private List<Finding> findings() {
+    private List<CheckResult> findings() {
         try {
             String name = node == null ? "" : node.replaceFirst("\\.$", "");
             if (node != null && (name.contains("@") || !DnsClient.isInMeshZone(name))) {
@@ -70,7 +70,7 @@ final class DoctorCommand implements Command {
         }
     }
 
-    private List<Finding> node(FullName name) throws ConfigurationException {
+    private List<CheckResult> node(FullName name) throws ConfigurationException {
         Optional<Cookie> cookie =
                 Optional.ofNullable(cookieFile)
                         .map(it -> Arguments.cookie(it, peer.terminal().environment()));
@@ -79,7 +79,7 @@ final class DoctorCommand implements Command {
         return Doctor.node(name, peer.port(), Configuration.of(sources, facts).dataDir(), cookie);
     }
 
-    private void print(Finding finding) {
+    private void print(CheckResult finding) {
         peer.terminal()
                 .out()
                 .println(
@@ -109,7 +109,7 @@ final class DoctorCommand implements Command {
         return name + "@" + HostFacts.read(peer.terminal().environment()).names().getFirst();
     }
 
-    private static String label(Finding finding) {
+    private static String label(CheckResult finding) {
         if (!finding.isChecked()) {
             return "?";
         }
@@ -119,7 +119,7 @@ final class DoctorCommand implements Command {
         return finding.advice().isEmpty() ? "ok" : "note";
     }
 
-    private List<Finding> host() throws ConfigurationException {
+    private List<CheckResult> host() throws ConfigurationException {
         Sources own = peer.sources();
         Optional<Sources> ofPeer = peer.sourcesOfPeer();
         HostFacts facts = HostFacts.read(peer.terminal().environment());
@@ -131,7 +131,7 @@ final class DoctorCommand implements Command {
         try {
             return Doctor.host(running, Configuration.of(own, facts).settings());
         } catch (ConfigurationException e) {
-            List<Finding> findings = new ArrayList<>(Doctor.host(e));
+            List<CheckResult> findings = new ArrayList<>(Doctor.host(e));
             findings.addAll(Doctor.host(running, List.of()));
             return findings;
         }

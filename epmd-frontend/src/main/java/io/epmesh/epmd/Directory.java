@@ -28,24 +28,24 @@ public interface Directory {
     /// @return the answer; its Extra may carry an address
     Optional<PortInfo> lookup(NodeName name, InetAddress remote, InetAddress local);
 
-    /// Whether [#detour] answers lookups between two addresses, instead of the registrations and
+    /// Whether [#redirect] answers lookups between two addresses, instead of the registrations and
     /// [#lookup].
     ///
     /// @param remote the client's address
     /// @param local the address of this host that the client asks
     /// @return whether it does; false by default
-    default boolean detours(InetAddress remote, InetAddress local) {
+    default boolean redirects(InetAddress remote, InetAddress local) {
         return false;
     }
 
-    /// Answers a lookup between addresses for which [#detours] is true, as soon as it can.
+    /// Answers a lookup between addresses for which [#redirects] is true, as soon as it can.
     ///
     /// @param name as asked for
     /// @param registered the registration of this server that has the short name
     /// @param remote the client's address
     /// @param local the address of this host that the client asked
     /// @return completes with the answer, on any thread; a failure is a bug
-    default CompletionStage<Optional<PortInfo>> detour(
+    default CompletionStage<Optional<PortInfo>> redirect(
             NodeName name,
             Optional<Registration> registered,
             InetAddress remote,

@@ -86,7 +86,7 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         switch (request) {
-            case PortPlease2(NodeName name) when detours(ctx.channel()) -> detour(ctx, name);
+            case PortPlease2(NodeName name) when redirects(ctx.channel()) -> redirect(ctx, name);
             case PortPlease2(NodeName name) -> reply(ctx, lookup(ctx.channel(), name));
             case Names() -> names(ctx);
             case Alive2 alive when admission.mayRegister(ctx.channel()) ->
@@ -121,16 +121,16 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
     }
 
     /// Whether the reply to a lookup may take a while.
-    boolean detours(Channel channel) {
-        return directory.detours(remote(channel), local(channel).getAddress());
+    boolean redirects(Channel channel) {
+        return directory.redirects(remote(channel), local(channel).getAddress());
     }
 
     /// Replies when the directory knows the answer. Nothing is read until then.
-    private void detour(ChannelHandlerContext ctx, NodeName name) {
+    private void redirect(ChannelHandlerContext ctx, NodeName name) {
         Channel channel = ctx.channel();
         channel.config().setAutoRead(false);
         directory
-                .detour(
+                .redirect(
                         name,
                         name.isFull() ? Optional.empty() : registrations.find(name),
                         remote(channel),

@@ -20,7 +20,7 @@ final class RecordingDirectory implements Directory {
     volatile boolean full;
 
     /// The answer that all lookups wait for, if there is one.
-    volatile Optional<CompletableFuture<Optional<PortInfo>>> detour = Optional.empty();
+    volatile Optional<CompletableFuture<Optional<PortInfo>>> redirect = Optional.empty();
 
     @Override
     public boolean registered(Registration registration) {
@@ -45,18 +45,18 @@ final class RecordingDirectory implements Directory {
     }
 
     @Override
-    public boolean detours(InetAddress remote, InetAddress local) {
-        return detour.isPresent();
+    public boolean redirects(InetAddress remote, InetAddress local) {
+        return redirect.isPresent();
     }
 
     @Override
-    public CompletionStage<Optional<PortInfo>> detour(
+    public CompletionStage<Optional<PortInfo>> redirect(
             NodeName name,
             Optional<Registration> registered,
             InetAddress remote,
             InetAddress local) {
-        events.add("detour " + name + " " + registered.map(it -> it.info().port()) + " " + local);
-        return detour.orElseThrow();
+        events.add("redirect " + name + " " + registered.map(it -> it.info().port()) + " " + local);
+        return redirect.orElseThrow();
     }
 
     @Override

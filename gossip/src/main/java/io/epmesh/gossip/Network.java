@@ -42,7 +42,7 @@ public interface Network extends AutoCloseable {
 
     /// Whether this peer need not wait for others. Its seeds name only itself, or it was in a mesh
     /// before and has tried those peers in vain. Once true, it stays true.
-    default boolean awaitsNobody() {
+    default boolean mayStartAlone() {
         return false;
     }
 

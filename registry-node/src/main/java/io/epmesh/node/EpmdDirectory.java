@@ -63,23 +63,23 @@ record EpmdDirectory(
     }
 
     @Override
-    public boolean detours(InetAddress remote, InetAddress local) {
+    public boolean redirects(InetAddress remote, InetAddress local) {
         return resolver.mayRedirect(remote, local, table.get());
     }
 
     /// If no listener can be opened, the node is not found: its own port would evade the cuts.
     @Override
-    public CompletionStage<Optional<PortInfo>> detour(
+    public CompletionStage<Optional<PortInfo>> redirect(
             NodeName name,
             Optional<Registration> registered,
             InetAddress remote,
             InetAddress local) {
         Question question =
                 new Question.Epmd(name, registered.map(Registration::info), remote, local);
-        return learnName.apply(name.value()).thenCompose(_ -> detour(question, local));
+        return learnName.apply(name.value()).thenCompose(_ -> redirect(question, local));
     }
 
-    private CompletionStage<Optional<PortInfo>> detour(Question question, InetAddress local) {
+    private CompletionStage<Optional<PortInfo>> redirect(Question question, InetAddress local) {
         Resolution resolution = resolver.resolve(question, table.get());
         return resolution instanceof Resolution.ViaRelay via
                 ? relay.apply(via, local).thenApply(port -> port.map(via.info()::withPort))

@@ -78,7 +78,7 @@ class RelayedLookupTest {
     @Test
     void ownLookup_whereAllAreLed_leadsToTheNodeThroughTheRelay() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "all"));
-        assertThat(directory.detours(LOOPBACK, LOOPBACK)).isTrue();
+        assertThat(directory.redirects(LOOPBACK, LOOPBACK)).isTrue();
         PortInfo found = lookup("x", Optional.of(x), LOOPBACK).orElseThrow();
         assertThat(found.withPort(listening.getLocalPort())).isEqualTo(x.info());
         assertThat(found.port()).isNotEqualTo(listening.getLocalPort());
@@ -94,7 +94,7 @@ class RelayedLookupTest {
     @Test
     void lookup_fromAnotherHost_whereAllAreLed_leadsThroughTheRelay() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "all"));
-        assertThat(directory.detours(PEER, LOOPBACK)).isTrue();
+        assertThat(directory.redirects(PEER, LOOPBACK)).isTrue();
         PortInfo found = lookup("x", Optional.of(x), PEER, LOOPBACK).orElseThrow();
         assertThat(found.port()).isNotEqualTo(listening.getLocalPort());
         try (Socket source = new Socket(LOOPBACK, found.port())) {
@@ -116,13 +116,13 @@ class RelayedLookupTest {
     @Test
     void lookup_fromAnotherHost_whereOnlyTheMeshHostIsLed_isAnsweredAsEver() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "module", ConfigurationKey.MESH_HOST, "mesh"));
-        assertThat(directory.detours(PEER, InetAddress.ofLiteral("10.0.0.1"))).isFalse();
+        assertThat(directory.redirects(PEER, InetAddress.ofLiteral("10.0.0.1"))).isFalse();
     }
 
     @Test
     void ownLookup_whereOnlyTheModuleIsLed_isAnsweredAsEver() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "module"));
-        assertThat(directory.detours(LOOPBACK, LOOPBACK)).isFalse();
+        assertThat(directory.redirects(LOOPBACK, LOOPBACK)).isFalse();
     }
 
     @Test
@@ -153,7 +153,7 @@ class RelayedLookupTest {
     void lookupAtTheMeshAddress_findsNodesOfThatHostAlone() throws Exception {
         mesh.register(2, MeshState.verified("rabbit@h2", 9_003));
         start(Map.of(ConfigurationKey.MESH_HOST, "mesh"));
-        assertThat(directory.detours(LOOPBACK, MESH)).isTrue();
+        assertThat(directory.redirects(LOOPBACK, MESH)).isTrue();
         assertThat(lookup("y", Optional.empty(), MESH).orElseThrow().port()).isNotEqualTo(9_002);
         assertThat(lookup("rabbit", Optional.empty(), MESH)).isEmpty();
         assertThat(nodes.verified(x, "h1", Optional.of(5L))).isTrue();
@@ -206,7 +206,7 @@ class RelayedLookupTest {
             String name, Optional<Registration> own, InetAddress remote, InetAddress local)
             throws Exception {
         return directory
-                .detour(new NodeName(name), own, remote, local)
+                .redirect(new NodeName(name), own, remote, local)
                 .toCompletableFuture()
                 .get(60, TimeUnit.SECONDS);
     }

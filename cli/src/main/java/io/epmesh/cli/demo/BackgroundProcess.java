@@ -26,7 +26,7 @@ record BackgroundProcess(String name, Process process, Path log) {
     /// @param verb completes the error message "did not …"
     String awaitLine(String text, String verb)
             throws IOException, InterruptedException, DemoException {
-        Deadline deadline = new Deadline();
+        StepDeadline deadline = new StepDeadline();
         do {
             checkAlive();
             Optional<String> line = lines().stream().filter(it -> it.contains(text)).findFirst();

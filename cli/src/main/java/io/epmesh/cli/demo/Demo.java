@@ -13,7 +13,7 @@ public final class Demo implements AutoCloseable {
     private final Launcher launcher;
     private final Transcript transcript;
     private final Sandbox sandbox;
-    private final Network network = new Network();
+    private final DemoNetwork network = new DemoNetwork();
     private Optional<Path> erl = Optional.empty();
 
     /// Creates the temporary directory. No peer starts yet.
@@ -47,7 +47,7 @@ public final class Demo implements AutoCloseable {
         transcript.line("   dashboard   " + network.dashboard(network.host(3)));
         transcript.line(
                 "   its token   cat "
-                        + Host.quoted(sandbox.directory().resolve(Network.TOKEN_FILE)));
+                        + Host.quoted(sandbox.directory().resolve(DemoNetwork.TOKEN_FILE)));
         transcript.line("   commands    " + onH3 + " epmesh peers");
         if (erl.isPresent()) {
             transcript.line("   your node   " + onH3 + " erl -sname me@h3");

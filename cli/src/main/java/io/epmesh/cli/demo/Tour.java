@@ -15,7 +15,7 @@ final class Tour {
     private static final String START = "epmesh start --key-file mesh.pem --relay all";
 
     private final Sandbox sandbox;
-    private final Network network;
+    private final DemoNetwork network;
     private final Transcript transcript;
     private final boolean hasErlang;
     private final Map<Host, BackgroundProcess> peers = new LinkedHashMap<>();
@@ -24,7 +24,7 @@ final class Tour {
     private final Host h3;
     private final Host h4;
 
-    Tour(Sandbox sandbox, Network network, Transcript transcript, boolean hasErlang) {
+    Tour(Sandbox sandbox, DemoNetwork network, Transcript transcript, boolean hasErlang) {
         this.sandbox = sandbox;
         this.network = network;
         this.transcript = transcript;
@@ -151,7 +151,7 @@ final class Tour {
     private void showWhenMatching(Host host, String line, String... patterns)
             throws IOException, InterruptedException, DemoException {
         transcript.command(host.name() + "$", line);
-        Deadline deadline = new Deadline();
+        StepDeadline deadline = new StepDeadline();
         while (true) {
             String output = runChecked(host, line);
             List<String> missing = new ArrayList<>(List.of(patterns));
@@ -185,7 +185,7 @@ final class Tour {
 
     private void showPing(Node from, Node to, Predicate<Node.Ping> expected)
             throws IOException, InterruptedException, DemoException {
-        Deadline deadline = new Deadline();
+        StepDeadline deadline = new StepDeadline();
         Node.Ping ping = from.ping(to);
         transcript.command(from.name().substring(0, from.name().indexOf('@')) + ">", ping.input());
         long waited = 0;

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /// Checks whether `cable-ports` has a port for each node of this host. Whether a firewall lets
 /// other hosts in can only be checked from there, by a [NodeCheck].
-record CablePorts(Configuration configuration, Inspector inspector, Findings findings) {
+record CablePorts(Configuration configuration, Inspector inspector, CheckResults findings) {
     private static final String STEP = "cable-ports";
 
     /// The peer must be running.

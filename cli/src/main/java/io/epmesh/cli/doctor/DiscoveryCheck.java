@@ -12,7 +12,7 @@ final class DiscoveryCheck {
     private final String name;
     private final int epmdPort;
     private final Inspector inspector;
-    private final Findings findings = new Findings();
+    private final CheckResults findings = new CheckResults();
 
     /// @param epmdPort of this host's peer
     DiscoveryCheck(String name, int epmdPort, Inspector inspector) {
@@ -21,7 +21,7 @@ final class DiscoveryCheck {
         this.inspector = inspector;
     }
 
-    List<Finding> run() {
+    List<CheckResult> run() {
         findings.attempt("dns", this::check);
         return findings.all();
     }

@@ -18,9 +18,9 @@ public final class Doctor {
     /// Checks this host and its peer.
     ///
     /// @param next the settings that the next start would use
-    public static List<Finding> host(Configuration configuration, List<Setting> next) {
+    public static List<CheckResult> host(Configuration configuration, List<Setting> next) {
         try (SystemInspector inspector = new SystemInspector()) {
-            List<Finding> findings =
+            List<CheckResult> findings =
                     new ArrayList<>(new HostCheck(configuration, next, inspector).run());
             new Namespaces(Path.of("/proc"))
                     .nodesWithoutHostsFile()
@@ -29,8 +29,8 @@ public final class Doctor {
         }
     }
 
-    private static Finding withoutHostsFile(Namespaces.Node node) {
-        return new Finding(
+    private static CheckResult withoutHostsFile(Namespaces.Node node) {
+        return new CheckResult(
                 "hosts file",
                 true,
                 "the node in process %d sees data-dir at another path than its peer, so it gets no"
@@ -41,9 +41,9 @@ public final class Doctor {
     }
 
     /// Reports a configuration with which no peer can start.
-    public static List<Finding> host(ConfigurationException reason) {
+    public static List<CheckResult> host(ConfigurationException reason) {
         return List.of(
-                new Finding(
+                new CheckResult(
                         "configuration",
                         false,
                         String.valueOf(reason.getMessage()),
@@ -51,7 +51,7 @@ public final class Doctor {
     }
 
     /// Checks a name in `epmesh.internal`, given without a final dot.
-    public static List<Finding> discovery(String name, int epmdPort) {
+    public static List<CheckResult> discovery(String name, int epmdPort) {
         try (SystemInspector inspector = new SystemInspector()) {
             return new DiscoveryCheck(name, epmdPort, inspector).run();
         }
@@ -62,7 +62,7 @@ public final class Doctor {
     /// @param epmdPort the EPMD port of all hosts
     /// @param dataDir of this host's peer, which may have a certificate for nodes
     /// @param cookie is compared with the node's
-    public static List<Finding> node(
+    public static List<CheckResult> node(
             FullName node, int epmdPort, Path dataDir, Optional<Cookie> cookie) {
         try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir)) {
             return new NodeCheck(node, epmdPort, cookie, inspector).run();

@@ -13,7 +13,7 @@ final class DuplicateHostNames {
 
     /// Compares only each host's first name, since hosts may share others, such as a bridge's
     /// address. Peers with the same address count as one host.
-    static void check(List<PeerEntry> peers, Findings findings) {
+    static void check(List<PeerEntry> peers, CheckResults findings) {
         Map<String, Set<String>> addresses = new TreeMap<>();
         for (PeerEntry peer : peers) {
             if (peer.state() == PeerEntry.State.UP && !peer.hosts().isEmpty()) {

@@ -8,7 +8,7 @@ import java.util.List;
 /// bound sockets, because a systemd socket unit opens them regardless of `epmd-address`.
 ///
 /// @param bound addresses of the sockets; empty if the system does not list them
-record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, Findings findings) {
+record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, CheckResults findings) {
     void run(PortOccupant.Peer peer) {
         lookups(peer);
         if (epmd.remoteAccess()) {

@@ -16,7 +16,7 @@ final class HostCheck {
     private final Configuration configuration;
     private final List<Setting> next;
     private final Inspector inspector;
-    private final Findings findings = new Findings();
+    private final CheckResults findings = new CheckResults();
 
     /// @param next the settings that the next start would use
     HostCheck(Configuration configuration, List<Setting> next, Inspector inspector) {
@@ -25,7 +25,7 @@ final class HostCheck {
         this.inspector = inspector;
     }
 
-    List<Finding> run() {
+    List<CheckResult> run() {
         PortOccupant occupant = inspector.atPort(configuration.epmd().port());
         PeerCheck peerCheck = new PeerCheck(configuration, inspector, findings);
         settings();

@@ -21,10 +21,10 @@ import java.util.Optional;
 final class HostFiles {
     private final Configuration configuration;
     private final Optional<String> running;
-    private final Findings findings;
+    private final CheckResults findings;
 
     /// @param running the peer's id, if it runs
-    HostFiles(Configuration configuration, Optional<String> running, Findings findings) {
+    HostFiles(Configuration configuration, Optional<String> running, CheckResults findings) {
         this.configuration = configuration;
         this.running = running;
         this.findings = findings;

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// Resolves the host part of a node's name as a node on this host would. Each method returns the
 /// address that such a node would connect to.
-record HostLookup(String host, Inspector inspector, Findings findings) {
+record HostLookup(String host, Inspector inspector, CheckResults findings) {
     private static final String STEP = "host";
 
     /// A label that only a wildcard answers.

@@ -30,7 +30,7 @@ final class NodeCheck {
     private final FullName node;
     private final int epmdPort;
     private final Inspector inspector;
-    private final Findings findings = new Findings();
+    private final CheckResults findings = new CheckResults();
     private final PortCheck ports;
 
     private boolean hasPeer;
@@ -59,7 +59,7 @@ final class NodeCheck {
         ports = new PortCheck(node, cookie, inspector, findings);
     }
 
-    List<Finding> run() {
+    List<CheckResult> run() {
         findings.attempt(
                 "mesh",
                 () -> {

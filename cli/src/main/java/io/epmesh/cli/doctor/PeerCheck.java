@@ -26,9 +26,9 @@ final class PeerCheck {
 
     private final Configuration configuration;
     private final Inspector inspector;
-    private final Findings findings;
+    private final CheckResults findings;
 
-    PeerCheck(Configuration configuration, Inspector inspector, Findings findings) {
+    PeerCheck(Configuration configuration, Inspector inspector, CheckResults findings) {
         this.configuration = configuration;
         this.inspector = inspector;
         this.findings = findings;
@@ -138,7 +138,7 @@ final class PeerCheck {
     /// Adds the problems that the peer reports, except for targets that failed in [#seeds].
     private void joinProblems(Status status) {
         List<String> faulty =
-                findings.all().stream().filter(it -> !it.isOk()).map(Finding::step).toList();
+                findings.all().stream().filter(it -> !it.isOk()).map(CheckResult::step).toList();
         for (JoinProblem problem : status.joinProblems()) {
             String step = "join " + problem.target();
             if (!faulty.contains(step)) {
@@ -147,7 +147,7 @@ final class PeerCheck {
         }
         for (JoinTarget target : configuration.gossip().join()) {
             String step = "join " + target.label();
-            if (findings.all().stream().map(Finding::step).noneMatch(step::equals)) {
+            if (findings.all().stream().map(CheckResult::step).noneMatch(step::equals)) {
                 ok(step, "the peer reports no problem");
             }
         }
@@ -172,7 +172,7 @@ final class PeerCheck {
                     "is up, but %s cannot be reached from here: %s"
                             .formatted(other.gossipAddress(), failure.get()),
                     "gossip takes the connections that it opens, or goes through other peers; for"
-                            + " a direct way open its gossip port, or correct gossip-advertise");
+                            + " a direct connection open its gossip port, or correct gossip-advertise");
         } else if (failure.isPresent()) {
             wrong(
                     step,

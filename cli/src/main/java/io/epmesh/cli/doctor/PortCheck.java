@@ -24,7 +24,7 @@ final class PortCheck {
     private final FullName node;
     private final Optional<Cookie> cookie;
     private final Inspector inspector;
-    private final Findings findings;
+    private final CheckResults findings;
 
     /// The first port at which the node gave its name.
     private Optional<Answer> answer = Optional.empty();
@@ -37,7 +37,7 @@ final class PortCheck {
 
     private record Answer(InetSocketAddress at, Identified identity) {}
 
-    PortCheck(FullName node, Optional<Cookie> cookie, Inspector inspector, Findings findings) {
+    PortCheck(FullName node, Optional<Cookie> cookie, Inspector inspector, CheckResults findings) {
         this.node = node;
         this.cookie = cookie;
         this.inspector = inspector;

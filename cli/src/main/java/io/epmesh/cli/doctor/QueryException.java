@@ -1,7 +1,7 @@
 package io.epmesh.cli.doctor;
 
-/// The peer or its name server did not answer a question of a check. [Findings#attempt] reports it,
-/// so that no check mistakes the failure for an answer.
+/// The peer or its name server did not answer a question of a check. [CheckResults#attempt] reports
+/// it, so that no check mistakes the failure for an answer.
 final class QueryException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -60,7 +60,8 @@ final class RouteFinder {
         return Optional.empty();
     }
 
-    /// The epmd comes second: its port is a relay's, which a firewall may leave as the only way.
+    /// Tries the node's own port first. Then it asks the host's epmd, which may name a relay's
+    /// port: a firewall may let only that one through.
     private Optional<NodeRoute> byEntry(NodeEntry entry) {
         for (InetAddress host : ipv4First(inspector.resolve(entry.address()))) {
             InetSocketAddress own = new InetSocketAddress(host, entry.port());

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /// Checks how the nodes of this host are protected: which of them speak clear text, and whether
 /// those with TLS can be reached.
-record TlsCheck(Configuration configuration, Inspector inspector, Findings findings) {
+record TlsCheck(Configuration configuration, Inspector inspector, CheckResults findings) {
     /// The most nodes to probe on this host, and on all others together.
     private static final int MAX_NODES = 128;
 

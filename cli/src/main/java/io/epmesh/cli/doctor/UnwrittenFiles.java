@@ -5,7 +5,7 @@ import io.epmesh.node.mesh.Readiness;
 import java.util.List;
 
 /// Reports the files that the peer cannot write. Only the peer knows what they should hold.
-record UnwrittenFiles(int epmdPort, Inspector inspector, Findings findings) {
+record UnwrittenFiles(int epmdPort, Inspector inspector, CheckResults findings) {
     void run() {
         for (UnwrittenFile file :
                 inspector.readiness(epmdPort).map(Readiness::unwritten).orElse(List.of())) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DuplicateHostNamesTest {
-    private final Findings findings = new Findings();
+    private final CheckResults findings = new CheckResults();
 
     @Test
     void check_twoHostsOfOneName_isWrong() {
@@ -19,7 +19,7 @@ class DuplicateHostNamesTest {
         assertThat(findings.all())
                 .singleElement()
                 .matches(it -> !it.isOk())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .asString()
                 .startsWith("2 hosts are named h1 (192.0.2.1, 192.0.2.9)");
     }

@@ -62,7 +62,7 @@ class HostCheckTest {
     void run_allIsOk_saysSo() throws Exception {
         assertThat(wrong()).isEmpty();
         assertThat(findings())
-                .extracting(Finding::step)
+                .extracting(CheckResult::step)
                 .containsExactly(
                         "host name",
                         "data-dir",
@@ -79,7 +79,7 @@ class HostCheckTest {
         assertThat(wrong()).isEmpty();
         next.add(new Setting("gossip-port", "4380", "file /etc/epmesh.conf:2"));
         assertThat(wrong())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .containsExactly(
                         "gossip-port is '4380' in file /etc/epmesh.conf:2, but '4370' in the"
                                 + " running peer");
@@ -102,7 +102,7 @@ class HostCheckTest {
     void run_peerThatIsTooBusy_isWrong() throws Exception {
         inspector.atPort = new PortOccupant.Unidentified("timed out");
         assertThat(wrong())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .containsExactly("port 4369 answers EPMD requests, but no others: timed out");
     }
 
@@ -110,12 +110,12 @@ class HostCheckTest {
     void run_portOfAnother_orOfNobody_isWrong() throws Exception {
         inspector.atPort = new PortOccupant.OtherProgram();
         assertThat(wrong())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .containsExactly("port 4369 accepts connections, but does not answer like epmd");
-        assertThat(wrong()).extracting(Finding::advice).asString().contains("status epmesh");
+        assertThat(wrong()).extracting(CheckResult::advice).asString().contains("status epmesh");
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
         assertThat(wrong())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .containsExactly("nothing answers on port 4369: Connection refused");
     }
 
@@ -123,7 +123,7 @@ class HostCheckTest {
     void run_hostNameUnknownOrElsewhere_isWrong() throws Exception {
         inspector.hosts.put("h1", InetAddress.ofLiteral("192.0.2.9"));
         assertThat(wrong())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .containsExactly("'h1' is 192.0.2.9, which is not an address of this host");
         inspector.hosts.clear();
         assertThat(wrong()).as("Erlang knows its own host").isEmpty();
@@ -135,19 +135,19 @@ class HostCheckTest {
                                 entry("h2", "192.0.2.2", PeerEntry.State.UP, false)),
                         "peers",
                         true);
-        assertThat(wrong()).extracting(Finding::text).containsExactly("'h1' does not resolve");
+        assertThat(wrong()).extracting(CheckResult::text).containsExactly("'h1' does not resolve");
     }
 
     @Test
     void run_gossipPortOfAnother_isWrong() throws Exception {
         inspector.holders.put(4370, "java (pid 17)");
         assertThat(wrong())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .containsExactly(
                         "java (pid 17) is using port 4370, so this peer cannot join a mesh");
         flags.put(ConfigurationKey.EPMD_PORT, "4370");
         assertThat(wrong())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .containsExactly(
                         "gossip-port and epmd-port are both 4370, so this peer cannot join a mesh");
     }
@@ -156,7 +156,7 @@ class HostCheckTest {
     void run_dataDirectoryMissing_isNoFaultBeforeTheFirstStart() throws Exception {
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
         flags.put(ConfigurationKey.DATA_DIR, directory.resolve("none").toString());
-        assertThat(wrong()).extracting(Finding::step).containsExactly("epmd port");
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("epmd port");
         assertThat(advice())
                 .singleElement()
                 .satisfies(it -> assertThat(it.text()).endsWith("none does not exist yet"));
@@ -170,9 +170,9 @@ class HostCheckTest {
                 .singleElement()
                 .satisfies(it -> assertThat(it.text()).startsWith("the peer does not use "));
         Files.writeString(directory.resolve("identity"), "nonsense");
-        assertThat(wrong()).extracting(Finding::step).containsExactly("data-dir");
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("data-dir");
         Files.delete(directory.resolve("identity"));
-        assertThat(wrong()).extracting(Finding::step).containsExactly("data-dir");
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("data-dir");
     }
 
     @Test
@@ -230,7 +230,7 @@ class HostCheckTest {
                         "join h3: port 4370 of 192.0.2.3 cannot be reached",
                         "join h4: has a key-file, but this host has none",
                         "peers: no other peer found, although join is set");
-        assertThat(advice()).extracting(Finding::step).containsExactly("insecure-gossip");
+        assertThat(advice()).extracting(CheckResult::step).containsExactly("insecure-gossip");
     }
 
     /// The first host of a mesh in which all hosts have the same configuration.
@@ -241,7 +241,7 @@ class HostCheckTest {
         inspector.open.add(FakeInspector.at("192.0.2.1", 4370));
         assertThat(wrong()).isEmpty();
         flags.put(ConfigurationKey.JOIN, "multicast");
-        assertThat(wrong()).extracting(Finding::step).containsExactly("peers");
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("peers");
     }
 
     /// Happens if root creates the key on a host whose peer runs as its own user.
@@ -253,21 +253,21 @@ class HostCheckTest {
         assumeTrue(Files.getOwner(file).getName().equals("root"), "skipped: needs root");
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
         flags.put(ConfigurationKey.KEY_FILE, file.toString());
-        assertThat(wrong()).extracting(Finding::step).containsExactly("epmd port");
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("epmd port");
         UserPrincipal user =
                 file.getFileSystem()
                         .getUserPrincipalLookupService()
                         .lookupPrincipalByName("nobody");
         Files.setOwner(directory, user);
-        assertThat(wrong()).extracting(Finding::step).containsExactly("key-file", "epmd port");
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("key-file", "epmd port");
         Files.setOwner(file, user);
-        assertThat(wrong()).extracting(Finding::step).containsExactly("epmd port");
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("epmd port");
     }
 
     @Test
     void run_noNativeTls_isSaidWhereThereIsAKey() throws Exception {
         inspector.withoutNativeTls = Optional.of("musl");
-        assertThat(findings()).extracting(Finding::step).doesNotContain("encryption");
+        assertThat(findings()).extracting(CheckResult::step).doesNotContain("encryption");
         Path file = directory.resolve("mesh.pem");
         MeshKey.create(file);
         flags.put(ConfigurationKey.KEY_FILE, file.toString());
@@ -281,7 +281,7 @@ class HostCheckTest {
     @Test
     void run_keyFileMissing_isWrong() throws Exception {
         flags.put(ConfigurationKey.KEY_FILE, directory.resolve("none").toString());
-        assertThat(wrong()).extracting(Finding::step).containsExactly("key-file");
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("key-file");
     }
 
     @Test
@@ -325,7 +325,7 @@ class HostCheckTest {
                                 entry("h2", "192.0.2.2", PeerEntry.State.UP, false)),
                         "peers",
                         true);
-        assertThat(wrong()).extracting(Finding::step).containsExactly("advertise");
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("advertise");
     }
 
     /// Behind NAT the address may be right. Then it can usually be reached from inside, too.
@@ -333,7 +333,7 @@ class HostCheckTest {
     void run_othersAreToldAnAddressOfNobody_isWrong() throws Exception {
         inspector.atPort = peer(self("192.0.2.8"), "peers", true);
         assertThat(wrong())
-                .extracting(Finding::step)
+                .extracting(CheckResult::step)
                 .containsExactly("advertise", "gossip-advertise");
         inspector.open.add(FakeInspector.at("192.0.2.8", 4369));
         inspector.open.add(FakeInspector.at("192.0.2.8", 4370));
@@ -350,7 +350,7 @@ class HostCheckTest {
                                 entry("h2", "192.0.2.2", PeerEntry.State.UP, false)),
                         "peers",
                         false);
-        assertThat(wrong()).extracting(Finding::step).containsExactly("agreement");
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("agreement");
     }
 
     @Test
@@ -361,14 +361,14 @@ class HostCheckTest {
                 .containsExactly(
                         "clock of h2: is 2500 ms behind that of this host, give or take 16 ms");
         inspector.atPort = clocks(Duration.ofMillis(1_100), Duration.ofMillis(30));
-        assertThat(wrong()).extracting(Finding::step).containsExactly("clock of h2");
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("clock of h2");
     }
 
     @Test
     void run_clockWithinWhatTheRoundTripCanTell_isOk() throws Exception {
         inspector.atPort = clocks(Duration.ofMillis(1_100), Duration.ofMillis(300));
         assertThat(wrong()).isEmpty();
-        assertThat(findings()).extracting(Finding::step).contains("clocks");
+        assertThat(findings()).extracting(CheckResult::step).contains("clocks");
     }
 
     @Test
@@ -394,15 +394,15 @@ class HostCheckTest {
         List<NamedPort> nodes = new ArrayList<>(List.of(node("a", 9100), node("b", 9101)));
         inspector.names.put(FakeInspector.at("127.0.0.1", 4369), nodes);
         assertThat(wrong()).isEmpty();
-        assertThat(findings()).extracting(Finding::step).contains("cable-ports");
+        assertThat(findings()).extracting(CheckResult::step).contains("cable-ports");
         nodes.add(node("c", 9102));
         assertThat(wrong())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .containsExactly(
                         "29000-29001 has only 2 of the 3 ports that this host's nodes need");
         nodes.set(2, node("c", 29_001));
         assertThat(wrong())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .containsExactly(
                         "nodes on this host listen on the relay's ports: c at 29001",
                         "29000-29001 has only 1 of the 3 ports that this host's nodes need");
@@ -430,11 +430,11 @@ class HostCheckTest {
                 new Status("00", true, List.of(group), List.of(), DivergenceTimes.Summary.NONE));
     }
 
-    private List<Finding> advice() throws Exception {
+    private List<CheckResult> advice() throws Exception {
         return findings().stream().filter(it -> it.isOk() && !it.advice().isEmpty()).toList();
     }
 
-    private List<Finding> wrong() throws Exception {
+    private List<CheckResult> wrong() throws Exception {
         return findings().stream().filter(it -> !it.isOk()).toList();
     }
 
@@ -454,7 +454,7 @@ class HostCheckTest {
                         "agreement: all peers that are up agree");
     }
 
-    private List<Finding> findings() throws Exception {
+    private List<CheckResult> findings() throws Exception {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));

@@ -24,17 +24,17 @@ class HostFilesTest {
     void run_othersCanReadTheNodesKey_isWrong() throws Exception {
         MeshKey.create(data.resolve("mesh.pem"));
         MeshKeys.certify(data, "h1");
-        assertThat(findings()).allMatch(Finding::isOk);
+        assertThat(findings()).allMatch(CheckResult::isOk);
 
         Path key = data.resolve("tls/node.pem");
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
         assertThat(findings())
                 .filteredOn(it -> !it.isOk())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .containsExactly(key + " has mode 0644 (expected: 0640)");
     }
 
-    private List<Finding> findings() throws Exception {
+    private List<CheckResult> findings() throws Exception {
         Map<ConfigurationKey, String> flags =
                 Map.of(
                         ConfigurationKey.DATA_DIR,
@@ -46,7 +46,7 @@ class HostFilesTest {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
-        Findings findings = new Findings();
+        CheckResults findings = new CheckResults();
         new HostFiles(configuration, Optional.empty(), findings).run();
         return findings.all();
     }

@@ -70,15 +70,15 @@ class NameFindingsTest {
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
     }
 
-    private Finding discovery() {
+    private CheckResult discovery() {
         return new DiscoveryCheck("app.oldest.epmesh.internal", 4369, inspector).run().getFirst();
     }
 
-    private Finding host(String node) {
+    private CheckResult host(String node) {
         return node(node).stream().filter(it -> it.step().equals("host")).findFirst().orElseThrow();
     }
 
-    private List<Finding> node(String node) {
+    private List<CheckResult> node(String node) {
         return new NodeCheck(FullName.parse(node), 4369, Optional.empty(), inspector).run();
     }
 }

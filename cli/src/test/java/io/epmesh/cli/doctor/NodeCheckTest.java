@@ -49,7 +49,7 @@ class NodeCheckTest {
 
     @Test
     void run_allIsOk_saysSo() {
-        assertThat(findings()).allMatch(Finding::isOk);
+        assertThat(findings()).allMatch(CheckResult::isOk);
         assertThat(findings())
                 .extracting(it -> it.step() + ": " + it.text())
                 .containsExactly(
@@ -64,7 +64,7 @@ class NodeCheckTest {
     void run_peerDoesNotAnswerTheLookup_isNotChecked() {
         inspector.isSlow = true;
         assertThat(findings())
-                .extracting(Finding::isOk, Finding::isChecked, Finding::text)
+                .extracting(CheckResult::isOk, CheckResult::isChecked, CheckResult::text)
                 .containsExactly(tuple(false, false, "not checked: no answer in time"));
     }
 
@@ -93,14 +93,14 @@ class NodeCheckTest {
                                         Optional.empty(),
                                         inspector)
                                 .run())
-                .allMatch(Finding::isOk);
+                .allMatch(CheckResult::isOk);
     }
 
     @Test
     void run_noPeerHere_goesOnByEpmd() {
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
         assertThat(wrong()).containsExactly("mesh: no peer answers on port 4369 of this host");
-        assertThat(findings()).last().extracting(Finding::step).isEqualTo("port by epmd");
+        assertThat(findings()).last().extracting(CheckResult::step).isEqualTo("port by epmd");
     }
 
     @Test
@@ -157,11 +157,15 @@ class NodeCheckTest {
                         List.of(self),
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
         inspector.handshakes.clear();
-        assertThat(findings()).last().extracting(Finding::advice).asString().contains("open the");
+        assertThat(findings())
+                .last()
+                .extracting(CheckResult::advice)
+                .asString()
+                .contains("open the");
         inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP, Optional.of(self.id())));
         assertThat(findings())
                 .last()
-                .extracting(Finding::advice)
+                .extracting(CheckResult::advice)
                 .asString()
                 .contains("in another network");
     }
@@ -188,20 +192,20 @@ class NodeCheckTest {
         assertThat(wrong()).containsExactly("distribution port: the node on port 9100 is c@h2");
         inspector.handshakes.put(
                 PORT, new HandshakeResult.Identified("b@h2.example", OptionalLong.empty()));
-        assertThat(findings()).last().extracting(Finding::advice).asString().contains("-sname");
+        assertThat(findings()).last().extracting(CheckResult::advice).asString().contains("-sname");
     }
 
     @Test
     void run_tls_isOk() {
         inspector.handshakes.put(PORT, new HandshakeResult.Encrypted());
-        assertThat(findings()).allMatch(Finding::isOk);
+        assertThat(findings()).allMatch(CheckResult::isOk);
         assertThat(findings()).last().asString().contains("inet_tls");
     }
 
     @Test
     void run_nodeWithAnAllowList_isOk() {
         inspector.handshakes.put(PORT, new HandshakeResult.NotAllowed(false));
-        assertThat(findings()).allMatch(Finding::isOk);
+        assertThat(findings()).allMatch(CheckResult::isOk);
         assertThat(findings()).last().asString().contains("net_kernel:allow/1");
     }
 
@@ -245,7 +249,7 @@ class NodeCheckTest {
                         new NodeEntry.Protocol(5, 5, 0)));
         assertThat(findings())
                 .first()
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .asString()
                 .contains("hidden", "OTP 22 or older");
     }
@@ -293,7 +297,7 @@ class NodeCheckTest {
     @Test
     void run_ordinaryNodeBehindTheRelayOfItsHost_isOk_orAdvisesCablePorts() {
         inspector.nodes.put("b@h2", entry(9200, NodeEntry.State.UP));
-        assertThat(findings()).allMatch(Finding::isOk);
+        assertThat(findings()).allMatch(CheckResult::isOk);
         inspector.handshakes.clear();
         assertThat(wrong()).containsExactly("relay: port 9100 of 192.0.2.2: Connection refused");
         assertThat(findings()).last().asString().contains("cable-ports");
@@ -306,8 +310,8 @@ class NodeCheckTest {
         inspector.hosts.put("h2", relayed.getAddress());
         inspector.ports.put(FakeInspector.at("127.77.0.1", 4369), found(40000));
         inspector.handshakes.put(relayed, inspector.handshakes.remove(PORT));
-        assertThat(findings()).allMatch(Finding::isOk);
-        assertThat(findings()).last().extracting(Finding::step).isEqualTo("relay");
+        assertThat(findings()).allMatch(CheckResult::isOk);
+        assertThat(findings()).last().extracting(CheckResult::step).isEqualTo("relay");
     }
 
     @Test
@@ -394,7 +398,7 @@ class NodeCheckTest {
                 .toList();
     }
 
-    private List<Finding> findings() {
+    private List<CheckResult> findings() {
         return new NodeCheck(FullName.parse("b@h2"), 4369, Optional.empty(), inspector).run();
     }
 

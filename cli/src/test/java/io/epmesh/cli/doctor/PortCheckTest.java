@@ -31,8 +31,8 @@ final class PortCheckTest {
         inspector.cookieResult = CookieResult.ACCEPTED;
         assertThat(findings())
                 .containsExactly(
-                        new Finding("port", true, "b@h2 answers there", ""),
-                        new Finding("cookie", true, "b@h2 has the same cookie", ""));
+                        new CheckResult("port", true, "b@h2 answers there", ""),
+                        new CheckResult("cookie", true, "b@h2 has the same cookie", ""));
         inspector.cookieResult = CookieResult.REJECTED;
         assertThat(wrong()).containsExactly("b@h2 has another cookie");
     }
@@ -58,18 +58,18 @@ final class PortCheckTest {
     @Test
     void clearText_onlyAHostWithACertificateGetsANote() throws IOException {
         inspector.handshakes.put(PORT, NODE);
-        assertThat(findings()).extracting(Finding::step).doesNotContain("tls");
+        assertThat(findings()).extracting(CheckResult::step).doesNotContain("tls");
         inspector.hasNodeCertificate = true;
-        assertThat(findings()).extracting(Finding::step).contains("tls");
+        assertThat(findings()).extracting(CheckResult::step).contains("tls");
     }
 
     private List<String> wrong() throws IOException {
-        return findings().stream().filter(it -> !it.isOk()).map(Finding::text).toList();
+        return findings().stream().filter(it -> !it.isOk()).map(CheckResult::text).toList();
     }
 
-    private List<Finding> findings() throws IOException {
+    private List<CheckResult> findings() throws IOException {
         Cookie cookie = Cookie.read(Files.writeString(directory.resolve("cookie"), "s3cret"));
-        Findings findings = new Findings();
+        CheckResults findings = new CheckResults();
         PortCheck check =
                 new PortCheck(FullName.parse("b@h2"), Optional.of(cookie), inspector, findings);
         check.identify("port", PORT, "open it");

@@ -78,12 +78,12 @@ class TlsCheckTest {
         node("other@h2", THERE, "0.0.0.0", Transport.CLEAR_TEXT);
         node("shop@localhost", HERE, "127.0.0.1", Transport.CLEAR_TEXT);
         node("a@h1", HERE, "0.0.0.0", Transport.TLS);
-        assertThat(findings()).allMatch(Finding::isOk);
+        assertThat(findings()).allMatch(CheckResult::isOk);
 
         turnOn("rw-------");
         assertThat(findings())
                 .filteredOn(it -> !it.isOk())
-                .extracting(Finding::text)
+                .extracting(CheckResult::text)
                 .singleElement()
                 .asString()
                 .endsWith("of the same name use TLS: shop@h3");
@@ -93,11 +93,11 @@ class TlsCheckTest {
     void run_certificateLacksAHost_isWrong() throws Exception {
         turnOn("rw-------");
         node("a@H1", HERE, "0.0.0.0", Transport.TLS);
-        assertThat(findings()).allMatch(Finding::isOk).allMatch(it -> it.advice().isEmpty());
+        assertThat(findings()).allMatch(CheckResult::isOk).allMatch(it -> it.advice().isEmpty());
         node("b@shop", HERE, "0.0.0.0", Transport.TLS);
         assertThat(findings())
                 .filteredOn(it -> !it.isOk())
-                .extracting(Finding::advice)
+                .extracting(CheckResult::advice)
                 .containsExactly("add 'shop' to host-name, and restart the peer and the node");
     }
 
@@ -172,11 +172,11 @@ class TlsCheckTest {
     }
 
     private List<String> texts() throws Exception {
-        return findings().stream().map(Finding::text).toList();
+        return findings().stream().map(CheckResult::text).toList();
     }
 
-    private List<Finding> findings() throws Exception {
-        Findings findings = new Findings();
+    private List<CheckResult> findings() throws Exception {
+        CheckResults findings = new CheckResults();
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));

@@ -28,8 +28,8 @@ final class UncheckedTest {
         inspector.isSlow = true;
 
         assertThat(finding("node-tls", Map.of()))
-                .returns(false, Finding::isChecked)
-                .returns(false, Finding::isOk);
+                .returns(false, CheckResult::isChecked)
+                .returns(false, CheckResult::isOk);
     }
 
     @Test
@@ -46,20 +46,20 @@ final class UncheckedTest {
                                         "h2",
                                         ConfigurationKey.KEY_FILE,
                                         "/dev/null/key")))
-                .returns(false, Finding::isChecked)
-                .returns(true, Finding::isOk);
+                .returns(false, CheckResult::isChecked)
+                .returns(true, CheckResult::isOk);
     }
 
     @Test
     void epmdOfAnotherProgram_isNotOfferedForATakeover() throws Exception {
         inspector.atPort = new PortOccupant.Epmd(1, Optional.of("ergo (pid 7)"));
 
-        Finding finding = finding("epmd port", Map.of());
+        CheckResult finding = finding("epmd port", Map.of());
         assertThat(finding.text()).isEqualTo("ergo (pid 7) is using port 4369 with its own epmd");
         assertThat(finding.advice()).doesNotContain("epmesh takeover");
     }
 
-    private Finding finding(String step, Map<ConfigurationKey, String> flags) throws Exception {
+    private CheckResult finding(String step, Map<ConfigurationKey, String> flags) throws Exception {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));

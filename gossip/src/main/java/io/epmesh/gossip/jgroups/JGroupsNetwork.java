@@ -184,7 +184,7 @@ public final class JGroupsNetwork implements Network {
     }
 
     @Override
-    public boolean awaitsNobody() {
+    public boolean mayStartAlone() {
         return search.isOver();
     }
 

@@ -162,8 +162,9 @@ public final class Membership {
         }
     }
 
-    /// Another peer's dead member is only a suspect here, so that it can refute. A peer that is
-    /// unsure brings no member back: its line only shows that the run exists.
+    /// Another peer's dead member is only a suspect here, so that it can refute. If the sender only
+    /// suspects a member, its line proves that this run exists but not that it is alive, so a dead
+    /// member stays dead.
     private static MemberState stateIn(OwnerLine line, MemberState known) {
         if (line.is(Mark.SUSPECTED)) {
             return new Suspect(line.beat(), line.is(Mark.REFUSED));

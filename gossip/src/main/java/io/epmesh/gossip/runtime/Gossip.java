@@ -185,9 +185,9 @@ public final class Gossip implements AutoCloseable {
     }
 
     /// Whether the snapshot can be taken for the whole mesh. That is so if this peer has received
-    /// another one's state, or has [nobody to wait for][Network#awaitsNobody].
+    /// another one's state, or [may start alone][Network#mayStartAlone].
     public boolean hasJoined() {
-        return hasCaughtUp || network.awaitsNobody();
+        return hasCaughtUp || network.mayStartAlone();
     }
 
     /// How long ago another peer was last heard, by this peer or by one that reported it.

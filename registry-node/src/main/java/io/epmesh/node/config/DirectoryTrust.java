@@ -27,9 +27,11 @@ public final class DirectoryTrust {
         if (directory.startsWith(SYSTEM_DATA_DIR) && directory.equals(directory.normalize())) {
             return Optional.empty();
         }
-        Path nearest = way(directory).filter(Files::exists).findFirst().orElseThrow();
+        Path nearest = withAncestors(directory).filter(Files::exists).findFirst().orElseThrow();
         List<String> trusted = List.of("root", System.getProperty("user.name"));
-        for (Path each : Stream.concat(way(directory), way(nearest.toRealPath())).toList()) {
+        for (Path each :
+                Stream.concat(withAncestors(directory), withAncestors(nearest.toRealPath()))
+                        .toList()) {
             String owner = Files.getOwner(each, NOFOLLOW_LINKS).getName();
             if (!trusted.contains(owner)) {
                 return Optional.of("%s belongs to the user %s".formatted(each, owner));
@@ -41,7 +43,7 @@ public final class DirectoryTrust {
     }
 
     /// A path and its parents, as far as they exist.
-    private static Stream<Path> way(Path path) {
+    private static Stream<Path> withAncestors(Path path) {
         return Stream.iterate(path, Objects::nonNull, Path::getParent)
                 .filter(it -> Files.exists(it, NOFOLLOW_LINKS));
     }

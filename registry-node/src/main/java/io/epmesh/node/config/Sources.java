@@ -22,8 +22,8 @@ public final class Sources {
     /// Variables that have our prefix but configure clients, not peers.
     private static final Set<String> CLIENT_VARIABLES = Set.of("EPMESH_PEER", "EPMESH_VIA");
 
-    /// Of a file next to the configuration file, with values that the latter overrides. A package
-    /// writes there what only new installations get.
+    /// Suffix of the defaults file, whose values the configuration file overrides. A package uses
+    /// it for settings that only new installations get.
     private static final String DEFAULTS_SUFFIX = ".defaults";
 
     private static final String PREFIX = "EPMESH_";

@@ -57,7 +57,8 @@ public final class Convergence {
                         standings -> status(standings).with(joinProblems.get()), OFF_GOSSIP_THREAD);
     }
 
-    /// Asks this peer's neighbours. Their agreement is not that of the mesh, so no spell is timed.
+    /// Asks only this peer's neighbours. They may agree while the mesh does not, so the answer does
+    /// not count towards the times of divergence.
     CompletionStage<Status> askNearby() {
         return surveys.start(Reach.NEIGHBOURS)
                 .thenApplyAsync(

@@ -47,7 +47,7 @@ sealed interface Answer {
     record Cables(boolean more, List<CableRow> rows) implements Answer {}
 
     /// Where to connect; empty if no such node exists or is reachable.
-    record WayIs(Optional<Endpoint> way) implements Answer {}
+    record Route(Optional<Endpoint> route) implements Answer {}
 
     /// Success without further data.
     record Done() implements Answer {}

@@ -110,7 +110,8 @@ final class MeshCodec {
             case Request.Events(var since, boolean follow) ->
                     body.optional(since, EntryCodec::eventId).bool(follow);
             case Request.Unwatch(long watch) -> body.u32(watch);
-            case Request.Way(String node, var family) -> body.string(node).choice(family, FAMILIES);
+            case Request.Route(String node, var family) ->
+                    body.string(node).choice(family, FAMILIES);
             case Request.Connect(String node) -> body.string(node);
             case Request.Register register ->
                     body.string(register.node())
@@ -175,8 +176,8 @@ final class MeshCodec {
                                     fields.optional("since", EntryCodec::eventId),
                                     fields.bool("follow"));
                     case MessageType.UNWATCH -> new Request.Unwatch(fields.u32("watch"));
-                    case MessageType.WAY ->
-                            new Request.Way(
+                    case MessageType.ROUTE ->
+                            new Request.Route(
                                     fields.string("node"), fields.choice("family", FAMILIES));
                     case MessageType.CONNECT -> new Request.Connect(fields.string("node"));
                     case MessageType.REGISTER ->
@@ -226,8 +227,8 @@ final class MeshCodec {
             case Answer.Ordered(var more, var remarks) ->
                     body.bool(more).list(remarks, CableCodec::remark);
             case Answer.Cables(var more, var rows) -> body.bool(more).list(rows, CableCodec::row);
-            case Answer.WayIs(var way) ->
-                    body.optional(way, (out, it) -> out.string(it.address()).u16(it.port()));
+            case Answer.Route(var route) ->
+                    body.optional(route, (out, it) -> out.string(it.address()).u16(it.port()));
             case Answer.Done _ -> {}
             case Answer.Failure(int code, boolean definite, String text) -> {
                 type = MessageType.ERROR;
@@ -279,10 +280,11 @@ final class MeshCodec {
                             fields.bool("more"), fields.list("remarks", CableCodec::remark));
             case MessageType.ANSWER + MessageType.CABLES ->
                     new Answer.Cables(fields.bool("more"), fields.list("rows", CableCodec::row));
-            case MessageType.ANSWER + MessageType.WAY ->
-                    new Answer.WayIs(
+            case MessageType.ANSWER + MessageType.ROUTE ->
+                    new Answer.Route(
                             fields.optional(
-                                    "way", f -> new Endpoint(f.string("address"), f.u16("port"))));
+                                    "route",
+                                    f -> new Endpoint(f.string("address"), f.u16("port"))));
             case MessageType.ANSWER + MessageType.ADD_MAPPING,
                     MessageType.ANSWER + MessageType.OVERRIDE_MAPPING,
                     MessageType.ANSWER + MessageType.REMOVE_MAPPING,
@@ -324,7 +326,7 @@ final class MeshCodec {
             case Request.Fix _ -> MessageType.FIX;
             case Request.Slow _ -> MessageType.SLOW;
             case Request.Cables _ -> MessageType.CABLES;
-            case Request.Way _ -> MessageType.WAY;
+            case Request.Route _ -> MessageType.ROUTE;
             case Request.Connect _ -> MessageType.CONNECT;
         };
     }

@@ -245,13 +245,13 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                 output.write(frame, new Answer.Done());
             }
             case Request.Register register -> register(frame, register, ctx);
-            case Request.Way(String node, var family) ->
-                    await(ctx, frame, nodes.endpoint(node, family), Answer.WayIs::new);
+            case Request.Route(String node, var family) ->
+                    await(ctx, frame, nodes.endpoint(node, family), Answer.Route::new);
             case Request.Connect(String node) -> connect(ctx, frame, node);
         }
     }
 
-    /// Whatever else the session has under way would write into the node's stream.
+    /// Cancels pending replies first, because from here on the socket carries the node's bytes.
     private void connect(ChannelHandlerContext ctx, Frame frame, String node) {
         if (hasHadRequests || internalBuffer().isReadable()) {
             throw new IllegalArgumentException(

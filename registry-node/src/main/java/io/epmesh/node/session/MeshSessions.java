@@ -89,7 +89,7 @@ public final class MeshSessions {
         this.cuts = cuts;
         this.welcome =
                 relay.filter(PeerRelay::isOn).isPresent()
-                        ? () -> welcome.get().with(Welcome.ASK_THE_WAY)
+                        ? () -> welcome.get().with(Welcome.ASK_FOR_ROUTES)
                         : welcome;
         this.settings = settings;
         this.access = access;

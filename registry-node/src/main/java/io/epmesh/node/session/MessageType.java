@@ -23,7 +23,7 @@ final class MessageType {
     static final int FIX = 49;
     static final int SLOW = 50;
     static final int CABLES = 51;
-    static final int WAY = 52;
+    static final int ROUTE = 52;
     static final int CONNECT = 53;
 
     static final int ANSWER = 128;

@@ -122,7 +122,7 @@ sealed interface Request {
     ///
     /// @param node a full name, or a short name of this host
     /// @param family of the addresses that the client can use
-    record Way(String node, Family family) implements Request {}
+    record Route(String node, Family family) implements Request {}
 
     /// Turns the session's connection into a cable to a node.
     ///
@@ -157,7 +157,7 @@ sealed interface Request {
                     Events _,
                     Unwatch _,
                     Cables _,
-                    Way _,
+                    Route _,
                     Connect _,
                     Register _ ->
                     false;
@@ -181,7 +181,7 @@ sealed interface Request {
                     Unwatch _,
                     Register _,
                     Cables _,
-                    Way _,
+                    Route _,
                     Connect _ ->
                     false;
         };

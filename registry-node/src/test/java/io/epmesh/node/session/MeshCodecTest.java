@@ -94,7 +94,7 @@ class MeshCodecTest {
                                             true)),
                             Map.entry("unwatch", new Request.Unwatch(0xfffffffeL)),
                             Map.entry("connect", new Request.Connect("b@h2")),
-                            Map.entry("way", new Request.Way("b@h2", Request.Family.IPV6)),
+                            Map.entry("route", new Request.Route("b@h2", Request.Family.IPV6)),
                             Map.entry(
                                     "register",
                                     new Request.Register(
@@ -190,10 +190,10 @@ class MeshCodecTest {
                                     "connect",
                                     new Answered(MessageType.CONNECT, new Answer.Done())),
                             Map.entry(
-                                    "way",
+                                    "route",
                                     new Answered(
-                                            MessageType.WAY,
-                                            new Answer.WayIs(
+                                            MessageType.ROUTE,
+                                            new Answer.Route(
                                                     Optional.of(new Endpoint("::1", 40_001))))),
                             Map.entry(
                                     "add-mapping",

@@ -115,15 +115,15 @@ class MeshSessionHandlerTest extends SessionFixture {
         assertThat(answer(13)).isEqualTo(new Answer.StatusIs(Samples.DIVERGED));
         sendByteByByte(14, new Request.ShowConfig());
         assertThat(answer(14)).isEqualTo(new Answer.Settings(false, List.of(SETTING)));
-        sendByteByByte(16, new Request.Way("b@h2", Request.Family.IPV4));
+        sendByteByByte(16, new Request.Route("b@h2", Request.Family.IPV4));
         assertThat(answer(16))
                 .isEqualTo(
-                        new Answer.WayIs(
+                        new Answer.Route(
                                 Optional.of(
                                         new Endpoint(
                                                 Samples.MAPPED.address(), Samples.MAPPED.port()))));
-        sendByteByByte(17, new Request.Way("nobody", Request.Family.IPV6));
-        assertThat(answer(17)).isEqualTo(new Answer.WayIs(Optional.empty()));
+        sendByteByByte(17, new Request.Route("nobody", Request.Family.IPV6));
+        assertThat(answer(17)).isEqualTo(new Answer.Route(Optional.empty()));
         sendByteByByte(15, new Request.Ping());
         assertThat(answer(15)).isEqualTo(new Answer.Done());
         sendByteByByte(16, new Request.Cables());

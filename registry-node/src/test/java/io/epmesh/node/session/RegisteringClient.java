@@ -41,16 +41,16 @@ public final class RegisteringClient implements AutoCloseable {
         read();
     }
 
-    /// Connects to another node by the way that the peer gives.
+    /// Connects to another node by the route that the peer gives.
     ///
     /// @param node full name
     /// @return the connection, which the caller must close
     /// @throws IOException if it cannot connect
     public Socket connectTo(String node) throws IOException {
-        Request request = new Request.Way(node, Request.Family.IPV4);
+        Request request = new Request.Route(node, Request.Family.IPV4);
         socket.getOutputStream().write(MeshCodec.encodeRequest(2, request).encode());
-        Endpoint way = ((Answer.WayIs) MeshCodec.decodeAnswer(read())).way().orElseThrow();
-        return new Socket(way.address(), way.port());
+        Endpoint route = ((Answer.Route) MeshCodec.decodeAnswer(read())).route().orElseThrow();
+        return new Socket(route.address(), route.port());
     }
 
     /// Registers, and waits for the answer.

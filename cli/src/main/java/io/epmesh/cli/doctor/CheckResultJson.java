@@ -7,19 +7,19 @@ import java.io.OutputStream;
 import java.util.List;
 
 /// Writes findings as JSON.
-public final class FindingJson {
+public final class CheckResultJson {
     private static final JsonFactory FACTORY =
             JsonFactory.builder().build().disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
 
-    private FindingJson() {}
+    private CheckResultJson() {}
 
     /// Writes `{"findings":[{"step","well","checked","text","advice"}]}` and leaves the stream
     /// open. `advice` is absent if there is nothing to do.
-    public static void write(OutputStream out, List<Finding> findings) throws IOException {
+    public static void write(OutputStream out, List<CheckResult> findings) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
             json.writeStartObject();
             json.writeArrayFieldStart("findings");
-            for (Finding finding : findings) {
+            for (CheckResult finding : findings) {
                 json.writeStartObject();
                 json.writeStringField("step", finding.step());
                 json.writeBooleanField("well", finding.isOk());

@@ -4,30 +4,30 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Collects the findings of one run, in order. Not thread-safe.
-final class Findings {
-    private final List<Finding> found = new ArrayList<>();
+final class CheckResults {
+    private final List<CheckResult> found = new ArrayList<>();
 
     void ok(String step, String text) {
-        found.add(new Finding(step, true, text, ""));
+        found.add(new CheckResult(step, true, text, ""));
     }
 
     void wrong(String step, String text, String advice) {
-        found.add(new Finding(step, false, text, advice));
+        found.add(new CheckResult(step, false, text, advice));
     }
 
     /// Records something that works, but could be better.
     void note(String step, String text, String advice) {
-        found.add(new Finding(step, true, text, advice));
+        found.add(new CheckResult(step, true, text, advice));
     }
 
     /// Records a step that cannot be checked from here, which is no mistake.
     void skipped(String step, String text, String advice) {
-        found.add(new Finding(step, true, false, text, advice));
+        found.add(new CheckResult(step, true, false, text, advice));
     }
 
     /// Records a check that should have been possible.
     void failed(String step, String text, String advice) {
-        found.add(new Finding(step, false, false, text, advice));
+        found.add(new CheckResult(step, false, false, text, advice));
     }
 
     /// Runs a check up to its first question that gets no answer.
@@ -45,10 +45,10 @@ final class Findings {
     /// Turns the mistake of a step into a note, because a later step has shown that it works.
     void excuse(String step, String advice) {
         found.replaceAll(
-                it -> it.step().equals(step) ? new Finding(step, true, it.text(), advice) : it);
+                it -> it.step().equals(step) ? new CheckResult(step, true, it.text(), advice) : it);
     }
 
-    List<Finding> all() {
+    List<CheckResult> all() {
         return List.copyOf(found);
     }
 }

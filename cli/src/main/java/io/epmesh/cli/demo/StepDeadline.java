@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /// Paces the retries of one step, for at most [Sandbox#STEP_TIMEOUT].
-final class Deadline {
+final class StepDeadline {
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private final long start = System.nanoTime();

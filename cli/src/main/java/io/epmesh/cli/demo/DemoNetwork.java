@@ -26,7 +26,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /// forwards the others' port numbers to its own.
 ///
 /// Neither peers nor nodes use the system's resolver, which may know a real h1.
-final class Network implements Closeable {
+final class DemoNetwork implements Closeable {
     /// The hosts up to this number have a peer. The next one has only a node.
     static final int PEERS = 3;
 

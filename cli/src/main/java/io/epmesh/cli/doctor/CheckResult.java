@@ -7,9 +7,10 @@ package io.epmesh.cli.doctor;
 /// @param isChecked false if the step says nothing about whether its subject works
 /// @param text what was found, or why nothing was, as a clause
 /// @param advice what to fix or improve; empty if there is nothing to do
-public record Finding(String step, boolean isOk, boolean isChecked, String text, String advice) {
+public record CheckResult(
+        String step, boolean isOk, boolean isChecked, String text, String advice) {
     /// The result of a step that was checked.
-    public Finding(String step, boolean isOk, String text, String advice) {
+    public CheckResult(String step, boolean isOk, String text, String advice) {
         this(step, isOk, true, text, advice);
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests lookups that the directory answers, and local addresses with their own names or host.
 @Timeout(120)
-class DetourTest {
+class RedirectTest {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final InetAddress OTHER = InetAddress.ofLiteral("127.77.0.1");
     private static final String ALIVE_X = "000e 78 9999 4d 00 0006 0005 0001 78 0000";
@@ -35,8 +35,8 @@ class DetourTest {
         server.close();
     }
 
-    private void detour() {
-        directory.detour = Optional.of(answer);
+    private void redirect() {
+        directory.redirect = Optional.of(answer);
     }
 
     @Test
@@ -44,9 +44,9 @@ class DetourTest {
         try (Wire node = Wire.to(server).send(ALIVE_X)) {
             assertThat(node.read(2)).isEqualTo("7600");
             assertThat(directory.next()).startsWith("registered x ");
-            detour();
+            redirect();
             try (Wire client = Wire.to(server).send(LOOK_X_UP)) {
-                assertThat(directory.next()).isEqualTo("detour x Optional[39321] /127.0.0.1");
+                assertThat(directory.next()).isEqualTo("redirect x Optional[39321] /127.0.0.1");
                 assertThat(client.isQuiet()).isTrue();
                 answer.complete(Optional.of(PortInfo.ofErlangNode(1)));
                 assertThat(client.readAll()).isEqualTo("770000014d00000600050001780000");
@@ -56,7 +56,7 @@ class DetourTest {
 
     @Test
     void lookup_thatCameBeforeItWasAccepted_waitsToo() throws Exception {
-        detour();
+        redirect();
         CountDownLatch sent = new CountDownLatch(1);
         server.executor()
                 .execute(() -> {
@@ -68,7 +68,7 @@ class DetourTest {
                 });
         try (Wire client = Wire.to(server).send(LOOK_X_UP)) {
             sent.countDown();
-            assertThat(directory.next()).isEqualTo("detour x Optional.empty /127.0.0.1");
+            assertThat(directory.next()).isEqualTo("redirect x Optional.empty /127.0.0.1");
             answer.complete(Optional.empty());
             assertThat(client.readAll()).isEqualTo("7701");
         }
@@ -76,13 +76,13 @@ class DetourTest {
 
     @Test
     void client_thatGoesWhileItWaits_troublesNobody() throws Exception {
-        detour();
+        redirect();
         try (Wire client = Wire.to(server).send(LOOK_X_UP)) {
-            assertThat(directory.next()).startsWith("detour x");
+            assertThat(directory.next()).startsWith("redirect x");
             client.reset();
         }
         answer.complete(Optional.empty());
-        directory.detour = Optional.empty();
+        directory.redirect = Optional.empty();
         try (Wire next = Wire.to(server).send(LOOK_X_UP)) {
             assertThat(next.readAll()).isEqualTo("7701");
         }
@@ -90,7 +90,7 @@ class DetourTest {
 
     @Test
     void directory_thatFails_closesTheConnection() throws Exception {
-        detour();
+        redirect();
         try (Wire client = Wire.to(server).send(LOOK_X_UP)) {
             answer.completeExceptionally(new IllegalStateException("on purpose, by a test"));
             assertThat(client.readAll()).isEmpty();
