@@ -13,6 +13,9 @@
 -export_type([answer/0, version/0, registration/0, raw/0]).
 -export_type([sides/0, remark/0, row/0, effect/0]).
 
+-import(epmesh_fields, [record/1, string_field/1, optional_field/2, list/2, choice/2, bool/1]).
+-import(epmesh_fields, [u8/1, u16/1, u32/1, i64/1, malformed/2]).
+
 -define(OPCODE, 77).
 -define(VERSION, 1).
 -define(MAX_FRAME, 1048576).
@@ -223,7 +226,8 @@ optional(Value, Write) -> <<1, (Write(Value))/binary>>.
 %% Takes the first frame from the received bytes.
 -spec split(binary()) -> {ok, Frame :: binary(), Rest :: binary()} | more | {malformed, binary()}.
 split(<<Length:32, _/bits>>) when Length < 5; Length > ?MAX_FRAME ->
-    {malformed, text("frame of ~b bytes (expected: 5..~b)", [Length, ?MAX_FRAME])};
+    Text = io_lib:format("frame of ~b bytes (expected: 5..~b)", [Length, ?MAX_FRAME]),
+    {malformed, iolist_to_binary(Text)};
 split(<<Length:32, Frame:Length/binary, Rest/bits>>) ->
     {ok, Frame, Rest};
 split(_) ->
@@ -277,7 +281,7 @@ answer(32, Body) ->
     {Run, B3} = i64(B2),
     {Number, B4} = i64(B3),
     {Nodes, B5} = list(B4, fun node_record/1),
-    {Gone, _} = list(B5, fun string_field/1),
+    {Gone, _} = list(B5, fun epmesh_fields:string_field/1),
     {watched, Kind, More, {Run, Number}, Nodes, Gone};
 answer(Order, Body) when Order =:= 48; Order =:= 49 ->
     part(Body, fun remark/1);
@@ -336,8 +340,8 @@ node_info(Record) ->
     {Type, R5} = u8(R4),
     {Source, R6} = choice(R5, [live, adopted, mapping, static]),
     {State, R7} = choice(R6, [up, orphaned]),
-    {Peer, R8} = optional_field(R7, fun string_field/1),
-    {Creation, R9} = optional_field(R8, fun u32/1),
+    {Peer, R8} = optional_field(R7, fun epmesh_fields:string_field/1),
+    {Creation, R9} = optional_field(R8, fun epmesh_fields:u32/1),
     {Since, R10} = i64(R9),
     {Highest, R11} = u16(R10),
     {_Lowest, R12} = u16(R11),
@@ -373,22 +377,22 @@ type(Other) -> malformed("node type ~b (expected: 77 or 72)", [Other]).
 peer(Bytes) ->
     {Record, Rest} = record(Bytes),
     {Id, R1} = string_field(Record),
-    {Hosts, R2} = list(R1, fun string_field/1),
+    {Hosts, R2} = list(R1, fun epmesh_fields:string_field/1),
     {State, R3} = choice(R2, [up, orphaned, left, quarantined]),
-    {_Advertise, R4} = list(R3, fun string_field/1),
+    {_Advertise, R4} = list(R3, fun epmesh_fields:string_field/1),
     {_EpmdPort, R5} = u16(R4),
     {_GossipAddress, R6} = string_field(R5),
     {_Version, R7} = string_field(R6),
     {_Incarnation, R8} = i64(R7),
     {_Names, R9} = u32(R8),
-    {_LastHeard, R10} = optional_field(R9, fun i64/1),
+    {_LastHeard, R10} = optional_field(R9, fun epmesh_fields:i64/1),
     {Self, _} = bool(R10),
     {#{id => Id, hosts => Hosts, state => State, self => Self}, Rest}.
 
 mapping(Bytes) ->
     {Record, Rest} = record(Bytes),
     {Node, R1} = string_field(Record),
-    {Host, R2} = optional_field(R1, fun string_field/1),
+    {Host, R2} = optional_field(R1, fun epmesh_fields:string_field/1),
     {Rival, R3} = rival_fields(R2),
     {Rivals, _} = list(R3, fun rival/1),
     {Rival#{node => Node, host => Host, conflicts => Rivals}, Rest}.
@@ -401,7 +405,7 @@ rival(Bytes) ->
 rival_fields(Bytes) ->
     {Address, R1} = string_field(Bytes),
     {Port, R2} = u16(R1),
-    {Writer, R3} = optional_field(R2, fun string_field/1),
+    {Writer, R3} = optional_field(R2, fun epmesh_fields:string_field/1),
     {When, R4} = i64(R3),
     {#{address => address(Address), port => Port, writer => Writer, since => When}, R4}.
 
@@ -428,7 +432,7 @@ row(cut, Record) ->
     {High, R2} = string_field(R1),
     {Up, R3} = effect(R2),
     {Down, R4} = effect(R3),
-    {Remaining, R5} = optional_field(R4, fun i64/1),
+    {Remaining, R5} = optional_field(R4, fun epmesh_fields:i64/1),
     {Writer, R6} = string_field(R5),
     {When, _} = i64(R6),
     {cut, #{
@@ -488,58 +492,3 @@ address(Text) ->
         {ok, Address} -> Address;
         {error, einval} -> String
     end.
-
-record(<<Size:32, Record:Size/binary, Rest/bits>>) -> {Record, Rest};
-record(Bytes) -> short("record", Bytes).
-
-string_field(<<Length:16, Text:Length/binary, Rest/bits>>) ->
-    case unicode:characters_to_binary(Text) of
-        Text -> {Text, Rest};
-        _ -> malformed("string of ~b bytes (expected: UTF-8)", [Length])
-    end;
-string_field(Bytes) ->
-    short("string", Bytes).
-
-optional_field(<<0, Rest/bits>>, _Read) -> {undefined, Rest};
-optional_field(<<1, Rest/bits>>, Read) -> Read(Rest);
-optional_field(<<Other, _/bits>>, _Read) -> malformed("present: ~b (expected: 0, 1)", [Other]);
-optional_field(<<>>, _Read) -> short("optional", <<>>).
-
-%% The count is not trusted: each element must be there.
-list(<<Count:32, Rest/bits>>, Read) -> list(Count, Rest, Read, []);
-list(Bytes, _Read) -> short("list", Bytes).
-
-list(0, Rest, _Read, Read1) ->
-    {lists:reverse(Read1), Rest};
-list(Count, Bytes, Read, Read1) ->
-    {Element, Rest} = Read(Bytes),
-    list(Count - 1, Rest, Read, [Element | Read1]).
-
-choice(<<Index, Rest/bits>>, Values) when Index < length(Values) ->
-    {lists:nth(Index + 1, Values), Rest};
-choice(<<Index, _/bits>>, Values) ->
-    malformed("~b (expected: 0..~b)", [Index, length(Values) - 1]);
-choice(<<>>, _Values) ->
-    short("value", <<>>).
-
-bool(Bytes) -> choice(Bytes, [false, true]).
-
-u8(<<N, Rest/bits>>) -> {N, Rest};
-u8(Bytes) -> short("8 bits", Bytes).
-
-u16(<<N:16, Rest/bits>>) -> {N, Rest};
-u16(Bytes) -> short("16 bits", Bytes).
-
-u32(<<N:32, Rest/bits>>) -> {N, Rest};
-u32(Bytes) -> short("32 bits", Bytes).
-
-i64(<<N:64/signed, Rest/bits>>) -> {N, Rest};
-i64(Bytes) -> short("64 bits", Bytes).
-
--spec short(string(), binary()) -> no_return().
-short(What, Bytes) -> malformed("~s: the body ends ~b bytes on", [What, byte_size(Bytes)]).
-
--spec malformed(string(), [term()]) -> no_return().
-malformed(Format, Values) -> throw({malformed, text(Format, Values)}).
-
-text(Format, Values) -> iolist_to_binary(io_lib:format(Format, Values)).
