@@ -168,8 +168,8 @@ via(Node, Family) ->
 version({_Address, _Port, Version}) -> Version;
 version(undefined) -> 6.
 
-%% If the peer routes connections through its relay, asks it for the route. If it does not answer, the
-%% node is reached directly, since the relay is gone too.
+%% If the peer routes connections through its relay, asks it for the route. If it does not answer,
+%% the node is reached directly, since the relay is gone too.
 led(Node, Family, {ok, _, _, Version} = Direct) ->
     case self() =/= whereis(net_kernel) andalso asks_for_routes() of
         true ->

@@ -10,7 +10,6 @@ import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.gossip.entries.MeshAtRest;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;

@@ -67,6 +67,15 @@ public final class Owner {
         this.pulledAt = now - QUARANTINE_PULL_NANOS;
     }
 
+    /// A living owner with the same entries, for another simulated peer.
+    public Owner copy(long now) {
+        Owner copy = new Owner(id, now);
+        copy.announce(stamp);
+        copy.replace(new OwnerState(line(Set.of(), 0), entries(), Verdict.NONE));
+        copy.follow(new MemberState.Alive(beat));
+        return copy;
+    }
+
     public PeerId id() {
         return id;
     }

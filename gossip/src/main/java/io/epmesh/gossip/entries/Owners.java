@@ -6,6 +6,7 @@ import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.membership.MemberState.Left;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
 
 /// The entries of this peer and of every member. Owned by the gossip thread.
 public final class Owners {
@@ -45,24 +47,23 @@ public final class Owners {
     private final Set<Owner> behind = new LinkedHashSet<>();
 
     public Owners(PeerId self, long incarnation) {
-        this(
-                new Members(self),
-                new OwnEntries(incarnation),
-                new Publisher(self, HashTreePMap.empty()),
-                new TreeMap<>(),
-                0);
+        this(new Members(self), incarnation, HashTreePMap.empty(), new TreeMap<>(), 0);
     }
 
-    /// Starts with other peers that are known already.
-    Owners(
+    /// Starts with other peers that are known already, as in a simulation.
+    ///
+    /// @param published the view of each owner that readers have seen
+    /// @param others one owner for each member, sorted by id
+    /// @param othersFingerprint the sum of their fingerprints
+    public Owners(
             Members members,
-            OwnEntries own,
-            Publisher publisher,
+            long incarnation,
+            PMap<PeerId, Snapshot.OwnerView> published,
             Map<PeerId, Owner> others,
             long othersFingerprint) {
         this.members = members;
-        this.own = own;
-        this.publisher = publisher;
+        this.own = new OwnEntries(incarnation);
+        this.publisher = new Publisher(members.self(), published);
         this.others = others;
         this.othersFingerprint = othersFingerprint;
         members.listen((id, _, now) -> follow(id, now));

@@ -43,11 +43,16 @@ public final class Members {
         this(self, TreePMap.empty(), Rings.EMPTY.plus(self));
     }
 
-    /// Starts with members that are known already.
-    Members(PeerId self, PMap<PeerId, Member> table, Rings rings) {
+    private Members(PeerId self, PMap<PeerId, Member> table, Rings rings) {
         this.self = self;
         this.table = table;
         this.rings = rings;
+    }
+
+    /// The same members as one of them would know them, without this peer. Both tables share their
+    /// memory, so that a simulation can start many peers that have met.
+    public Members asKnownBy(PeerId member) {
+        return new Members(member, table.minus(member), rings.minus(Set.of(self)));
     }
 
     public PeerId self() {

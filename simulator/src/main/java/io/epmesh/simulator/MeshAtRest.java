@@ -1,4 +1,4 @@
-package io.epmesh.gossip.entries;
+package io.epmesh.simulator;
 
 import static java.util.Objects.requireNonNull;
 
@@ -6,9 +6,10 @@ import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Stamp;
+import io.epmesh.gossip.entries.Owner;
+import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.mappings.Mappings;
-import io.epmesh.gossip.membership.KnownMembers;
 import io.epmesh.gossip.membership.MemberState.Alive;
 import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.survey.Vitals;
@@ -33,7 +34,6 @@ public final class MeshAtRest {
     private static final PeerId NOBODY = new PeerId(0, 0);
 
     private final Owners all = new Owners(NOBODY, 1);
-    private final KnownMembers members;
     private final TreePMap<PeerId, Owner> owners;
     private final PMap<PeerId, Snapshot.OwnerView> views;
     private final long sum;
@@ -48,7 +48,6 @@ public final class MeshAtRest {
         Map<PeerId, Owner> sorted = new TreeMap<>();
         peers.forEach(peer -> sorted.put(peer.peer(), meet(peer)));
         this.owners = TreePMap.from(sorted);
-        this.members = new KnownMembers(all.members());
         this.views =
                 all.publisher().publish(Mappings.EMPTY.byKey()).orElseThrow().snapshot().owners();
         this.sum = sorted.values().stream().mapToLong(Owner::fingerprint).sum();
@@ -76,9 +75,9 @@ public final class MeshAtRest {
         PeerId self = identity.peer();
         return new Replica(
                 new Owners(
-                        members.of(self),
-                        new OwnEntries(identity.incarnation()),
-                        new Publisher(self, views),
+                        all.members().asKnownBy(self),
+                        identity.incarnation(),
+                        views,
                         new Others(owners.minus(self)),
                         sum - requireNonNull(owners.get(self)).fingerprint()),
                 Mappings.EMPTY,
@@ -100,7 +99,7 @@ public final class MeshAtRest {
         public @Nullable Owner get(Object id) {
             Owner owner = known.get(id);
             if (owner != null && owner == owners.get(id)) {
-                owner = copy(owner);
+                owner = owner.copy(now);
                 known = known.plus(owner.id(), owner);
             }
             return owner;
@@ -129,14 +128,5 @@ public final class MeshAtRest {
         public Set<Entry<PeerId, Owner>> entrySet() {
             return known.entrySet();
         }
-    }
-
-    private Owner copy(Owner owner) {
-        Owner copy = new Owner(owner.id(), now);
-        copy.announce(owner.stamp());
-
-        copy.replace(new OwnerState(owner.line(Set.of(), 0), owner.entries(), Verdict.NONE));
-        copy.follow(new Alive(owner.beat()));
-        return copy;
     }
 }
