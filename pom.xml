@@ -39,6 +39,8 @@
 
     <!-- Comments must be well-formed, but none is required: most would only repeat a signature. -->
     <doclint>all/protected,-missing</doclint>
+    <!-- Two in modules whose tests spend much time waiting. -->
+    <test.forks>1</test.forks>
     <!-- The compiler and the collector of a peer. They also halve the processor time of tests. -->
     <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</test.jvm.options>
 
@@ -303,6 +305,7 @@
             <excludedGroups>integration</excludedGroups>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm.options}</argLine>
           </configuration>
         </plugin>
@@ -319,6 +322,7 @@
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm.options}</argLine>
           </configuration>
         </plugin>

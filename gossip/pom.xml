@@ -14,6 +14,10 @@
   <name>epmesh gossip</name>
   <description>Replicates opaque, typed values between peers: pure core, journal, JGroups adapter.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.epmesh</groupId>

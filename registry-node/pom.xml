@@ -14,6 +14,10 @@
   <name>epmesh registry-node</name>
   <description>The peer: registry, mesh session, DNS and HTTP interface, wired by hand.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.epmesh</groupId>

@@ -165,7 +165,8 @@ final class EnvCommand implements Command {
             peer.terminal()
                     .error(
                             ("this user cannot read %s, so its nodes get no host names from the"
-                                            + " mesh. Let other users enter that directory: chmod o+x %s")
+                                            + " mesh. Let other users enter that directory:"
+                                            + " chmod o+x %s")
                                     .formatted(hosts, dataDir));
         }
     }

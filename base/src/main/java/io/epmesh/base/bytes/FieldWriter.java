@@ -15,6 +15,8 @@ public final class FieldWriter {
     private byte[] bytes = new byte[128];
     private int size;
 
+    public FieldWriter() {}
+
     /// A value that consists of several fields.
     public interface Fields {
         void writeTo(FieldWriter out);

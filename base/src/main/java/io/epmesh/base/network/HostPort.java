@@ -10,23 +10,19 @@ import java.util.regex.Pattern;
 /// @param host a name or an address, without the brackets
 /// @param port 0..65535, if the text has one
 public record HostPort(String host, Optional<Integer> port) {
+    private static final String ADDRESS_IN_BRACKETS = "\\[([0-9A-Fa-f:.]+(?:%[^\\s\\]]+)?)\\]";
     private static final Pattern SYNTAX =
-            Pattern.compile("(?:\\[([^\\s\\[\\]]+)\\]|([^\\s:\\[\\]@]+))(?::([0-9]{1,5}))?");
+            Pattern.compile("(?:" + ADDRESS_IN_BRACKETS + "|([^\\s:\\[\\]@]+))(?::([0-9]{1,5}))?");
 
-    /// Empty if the text has another form, if its port is too high, or if brackets hold no address.
+    /// Empty if the text has another form, or if its port is too high.
     public static Optional<HostPort> parse(String text) {
         Matcher parts = SYNTAX.matcher(text);
         if (!parts.matches()) {
             return Optional.empty();
         }
-        String inBrackets = parts.group(1);
+        String host = parts.group(1) != null ? parts.group(1) : parts.group(2);
         Optional<Integer> port = Optional.ofNullable(parts.group(3)).map(Integer::valueOf);
-        if (port.orElse(0) > 0xffff) {
-            return Optional.empty();
-        }
-        return inBrackets == null
-                ? Optional.of(new HostPort(parts.group(2), port))
-                : Addresses.parse(inBrackets).map(_ -> new HostPort(inBrackets, port));
+        return port.orElse(0) > 0xffff ? Optional.empty() : Optional.of(new HostPort(host, port));
     }
 
     /// Parses `ADDRESS:PORT`; empty for a host name, or without a port.

@@ -172,7 +172,8 @@ final class PeerCheck {
                     "is up, but %s cannot be reached from here: %s"
                             .formatted(other.gossipAddress(), failure.get()),
                     "gossip takes the connections that it opens, or goes through other peers; for"
-                            + " a direct connection open its gossip port, or correct gossip-advertise");
+                            + " a direct connection open its gossip port, or correct"
+                            + " gossip-advertise");
         } else if (failure.isPresent()) {
             wrong(
                     step,

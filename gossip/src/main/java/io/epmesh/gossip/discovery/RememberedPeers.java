@@ -1,7 +1,6 @@
 package io.epmesh.gossip.discovery;
 
 import io.epmesh.base.files.AtomicFile;
-import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -83,7 +82,7 @@ public final class RememberedPeers {
 
     private static String text(Collection<InetSocketAddress> addresses) {
         return addresses.stream()
-                .map(Addresses::text)
+                .map(it -> HostPort.text(it.getAddress().getHostAddress(), it.getPort()))
                 .sorted()
                 .limit(MAX)
                 .collect(Collectors.joining("\n", "", "\n"));

@@ -117,7 +117,7 @@ class IdentityTest {
     @Test
     void load_noRoomForANewFile_keepsTheIdAndStoresTheIncarnation() throws IOException {
         Identity first = Identity.load(directory, random, MICROS);
-        Files.createDirectory(directory.resolve("identity.new")); // stops root too
+        Files.createDirectories(directory.resolve("identity.new/undeletable")); // stops root too
         Identity second = Identity.load(directory, random, MICROS + 1);
         assertThat(second.peer()).isEqualTo(first.peer());
         assertThat(second.incarnation()).isGreaterThan(first.incarnation());

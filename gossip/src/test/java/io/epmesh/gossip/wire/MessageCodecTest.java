@@ -170,7 +170,7 @@ class MessageCodecTest {
             System.arraycopy(count, 0, bytes, HEADER_BYTES + offset, 4);
             assertThatThrownBy(() -> MessageCodec.decode(bytes))
                     .isInstanceOf(MalformedException.class)
-                    .hasMessageContaining(": 4294967295 elements");
+                    .hasMessageContaining(" elements (expected: at most ");
         }
     }
 

@@ -36,9 +36,10 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
     public static HostsFile parse(String text) {
         SequencedMap<String, Host> hosts = new LinkedHashMap<>();
         for (HostsLine line : HostsLine.parse(text)) {
-            line.names().stream()
-                    .filter(DomainNames::isHostName)
-                    .forEach(name -> add(hosts, name, line.address()));
+            String name = line.names().getFirst();
+            if (line.names().size() == 1 && DomainNames.isHostName(name)) {
+                add(hosts, name, line.address());
+            }
         }
         return new HostsFile(hosts);
     }

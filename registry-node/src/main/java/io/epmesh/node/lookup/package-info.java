@@ -1,4 +1,4 @@
-/// Decides where a lookup leads, whichever way it was asked. It does no I/O.
+/// Decides where a lookup leads, whichever way it was asked, and where a host is.
 @NullMarked
 package io.epmesh.node.lookup;
 

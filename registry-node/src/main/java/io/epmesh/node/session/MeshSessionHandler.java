@@ -228,11 +228,10 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                                             CABLES_PER_PART,
                                             Answer.Cables::new));
             case Request.Ping _ -> output.write(frame, new Answer.Done());
-            case Request.Watch(var glob, var since) ->
-                    watches.begin(
-                            frame,
-                            names(new NameWatch(mesh::history, glob.map(Glob::parse), since)),
-                            ctx.executor());
+            case Request.Watch(var glob, var since) -> {
+                NameWatch watch = new NameWatch(mesh::history, glob.map(Glob::parse), since);
+                watches.begin(frame, () -> watch.next().map(Answer.Watched::new), ctx.executor());
+            }
             case Request.Events(var since, boolean follow) -> {
                 if (follow) {
                     watches.begin(frame, new EventWatch(mesh, since), ctx.executor());
@@ -267,10 +266,6 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         ctx.channel().config().setAutoRead(false);
         ctx.pipeline().remove(WriteStallTimeout.class);
         ctx.pipeline().remove(this);
-    }
-
-    private static Supplier<Optional<Answer>> names(NameWatch watch) {
-        return () -> watch.next().map(Answer.Watched::new);
     }
 
     private static CutSides sides(Request.Sides sides) {

@@ -117,7 +117,7 @@ class DataDirectoryTest {
     @Test
     void open_afterAnInterruptedMove_losesAndMixesNothing() throws Exception {
         append("staging", 1);
-        Path obstacle = Files.createDirectory(temp.resolve("mesh.new"));
+        Path obstacle = Files.createDirectories(temp.resolve("mesh.new/undeletable"));
         identityWithout(temp);
         Files.delete(obstacle);
 

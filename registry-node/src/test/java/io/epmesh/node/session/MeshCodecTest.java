@@ -43,7 +43,6 @@ class MeshCodecTest {
 
     private static final NameVersion VERSION =
             new NameVersion(0x8899aabbccddeeffL, 0x0102030405060708L);
-
     private static final Request.Sides SIDES =
             new Request.Sides(List.of("a@h1", "b@h1"), List.of("*@h2"));
 
