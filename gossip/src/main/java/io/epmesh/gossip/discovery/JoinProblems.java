@@ -2,9 +2,9 @@ package io.epmesh.gossip.discovery;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.transport.DialFailure;
-import io.netty.util.NetUtil;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -159,7 +159,7 @@ public final class JoinProblems {
     /// The target differs from every item of `join`, so that another problem with the same address
     /// does not hide this one.
     private static JoinProblem pathProblem(InetAddress host) {
-        String address = NetUtil.toAddressString(host);
+        String address = Addresses.text(host);
         return new JoinProblem(
                 "path to " + address,
                 "connections open, but large packets are lost",

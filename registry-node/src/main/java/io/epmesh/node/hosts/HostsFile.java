@@ -29,6 +29,8 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
     private static final List<InetAddress> LOCALHOST =
             List.of(Addresses.LOOPBACK_V4, Addresses.LOOPBACK_V6);
 
+    /// A name with its addresses.
+    ///
     /// @param name in the letter case that its nodes use
     public record Host(String name, List<InetAddress> addresses) {}
 
@@ -51,7 +53,7 @@ public record HostsFile(SequencedMap<String, Host> hosts) {
                 .add(address);
     }
 
-    /// @param name in lower case
+    /// The addresses of a name in lower case; none if the file lacks it.
     public List<InetAddress> addresses(String name) {
         Host host = hosts.get(name);
         return host == null ? List.of() : host.addresses();
