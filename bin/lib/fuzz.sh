@@ -15,9 +15,9 @@ fuzz() {
         echo "fuzz: $fuzz_target for $1 s"
         JAZZER_FUZZ=1 \
             MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
-            mvn -B -ntp -Dstyle.color=never -f "$root/pom.xml" -pl epmd-frontend \
+            mvn -B -ntp -Dstyle.color=never -f "$root/pom.xml" -pl epmd-frontend -am \
             test-compile surefire:test@fuzz -Djazzer.hooks=true "-Djazzer.max_duration=${1}s" \
-            "-Dtest=ProtocolFuzzTest#$fuzz_target" \
+            "-Dtest=ProtocolFuzzTest#$fuzz_target" -Dsurefire.failIfNoSpecifiedTests=false \
             -Dsurefire.reportNameSuffix="$fuzz_target" </dev/null 2>&1 |
             grep -v '^INFO: \(Loaded\|Instrumented\)' |
             tail -n 40 >"$root/target/fuzz-$fuzz_target.log"

@@ -67,17 +67,6 @@ public record EpmdLimits(
                 unidentifiedPerSource);
     }
 
-    /// The same limits with another request deadline.
-    public EpmdLimits withRequestDeadline(Duration deadline) {
-        return new EpmdLimits(
-                packetTimeout,
-                deadline,
-                takenNameGrace,
-                registrations,
-                registrationsPerSource,
-                unidentified,
-                unidentifiedPerSource);
-    }
 
     /// The same limits with other bounds on registrations.
     public EpmdLimits withRegistrations(int most, int perSource) {
