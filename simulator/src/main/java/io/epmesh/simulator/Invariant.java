@@ -1,6 +1,6 @@
 package io.epmesh.simulator;
 
-/// Something that must always hold; `docs/internals/testing.md` says where each is checked.
+/// Something that must always hold in a simulated mesh.
 enum Invariant {
     /// Peers that can reach each other hold the same state soon after the last fault.
     CONVERGED,
