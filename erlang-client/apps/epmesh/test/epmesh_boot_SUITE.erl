@@ -49,9 +49,11 @@ end_per_testcase(_Case, _Config) ->
 
 nothing_listens_nodeStarts(Config) ->
     Node = starts_in_time(Config, epmesh_world:free_port()),
-    ?assertMatch(
-        #{link := {down, {unreachable, econnrefused}}}, epmesh_world:call(Node, {epmesh, info, []})
-    ),
+    %% The link is `connecting` for a moment at each attempt.
+    epmesh_world:until(fun() ->
+        #{link := Link} = epmesh_world:call(Node, {epmesh, info, []}),
+        Link =:= {down, {unreachable, econnrefused}} orelse Link
+    end),
     ?assertEqual(
         {error, no_peer}, epmesh_world:call(Node, {epmesh, add_node, ['b@localhost', 8002]})
     ),

@@ -151,10 +151,15 @@ frameTooLong_endsTheSession(_Config) ->
     _ = welcomed(),
     ok.
 
+%% The link is down only until the next attempt, so each attempt is refused until that is seen.
 busyPeer_isToldAsReason(_Config) ->
-    Peer = greeted(),
-    answer(Peer, 0, 255, <<10:16, 1, 4:16, "busy">>),
     epmesh_world:until(fun() ->
+        Peer = greeted(),
+        Closed = monitor(process, Peer),
+        answer(Peer, 0, 255, <<10:16, 1, 4:16, "busy">>),
+        receive
+            {'DOWN', Closed, process, Peer, _} -> ok
+        end,
         case epmesh:info() of
             #{link := {down, {busy, <<"busy">>}}} -> true;
             Other -> Other
