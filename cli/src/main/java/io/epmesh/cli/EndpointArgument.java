@@ -7,12 +7,15 @@ import io.epmesh.node.config.Sources;
 import io.epmesh.node.config.Syntax;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// A host and a port, as `HOST:PORT`, `[ADDRESS]:PORT`, or with one of them left out.
 ///
 /// @param host name or address literal, if given
 /// @param port 1..65535, if given
 record EndpointArgument(Optional<String> host, Optional<Integer> port) {
+    /// The name of an interface means nothing on other hosts.
+    private static final Pattern NAMED_SCOPE = Pattern.compile(".*:.*%.*\\D.*");
 
     /// Reads `[HOST:]PORT`.
     static Optional<EndpointArgument> parsePort(String text) {
@@ -26,6 +29,7 @@ record EndpointArgument(Optional<String> host, Optional<Integer> port) {
     /// Reads `HOST[:PORT]`.
     static Optional<EndpointArgument> parseHost(String text) {
         return Syntax.toDial(text)
+                .filter(it -> !NAMED_SCOPE.matcher(it.host()).matches())
                 .map(it -> new EndpointArgument(Optional.of(it.host()), it.port()));
     }
 

@@ -357,7 +357,7 @@ class EpmeshTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"h:0", ":1", "h:70000", "a b", ""})
+    @ValueSource(strings = {"h:0", ":1", "h:70000", "[fe80::1%lo]", "a b", ""})
     void badPeerVariable_is2(String peer) {
         environment.put("EPMESH_PEER", peer);
         assertThat(run("names")).isEqualTo(2);

@@ -1,6 +1,5 @@
 package io.epmesh.base.network;
 
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -15,22 +14,27 @@ public final class Addresses {
     private Addresses() {}
 
     /// Parses an address; empty for any other text, also for short forms such as `127.1`.
-    ///
-    /// Another host may send an IPv6 address with the name of its interface. If this host has no
-    /// such interface, the name is dropped, unless the address is link-local and so needs it.
     public static Optional<InetAddress> parse(String text) {
-        if (text.indexOf(':') < 0 && !isDottedQuad(text)) {
-            return Optional.empty(); // without an exception, since most host names come this way
-        }
+        // Most other texts are host names, which should not cost an exception.
+        return text.indexOf(':') >= 0 || isDottedQuad(text)
+                ? parseAsResolvers(text)
+                : Optional.empty();
+    }
+
+    /// Parses an address of the system's files, where resolvers accept short forms too.
+    public static Optional<InetAddress> parseAsResolvers(String text) {
         try {
             return Optional.of(InetAddress.ofLiteral(text));
         } catch (IllegalArgumentException _) {
-            int scope = text.indexOf('%');
-            return scope < 0
-                    ? Optional.empty()
-                    : parse(text.substring(0, scope))
-                            .filter(it -> it instanceof Inet6Address && !it.isLinkLocalAddress());
+            return Optional.empty();
         }
+    }
+
+    /// Parses an address that another host has sent. Its scope is dropped, because that names an
+    /// interface of the sender.
+    public static Optional<InetAddress> parseRemote(String text) {
+        int scope = text.indexOf('%');
+        return parse(scope < 0 ? text : text.substring(0, scope));
     }
 
     private static boolean isDottedQuad(String text) {

@@ -63,7 +63,7 @@ public record ResolvConf(List<String> nameservers, List<String> search, Optional
     /// The name servers that resolvers ask. They skip a line that is not an address.
     public List<InetSocketAddress> servers() {
         return nameservers.stream()
-                .flatMap(it -> Addresses.parse(it).stream())
+                .flatMap(it -> Addresses.parseAsResolvers(it).stream())
                 .map(it -> new InetSocketAddress(it, DNS_PORT))
                 .toList();
     }

@@ -2,6 +2,10 @@ package io.epmesh.base.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.system.HostsLine;
+import io.epmesh.base.system.ResolvConf;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,16 +18,14 @@ class AddressesTest {
         "10.0.0.1, 10.0.0.1",
         "2001:db8:0:0:0:0:0:7, 2001:db8::7",
         "::ffff:10.0.0.1, 10.0.0.1",
-        "fe80::1%7, fe80::1%7",
-        "2001:db8::7%gone0, 2001:db8::7"
+        "fe80::1%7, fe80::1%7"
     })
     void parse_address_isFormattedInItsShortestForm(String text, String shortest) {
         assertThat(Addresses.parse(text).map(Addresses::text)).contains(shortest);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"", "h1", "a.b.c.d", "127.1", "10", "10.0.0.256", "1:2", "fe80::1%gone0"})
+    @ValueSource(strings = {"", "h1", "a.b.c.d", "127.1", "10", "10.0.0.256", "1:2", "::1%gone0"})
     void parse_otherText_isEmpty(String text) {
         assertThat(Addresses.parse(text)).isEmpty();
     }
@@ -32,6 +34,21 @@ class AddressesTest {
     @ValueSource(strings = {"10.0.0.1:4370", "[2001:db8::7]:65535", "127.0.0.1:0"})
     void parseAddress_andText_areInverse(String text) {
         assertThat(HostPort.parseAddress(text).map(Addresses::text)).contains(text);
+    }
+
+    @Test
+    void parseRemote_scopeOfTheSender_isDropped() {
+        assertThat(Addresses.parseRemote("2001:db8::7%gone0"))
+                .isEqualTo(Addresses.parse("2001:db8::7"))
+                .isPresent();
+    }
+
+    @Test
+    void systemFiles_shortForm_countsAsForResolvers() {
+        assertThat(ResolvConf.parse(List.of("nameserver 127.1")).servers())
+                .containsExactly(new InetSocketAddress(Addresses.LOOPBACK_V4, 53));
+        assertThat(HostsLine.parse("127.1 h1"))
+                .containsExactly(new HostsLine(Addresses.LOOPBACK_V4, List.of("h1")));
     }
 
     @Test

@@ -41,7 +41,7 @@ public final class NameServers {
     private static Optional<String> server(String text) {
         return HostPort.parseAddress(text)
                 .map(it -> host(it.getAddress()) + ":" + it.getPort())
-                .or(() -> Addresses.parse(text).map(NameServers::host));
+                .or(() -> Addresses.parseAsResolvers(text).map(NameServers::host));
     }
 
     /// A scope becomes a number, since a URL cannot hold the name of every interface.

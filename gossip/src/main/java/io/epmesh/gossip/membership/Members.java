@@ -134,7 +134,8 @@ public final class Members {
                 .forEach(member -> change(member.id(), table.minus(member.id()), now));
     }
 
-    /// In a full table the member that has been down longest gives way, so all peers keep the same.
+    /// In a full table the member that has been down longest is dropped, so all peers keep the
+    /// same.
     private boolean makeRoom(Member candidate, long now) {
         if (table.size() >= Limits.OWNERS) {
             table.values().stream()

@@ -184,8 +184,8 @@ public final class Gossip implements AutoCloseable {
         return snapshot;
     }
 
-    /// Whether the snapshot can be taken for the whole mesh. That is so if this peer has received
-    /// another one's state, or [may start alone][Network#mayStartAlone].
+    /// Whether the snapshot covers the whole mesh. That is so if this peer has received another
+    /// one's state, or [may start alone][Network#mayStartAlone].
     public boolean hasJoined() {
         return hasCaughtUp || network.mayStartAlone();
     }

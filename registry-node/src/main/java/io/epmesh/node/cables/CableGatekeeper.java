@@ -28,10 +28,10 @@ import java.util.stream.Stream;
 /// Decides where a cable may carry TLS, and logs the cables that the relay refuses. It checks one
 /// cable at a time on the thread `gatekeeper`. If its queue is full, the cable is refused.
 ///
-/// A node with TLS looks like any TLS server, and whoever reaches loopback can register any port.
-/// So a port of this host counts only if the operator has named it, or if the process that listens
-/// there has registered it. That is checked for each cable, since a port can change hands. The
-/// sockets of other hosts cannot be seen from here.
+/// A node with TLS looks like any TLS server, and any local program can register any port. So a
+/// port of this host counts only if the operator has named it, or if the process that listens there
+/// has registered it. That is checked for each cable, since a port can change hands. The sockets of
+/// other hosts cannot be seen from here.
 final class CableGatekeeper implements Gatekeeper, AutoCloseable {
     private final Resolver resolver;
     private final Supplier<NameTable> table;

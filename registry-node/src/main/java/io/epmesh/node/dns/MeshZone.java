@@ -62,7 +62,7 @@ record MeshZone(NameIndex index, boolean isJoined) {
                 each.hasNext() && records.size() < MAX_RECORDS; ) {
             NodeEntry node = each.next();
             for (String literal : HostLocator.addressesOf(node, index.table())) {
-                Addresses.parse(literal)
+                Addresses.parseRemote(literal)
                         .map(address -> record(type, node, address))
                         .filter(data -> data.answers(type))
                         .ifPresent(records::add);

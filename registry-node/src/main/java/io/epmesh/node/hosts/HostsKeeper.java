@@ -72,7 +72,7 @@ final class HostsKeeper {
                     peers.stream()
                             .flatMap(it ->
                                     Stream.concat(it.advertise().stream(), it.hosts().stream()))
-                            .flatMap(it -> Addresses.parse(it).stream())
+                            .flatMap(it -> Addresses.parseRemote(it).stream())
                             .collect(Collectors.toSet());
             return address -> !hasJoined || addresses.contains(address);
         }

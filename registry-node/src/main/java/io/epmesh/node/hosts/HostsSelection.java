@@ -160,7 +160,7 @@ public final class HostsSelection {
             }
         }
         for (String literal : peer.advertise()) {
-            Addresses.parse(literal)
+            Addresses.parseRemote(literal)
                     .filter(address -> !address.isLoopbackAddress())
                     .ifPresent(address ->
                             names.stream()
@@ -270,7 +270,7 @@ public final class HostsSelection {
                 switch (route) {
                     case HostRoute.Direct(List<InetAddress> all) -> all;
                     case HostRoute.Mapped(List<NodeEntry> nodes) ->
-                            Addresses.parse(nodes.getFirst().address()).stream().toList();
+                            Addresses.parseRemote(nodes.getFirst().address()).stream().toList();
                 };
         if (system.isPending(key)) {
             pending.add(key);

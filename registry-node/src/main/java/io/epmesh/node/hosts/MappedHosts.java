@@ -47,7 +47,7 @@ public final class MappedHosts {
     /// @param hasEpmd what [#hasEpmd] has found
     InetAddress address(HostRoute.Mapped host, boolean hasEpmd) {
         NodeEntry first = host.nodes().getFirst();
-        return Addresses.parse(first.address())
+        return Addresses.parseRemote(first.address())
                 .filter(_ -> hasEpmd)
                 .orElseGet(() -> alias(first.node().host()));
     }
@@ -60,7 +60,7 @@ public final class MappedHosts {
     /// Whether an epmd at the mapped address knows all of the host's nodes. Blocks.
     boolean hasEpmd(HostRoute.Mapped host) {
         List<NodeEntry> nodes = host.nodes();
-        Optional<InetAddress> address = Addresses.parse(nodes.getFirst().address());
+        Optional<InetAddress> address = Addresses.parseRemote(nodes.getFirst().address());
         return address.isPresent()
                 && nodes.size() < HostNodes.SAMPLE
                 && nodes.stream().map(NodeEntry::address).distinct().count() == 1

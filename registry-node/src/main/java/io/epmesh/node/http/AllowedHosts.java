@@ -38,6 +38,7 @@ record AllowedHosts(InetAddress configured) {
 
     private boolean isThisHost(String host) {
         return Addresses.parse(host)
+                .filter(_ -> !host.contains("%"))
                 .map(address -> address.isLoopbackAddress() || address.equals(configured))
                 .orElseGet(() -> host.equalsIgnoreCase("localhost"));
     }

@@ -34,7 +34,7 @@ public final class HostLocator {
         List<InetAddress> addresses =
                 peer.map(it -> addresses(it, places))
                         .orElseGet(() -> places.stream().map(HostNodes.Location::address))
-                        .flatMap(it -> Addresses.parse(it).stream())
+                        .flatMap(it -> Addresses.parseRemote(it).stream())
                         .distinct()
                         .toList();
         if (!addresses.isEmpty()) {
@@ -72,7 +72,7 @@ public final class HostLocator {
     /// another. Clients build `NAME@ADDRESS` from them, so an address in the node's name has
     /// priority.
     public static List<String> addressesOf(NodeEntry node, NameTable table) {
-        if (Addresses.parse(node.node().host()).isPresent()) {
+        if (Addresses.parseRemote(node.node().host()).isPresent()) {
             return List.of(node.node().host());
         }
         return node.peer()

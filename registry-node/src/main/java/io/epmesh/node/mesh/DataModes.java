@@ -36,7 +36,7 @@ public final class DataModes implements AutoCloseable {
     private final Path directory;
     private final TaskThread thread;
 
-    /// What the last round could not mend. It is logged only once.
+    /// The problems that the last round could not correct. Each is logged only once.
     private List<String> problems = List.of();
 
     /// A file that gives away more than it should.

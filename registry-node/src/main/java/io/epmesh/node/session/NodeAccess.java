@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// How the client of one session reaches nodes: it is told where to connect, or its session's
+/// How the client of one session reaches nodes: it learns where to connect, or its session's
 /// connection becomes a cable. Used on the session's event loop.
 ///
 /// @param relay empty for a client on another host, which cannot reach this host's loopback

@@ -124,7 +124,7 @@ public final class CertificateKeeper implements AutoCloseable {
                 issued.filter(it -> it.key().equals(keyNow) && it.hosts().equals(hostsNow))
                         .map(Issued::certificate);
         if (current.isPresent() && failure.isEmpty()) {
-            files.write(current.get()); // mends a file that is gone, changed or open to others
+            files.write(current.get()); // restores a file that is gone, changed or open to others
             return;
         }
         Optional<NodeCertificate> old = stored();

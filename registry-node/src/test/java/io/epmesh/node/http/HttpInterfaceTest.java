@@ -230,6 +230,7 @@ class HttpInterfaceTest {
         "[::1]:4371, 200",
         "evil.test, 403",
         "127.0.0.1.evil.test, 403",
+        "[::1%1], 403",
         "localhost.evil.test, 403",
         "10.0.0.1, 403",
         "127.1, 403",
