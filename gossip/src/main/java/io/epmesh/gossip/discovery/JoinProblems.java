@@ -163,7 +163,8 @@ public final class JoinProblems {
         return new JoinProblem(
                 "path to " + address,
                 "connections open, but large packets are lost",
-                "lower this host's MTU to the path's, or let ICMP through; test with 'ping -M do -s 1472 %s'"
+                ("try 'ping -M do -s 1472 %s'. If only large pings fail, lower this host's MTU to"
+                                + " the path's, or let ICMP through; otherwise the link keeps failing")
                         .formatted(address));
     }
 

@@ -1,5 +1,6 @@
 package io.epmesh.node.http;
 
+import static io.epmesh.base.network.Addresses.LOOPBACK_V4;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -9,7 +10,6 @@ import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.mesh.Status;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpInterfaceTest {
-    private static final InetSocketAddress ANY_PORT =
-            new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
+    private static final InetSocketAddress ANY_PORT = new InetSocketAddress(LOOPBACK_V4, 0);
 
     private static final String LIVE =
             """
