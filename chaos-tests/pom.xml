@@ -14,6 +14,11 @@
   <name>epmesh chaos-tests</name>
   <description>Several hosts under faults. Knows the peer by its command line, HTTP and bytes only.</description>
 
+  <properties>
+    <!-- bin/verify builds this module with the others, and runs its tests later. -->
+    <epmesh.chaos.skip>false</epmesh.chaos.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -78,6 +83,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <groups combine.self="override"/>
+          <skipITs>${epmesh.chaos.skip}</skipITs>
           <!-- A class waits about half of its time, and each has its own hosts. -->
           <forkCount>3</forkCount>
           <runOrder>alphabetical</runOrder>
