@@ -164,7 +164,8 @@ public final class JoinProblems {
                 "path to " + address,
                 "connections open, but large packets are lost",
                 ("try 'ping -M do -s 1472 %s'. If only large pings fail, lower this host's MTU to"
-                                + " the path's, or let ICMP through; otherwise the link keeps failing")
+                                + " the path's, or let ICMP through; otherwise the link keeps"
+                                + " failing")
                         .formatted(address));
     }
 

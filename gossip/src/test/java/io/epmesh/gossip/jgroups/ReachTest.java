@@ -54,12 +54,14 @@ class ReachTest {
                 TestPeer peer =
                         TestPeer.behind(own.address(), 2, Optional.empty(), hub.address())) {
             own.lead(peer.address());
-            peer.awaitMembers(2).network.learn(new PeerId(9, 9), 1, own.address());
+            // The hub may dial that address too, so only this peer's dials count.
+            long dials = peer.awaitMembers(2).network.counters().dials();
+            peer.network.learn(new PeerId(9, 9), 1, own.address());
             for (String round : List.of("a", "b", "c")) {
                 peer.send(new PeerId(9, 9), "ghost");
                 hub.awaitReceived(round, () -> peer.send(hub.id, round));
             }
-            assertThat(own.connections()).isZero();
+            assertThat(peer.network.counters().dials()).isEqualTo(dials);
         }
     }
 
