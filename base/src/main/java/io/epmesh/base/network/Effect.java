@@ -1,11 +1,18 @@
 package io.epmesh.base.network;
 
+import io.epmesh.base.bytes.FieldReader;
+import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.bytes.MalformedException;
 import java.time.Duration;
 import java.util.Comparator;
 
 /// What happens to the data in one direction of a connection. Ordered by severity: if several
 /// effects apply, the most severe counts.
-public sealed interface Effect extends Comparable<Effect> {
+///
+/// ```
+/// | code 8: 0 open, 1 slow, 2 stall, 3 reset | latency 32 | jitter 32, in ms |
+/// ```
+public sealed interface Effect extends Comparable<Effect>, FieldWriter.Fields {
     /// {@return the effect that lets data pass}
     static Effect open() {
         return new Open();
@@ -19,6 +26,35 @@ public sealed interface Effect extends Comparable<Effect> {
     /// {@return the effect that resets the connection and new ones}
     static Effect reset() {
         return new Reset();
+    }
+
+    /// Reads what [#writeTo] wrote.
+    ///
+    /// @throws MalformedException if the code is unknown, or a time is out of range
+    static Effect read(FieldReader in) {
+        int code = in.u8("effect");
+        Duration latency = Duration.ofMillis(in.u32("latency"));
+        Duration jitter = Duration.ofMillis(in.u32("jitter"));
+        return switch (code) {
+            case 0 -> open();
+            case 1 -> readSlow(latency, jitter);
+            case 2 -> stall();
+            case 3 -> reset();
+            default -> throw new MalformedException("effect: %d (expected: 0..3)".formatted(code));
+        };
+    }
+
+    private static Effect readSlow(Duration latency, Duration jitter) {
+        try {
+            return new Slow(latency, jitter);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    default void writeTo(FieldWriter out) {
+        out.u8(code()).u32(latency().toMillis()).u32(jitter().toMillis());
     }
 
     /// The data passes.
@@ -81,13 +117,14 @@ public sealed interface Effect extends Comparable<Effect> {
 
     @Override
     default int compareTo(Effect other) {
-        return Comparator.comparingInt(Effect::rank)
+        return Comparator.comparingInt(Effect::code)
                 .thenComparing(Effect::latency)
                 .thenComparing(Effect::jitter)
                 .compare(this, other);
     }
 
-    private int rank() {
+    /// The codes rise with the severity.
+    private int code() {
         return switch (this) {
             case Open _ -> 0;
             case Slow _ -> 1;

@@ -13,10 +13,9 @@ import java.util.Optional;
 ///
 /// ```
 /// | effect from low to high | from high to low | lasts 64, in ms; 0: no end | writer |
-/// effect = | code 8: 0 open, 1 slow, 2 stall, 3 reset | latency 32 | jitter 32, in ms |
 /// ```
 ///
-/// Text is a 16-bit length and UTF-8.
+/// [Effect] has its own layout. Text is a 16-bit length and UTF-8.
 ///
 /// @param lowToHigh effect on what the nodes of the low side send
 /// @param highToLow effect on what the nodes of the high side send
@@ -45,10 +44,12 @@ public record CableOrder(
     }
 
     public Bytes encode() {
-        FieldWriter out = new FieldWriter();
-        effect(out, lowToHigh);
-        effect(out, highToLow);
-        return out.i64(lasts.map(Duration::toMillis).orElse(0L)).string(writer).toBytes();
+        return new FieldWriter()
+                .put(lowToHigh)
+                .put(highToLow)
+                .i64(lasts.map(Duration::toMillis).orElse(0L))
+                .string(writer)
+                .toBytes();
     }
 
     /// {@return the order, if it is one that this version can read}
@@ -57,37 +58,11 @@ public record CableOrder(
                 value,
                 in ->
                         new CableOrder(
-                                effect(in),
-                                effect(in),
+                                Effect.read(in),
+                                Effect.read(in),
                                 Optional.of(in.i64("duration"))
                                         .filter(millis -> millis != 0)
                                         .map(Duration::ofMillis),
                                 in.string("writer")));
-    }
-
-    private static void effect(FieldWriter out, Effect effect) {
-        out.u8(
-                switch (effect) {
-                    case Effect.Open _ -> 0;
-                    case Effect.Slow _ -> 1;
-                    case Effect.Stall _ -> 2;
-                    case Effect.Reset _ -> 3;
-                });
-        out.u32(effect.latency().toMillis()).u32(effect.jitter().toMillis());
-    }
-
-    private static Effect effect(FieldReader in) {
-        int code = in.u8("effect");
-        Duration latency = Duration.ofMillis(in.u32("latency"));
-        Duration jitter = Duration.ofMillis(in.u32("jitter"));
-        return switch (code) {
-            case 0 -> Effect.open();
-            case 1 -> new Effect.Slow(latency, jitter);
-            case 2 -> Effect.stall();
-            case 3 -> Effect.reset();
-            default ->
-                    throw new IllegalArgumentException(
-                            "effect: %d (expected: 0..3)".formatted(code));
-        };
     }
 }

@@ -102,8 +102,7 @@ final class CableCodec {
 
     private static void cut(FieldWriter out, CutEntry cut) {
         out.string(cut.pair().low().toString()).string(cut.pair().high().toString());
-        effect(out, cut.lowToHigh());
-        effect(out, cut.highToLow());
+        out.put(cut.lowToHigh()).put(cut.highToLow());
         out.optional(cut.remaining().map(Duration::toMillis), FieldWriter::i64)
                 .string(cut.writer())
                 .time(cut.when());
@@ -120,8 +119,8 @@ final class CableCodec {
         }
         return new CutEntry(
                 pair,
-                effect(in),
-                effect(in),
+                Effect.read(in),
+                Effect.read(in),
                 in.optional("remaining", f -> f.i64("remaining")).map(Duration::ofMillis),
                 in.string("writer"),
                 in.time("when"));
@@ -132,10 +131,12 @@ final class CableCodec {
         out.string(entry.peer())
                 .string(cable.source())
                 .string(cable.target())
-                .choice(cable.state(), STATES);
-        effect(out, cable.treatment().toTarget());
-        effect(out, cable.treatment().toSource());
-        out.i64(cable.age().toMillis()).i64(cable.bytesToTarget()).i64(cable.bytesToSource());
+                .choice(cable.state(), STATES)
+                .put(cable.treatment().toTarget())
+                .put(cable.treatment().toSource())
+                .i64(cable.age().toMillis())
+                .i64(cable.bytesToTarget())
+                .i64(cable.bytesToSource());
     }
 
     private static CableEntry cable(FieldReader in) {
@@ -145,42 +146,9 @@ final class CableCodec {
                         in.string("source"),
                         in.string("target"),
                         in.choice("state", STATES),
-                        new Treatment(effect(in), effect(in)),
+                        new Treatment(Effect.read(in), Effect.read(in)),
                         Duration.ofMillis(in.i64("age")),
                         in.i64("bytesToTarget"),
                         in.i64("bytesToSource")));
-    }
-
-    private static void effect(FieldWriter out, Effect effect) {
-        out.u8(
-                        switch (effect) {
-                            case Effect.Open _ -> 0;
-                            case Effect.Slow _ -> 1;
-                            case Effect.Stall _ -> 2;
-                            case Effect.Reset _ -> 3;
-                        })
-                .u32(effect.latency().toMillis())
-                .u32(effect.jitter().toMillis());
-    }
-
-    private static Effect effect(FieldReader in) {
-        int code = in.u8("effect");
-        Duration latency = Duration.ofMillis(in.u32("latency"));
-        Duration jitter = Duration.ofMillis(in.u32("jitter"));
-        return switch (code) {
-            case 0 -> Effect.open();
-            case 1 -> slow(latency, jitter);
-            case 2 -> Effect.stall();
-            case 3 -> Effect.reset();
-            default -> throw new MalformedException("effect: %d (expected: 0..3)".formatted(code));
-        };
-    }
-
-    private static Effect slow(Duration latency, Duration jitter) {
-        try {
-            return new Effect.Slow(latency, jitter);
-        } catch (IllegalArgumentException e) {
-            throw new MalformedException(String.valueOf(e.getMessage()));
-        }
     }
 }
