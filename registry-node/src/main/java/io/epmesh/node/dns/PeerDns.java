@@ -96,9 +96,7 @@ public final class PeerDns implements AutoCloseable {
     ///
     /// @param host empty: the host of any peer or registered node
     public boolean isPending(Optional<String> host) {
-        return running.map(it ->
-                        it.server().isPresent()
-                                && it.files().isPending(host, mesh.history().table()))
+        return running.map(it -> it.server().isPresent() && it.files().isPending(host))
                 .orElse(true);
     }
 

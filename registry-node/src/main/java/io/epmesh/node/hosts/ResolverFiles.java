@@ -1,7 +1,6 @@
 package io.epmesh.node.hosts;
 
 import io.epmesh.base.threads.TaskThread;
-import io.epmesh.names.NameTable;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.disk.UnwrittenFile.Kind;
 import io.epmesh.node.lookup.MeshView;
@@ -33,6 +32,7 @@ public final class ResolverFiles implements AutoCloseable {
             "# The system's last answers for hosts of the mesh. epmesh writes this file.\n";
 
     private final Path directory;
+    private final MeshView mesh;
     private final ResolverFile inetrc;
     private final ResolverFile hostsFile;
     private final ResolverFile resolvedFile;
@@ -52,6 +52,7 @@ public final class ResolverFiles implements AutoCloseable {
     public ResolverFiles(
             Path dataDir, MeshView mesh, MappedHosts mapped, Consumer<Throwable> onBug) {
         directory = dataDir;
+        this.mesh = mesh;
         inetrc = new ResolverFile(directory.resolve(Inetrc.FILE_NAME));
         hostsFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME));
         resolvedFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME + ".system"));
@@ -76,10 +77,11 @@ public final class ResolverFiles implements AutoCloseable {
     /// Whether the hosts file may still lack a host. Any thread.
     ///
     /// @param host empty: the host of any peer or registered node
-    public boolean isPending(Optional<String> host, NameTable table) {
+    public boolean isPending(Optional<String> host) {
         // The state is read first, because a failed write is recorded before its state is
         // published.
-        return hosts.state().isPending(host, table) || failed.containsKey(Kind.HOSTS);
+        return hosts.state().isPending(host, mesh.history().table())
+                || failed.containsKey(Kind.HOSTS);
     }
 
     /// The files whose last write has failed. Any thread.
