@@ -1,9 +1,8 @@
 package io.epmesh.epmd;
 
+import io.epmesh.base.bytes.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import java.util.Arrays;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /// The Extra field of a registration: bytes that EPMD stores and echoes, never reads. Immutable.
@@ -12,11 +11,11 @@ public final class Extra {
     public static final int MAX_BYTES = 1020;
 
     /// No bytes, as every known node sends.
-    public static final Extra NONE = new Extra(new byte[0]);
+    public static final Extra NONE = new Extra(Bytes.EMPTY);
 
-    private final byte[] bytes;
+    private final Bytes bytes;
 
-    private Extra(byte[] bytes) {
+    private Extra(Bytes bytes) {
         this.bytes = bytes;
     }
 
@@ -29,7 +28,7 @@ public final class Extra {
             throw new IllegalArgumentException(
                     "Extra: %d bytes (expected: 0..%d)".formatted(bytes.length, MAX_BYTES));
         }
-        return bytes.length == 0 ? NONE : new Extra(bytes.clone());
+        return bytes.length == 0 ? NONE : new Extra(Bytes.copyOf(bytes));
     }
 
     static Extra of(ByteBuf buffer, int index, int length) {
@@ -40,32 +39,32 @@ public final class Extra {
     ///
     /// @return 0 to [#MAX_BYTES], in bytes
     public int length() {
-        return bytes.length;
+        return bytes.length();
     }
 
     /// The bytes, copied.
     ///
     /// @return a new array
     public byte[] toBytes() {
-        return bytes.clone();
+        return bytes.toArray();
     }
 
     void writeTo(ByteBuf out) {
-        out.writeBytes(bytes);
+        out.writeBytes(bytes.unsafeArray());
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Extra that && Arrays.equals(bytes, that.bytes);
+        return other instanceof Extra that && bytes.equals(that.bytes);
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(bytes);
+        return bytes.hashCode();
     }
 
     @Override
     public String toString() {
-        return HexFormat.of().formatHex(bytes);
+        return bytes.toString();
     }
 }

@@ -38,8 +38,10 @@ public record HostsLine(InetAddress address, List<String> names) {
         int comment = line.indexOf('#');
         String content = comment < 0 ? line : line.substring(0, comment);
         List<String> words = List.of(SPACES.split(content.strip(), -1));
+        if (words.size() < 2) {
+            return Optional.empty();
+        }
         return Addresses.parseAsResolvers(words.getFirst())
-                .filter(_ -> words.size() > 1)
                 .map(address -> new HostsLine(address, words.subList(1, words.size())));
     }
 }

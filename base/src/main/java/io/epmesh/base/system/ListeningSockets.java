@@ -133,9 +133,9 @@ public final class ListeningSockets {
     /// Keeps only the sockets that get connections to an address: those bound to it, otherwise to
     /// the wildcard of its family, otherwise to that of IPv6.
     ListeningSockets accepting(InetSocketAddress address) {
-        InetAddress anyV6 = Addresses.ANY_V6;
-        InetAddress any = address.getAddress() instanceof Inet6Address ? anyV6 : Addresses.ANY_V4;
-        for (InetAddress bound : List.of(address.getAddress(), any, anyV6)) {
+        InetAddress any =
+                address.getAddress() instanceof Inet6Address ? Addresses.ANY_V6 : Addresses.ANY_V4;
+        for (InetAddress bound : List.of(address.getAddress(), any, Addresses.ANY_V6)) {
             List<Listener> found =
                     at(address.getPort()).stream()
                             .filter(it -> it.address().equals(bound))

@@ -106,10 +106,7 @@ public final class SavedPort {
             return Optional.empty();
         }
         return Optional.of(
-                bound.stream()
-                        .map(it -> Addresses.text(it))
-                        .sorted()
-                        .collect(Collectors.joining(",")));
+                bound.stream().map(Addresses::text).sorted().collect(Collectors.joining(",")));
     }
 
     /// Whether the peer has served this port before, and `takeover` is not set either way.
