@@ -67,7 +67,6 @@ public record EpmdLimits(
                 unidentifiedPerSource);
     }
 
-
     /// The same limits with other bounds on registrations.
     public EpmdLimits withRegistrations(int most, int perSource) {
         return new EpmdLimits(
