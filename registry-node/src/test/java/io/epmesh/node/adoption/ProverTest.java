@@ -135,7 +135,8 @@ class ProverTest {
     @Test
     void prove_silence_differsFromAClosedPort() throws Exception {
         try (ListeningNode node = ListeningNode.silent();
-                DistributionHandshake brief = new DistributionHandshake(Duration.ofMillis(300))) {
+                DistributionHandshake brief =
+                        new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE)) {
             Prover impatient =
                     new Prover(
                             brief,

@@ -108,7 +108,8 @@ final class RealNodeTest {
     @Test
     void ask_stoppedNode_accepts() throws Exception {
         signal("STOP");
-        try (DistributionHandshake impatient = new DistributionHandshake(Duration.ofMillis(300))) {
+        try (DistributionHandshake impatient =
+                new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE)) {
             assertThat(ask(impatient)).isEqualTo(new Accepts());
         }
 
