@@ -6,7 +6,7 @@
 
   <groupId>io.epmesh</groupId>
   <artifactId>epmesh</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>epmesh</name>
@@ -33,9 +33,11 @@
   </modules>
 
   <properties>
+    <!-- The version of all parts. bin/version changes it, with its copies and the date below. -->
+    <revision>0.2.0</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-27T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Comments must be well-formed, but none is required: most would only repeat a signature. -->
     <doclint>all/protected,-missing</doclint>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.epmesh</groupId>
     <artifactId>epmesh</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>epmesh-base</artifactId>

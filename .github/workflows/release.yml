@@ -24,7 +24,7 @@ jobs:
           java-version: "25"
       - name: Check that the tag has the version of the pom
         run: |
-          version=$(sed -n 's:.*<version>\(.*\)</version>.*:\1:p' pom.xml | head -n 1)
+          version=$(bin/version)
           if [ "$GITHUB_REF_NAME" != "v$version" ]; then
             echo "tag: $GITHUB_REF_NAME (expected: v$version, as in pom.xml)" >&2
             exit 1
@@ -39,7 +39,7 @@ jobs:
           docker build -f packaging/docker/Dockerfile -t "epmesh:$VERSION" target/package
           docker save -o "target/package/epmesh-image-$VERSION.tar" "epmesh:$VERSION"
       - name: Build the chart
-        run: helm package packaging/helm/epmesh --version "$VERSION" --app-version "$VERSION" -d target/package
+        run: helm package packaging/helm/epmesh -d target/package
       - run: sha256sum epmesh* >SHA256SUMS
         working-directory: target/package
       - uses: actions/upload-artifact@v7

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Checks the shell scripts and GitHub's workflows. Sourced by bin/verify, at the top of the source
-# tree.
+# Checks the shell scripts, GitHub's workflows and the copies of the version. Sourced by bin/verify,
+# at the top of the source tree.
 
 # Prints the files that end in .sh, or whose first line names a shell.
 scripts_all() {
@@ -30,5 +30,14 @@ scripts_check_workflows() {
         printf 'passed\tscripts.actionlint\t\n'
     else
         printf 'failed\tscripts.actionlint\tsee its findings above\n'
+    fi
+}
+
+# The same for the copies of the version.
+scripts_check_version() {
+    if bin/version --check; then
+        printf 'passed\tscripts.version\t\n'
+    else
+        printf 'failed\tscripts.version\tbin/version --check\n'
     fi
 }

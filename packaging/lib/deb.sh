@@ -1,21 +1,14 @@
 # shellcheck shell=bash
 # Makes the .deb of a package. Sourced by bin/package, whose variables it uses; bash.
 
-# Debian's form of the version: 0.1.0-SNAPSHOT comes before 0.1.0.
-deb_version() {
-    : "${version:?}"
-    local text=${version/-SNAPSHOT/\~snapshot}
-    echo "${text//-/\~}"
-}
-
 # Gives the documents in the directory $1 the form that Debian's policy asks for.
 deb_documents() {
-    : "${root:?}"
+    : "${root:?}" "${version:?}"
     rm "$1/LICENSE"
     printf '\nSee also /usr/share/common-licenses/Apache-2.0 and\n%s.\n' \
         /usr/share/common-licenses/GPL-2 >>"$1/copyright"
     gzip -n9 >"$1/changelog.gz" <<EOF
-epmesh ($(deb_version)) unstable; urgency=medium
+epmesh ($version) unstable; urgency=medium
 
   * See CHANGELOG.md.
 
@@ -48,7 +41,7 @@ deb_make() {
     (cd "$stage" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
     install -m 755 "$root/packaging/debian/"{preinst,postinst,prerm,postrm} "$stage/DEBIAN/"
     install -m 644 "$root/packaging/debian/"{conffiles,triggers} "$stage/DEBIAN/"
-    sed -e "s/@VERSION@/$(deb_version)/" -e "s/@ARCH@/$(dpkg --print-architecture)/" \
+    sed -e "s/@VERSION@/$version/" -e "s/@ARCH@/$(dpkg --print-architecture)/" \
         -e "s/@SIZE@/$(du -sk --apparent-size --exclude=DEBIAN "$stage" | cut -f 1)/" \
         "$root/packaging/debian/control" >"$stage/DEBIAN/control"
     chmod -R u+w,go-w,a+rX "$stage"
