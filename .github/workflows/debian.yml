@@ -12,10 +12,6 @@ on:
       command:
         type: string
         required: true
-      results:
-        description: A pattern for the artifacts of earlier jobs that the command needs
-        type: string
-        default: ""
 
 permissions:
   contents: read
@@ -45,11 +41,6 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - if: inputs.results != ''
-        uses: actions/download-artifact@v8
-        with:
-          pattern: ${{ inputs.results }}
-          merge-multiple: true
       - env:
           COMMAND: ${{ inputs.command }}
         run: bash -e -o pipefail -c "$COMMAND"

@@ -20,7 +20,7 @@ jobs:
         bin/simulate --seeds "$first..$((first + 99999))" --seconds 1800
         bin/chaos --workload mixed --seed "$first" --time 30m
 
-  # The runs of bin/lib/chaos.sh. One after another they exceed GitHub's six hours for a job.
+  # Longer runs than those of bin/verify. One after another they exceed GitHub's six hours for a job.
   chaos:
     strategy:
       fail-fast: false
@@ -32,12 +32,8 @@ jobs:
       name: chaos-${{ matrix.workload }}-${{ matrix.seed }}
       command: bin/chaos --workload ${{ matrix.workload }} --seed ${{ matrix.seed }} --time 30m
 
-  # It finds the results of those runs, and repeats only the runs that were not valid.
   long:
-    needs: chaos
-    if: ${{ !cancelled() }}
     uses: ./.github/workflows/debian.yml
     with:
       name: long
-      results: chaos-*
       command: bin/verify --long

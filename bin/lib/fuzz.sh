@@ -6,28 +6,23 @@
 
 : "${root:?}"
 
-fuzz_targets="connection requestCodec responseCodec"
+# Fuzzes the target $1 for $2 seconds. Fails if that breaks it, or does not run to its end.
+fuzz_target() {
+    local log=$root/target/fuzz-$1.log
+    echo "fuzz: $1 for $2 s"
+    JAZZER_FUZZ=1 mvn -B -ntp -Dstyle.color=never -f "$root/pom.xml" -pl epmd-frontend -am \
+        test-compile surefire:test@fuzz -Djazzer.hooks=true "-Djazzer.max_duration=${2}s" \
+        "-Dtest=ProtocolFuzzTest#$1" -Dsurefire.failIfNoSpecifiedTests=false \
+        -Dsurefire.reportNameSuffix="$1" 2>&1 |
+        grep -v '^INFO: \(Loaded\|Instrumented\)' | tail -n 40 >"$log"
+    grep '^Done [0-9]* runs' "$log" && ! grep -q '^\[ERROR\]\|BUILD FAILURE' "$log"
+}
 
-# Fuzzes each target for $1 seconds. Fails if one did.
+# Fuzzes each target for $1 seconds, and prints the outcomes.
 fuzz() {
-    fuzz_failed=0
-    for fuzz_target in $fuzz_targets; do
-        echo "fuzz: $fuzz_target for $1 s"
-        JAZZER_FUZZ=1 \
-            MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
-            mvn -B -ntp -Dstyle.color=never -f "$root/pom.xml" -pl epmd-frontend -am \
-            test-compile surefire:test@fuzz -Djazzer.hooks=true "-Djazzer.max_duration=${1}s" \
-            "-Dtest=ProtocolFuzzTest#$fuzz_target" -Dsurefire.failIfNoSpecifiedTests=false \
-            -Dsurefire.reportNameSuffix="$fuzz_target" </dev/null 2>&1 |
-            grep -v '^INFO: \(Loaded\|Instrumented\)' |
-            tail -n 40 >"$root/target/fuzz-$fuzz_target.log"
-        if grep -q '^Done [0-9]* runs' "$root/target/fuzz-$fuzz_target.log" &&
-            ! grep -q '^\[ERROR\]\|BUILD FAILURE' "$root/target/fuzz-$fuzz_target.log"; then
-            grep '^Done ' "$root/target/fuzz-$fuzz_target.log"
-        else
-            echo "failed: fuzzing $fuzz_target, see target/fuzz-$fuzz_target.log"
-            fuzz_failed=1
-        fi
+    local target
+    for target in connection requestCodec responseCodec; do
+        outcome_of "fuzzing.$target" "see target/fuzz-$target.log" fuzz_target "$target" "$1"
     done
-    return "$fuzz_failed"
+    rm -rf "$root/epmd-frontend/target/surefire-reports" # or each target would count twice
 }

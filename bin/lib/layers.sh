@@ -11,17 +11,12 @@ layers=(
     "several hosts=.MeshNodesTest."
     "hosts under faults=chaos.mixed"
 )
-layers_long=(
-    "the package on Debian=packages.onCleanDebian"
-    "the image=packages.asImage"
-    "the chart in Kubernetes=packages.inKubernetes"
-)
 
 # Prints a line for each layer whose test neither passed nor failed in the file $1, which has lines
-# like those of outcomes.awk. If $2 is not empty, it expects the layers of --long too.
+# like those of outcomes.awk.
 layers_missing() {
     local layer
-    for layer in "${layers[@]}" ${2:+"${layers_long[@]}"}; do
+    for layer in "${layers[@]}"; do
         awk -F '\t' -v test="${layer#*=}" '$1 != "skipped" && index($2, test) { ran = 1 }
             END { exit !ran }' "$1" || echo "not run: ${layer%%=*}"
     done

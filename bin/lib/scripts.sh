@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Checks the shell scripts, GitHub's workflows and the copies of the version. Sourced by bin/verify,
-# at the top of the source tree.
+# Checks the shell scripts and GitHub's workflows. Sourced by bin/verify, at the top of the source
+# tree.
 
 # Prints the files that end in .sh, or whose first line names a shell.
 scripts_all() {
@@ -15,10 +15,8 @@ scripts_check() {
     mapfile -t scripts < <(scripts_all)
     if ! type -P shellcheck >/dev/null; then
         printf 'skipped\tscripts.shellcheck\tneeds shellcheck (Debian: apt-get install shellcheck)\n'
-    elif shellcheck "${scripts[@]}" >&2; then
-        printf 'passed\tscripts.shellcheck\t\n'
     else
-        printf 'failed\tscripts.shellcheck\tsee its findings above\n'
+        outcome_of scripts.shellcheck "see its findings above" shellcheck "${scripts[@]}"
     fi
 }
 
@@ -26,18 +24,7 @@ scripts_check() {
 scripts_check_workflows() {
     if [[ ! -f $1/fetched ]]; then
         printf 'skipped\tscripts.actionlint\tneeds actionlint, which bin/verify fetches with micromamba\n'
-    elif "$1/bin/actionlint" .github/workflows/*.yml >&2; then
-        printf 'passed\tscripts.actionlint\t\n'
     else
-        printf 'failed\tscripts.actionlint\tsee its findings above\n'
-    fi
-}
-
-# The same for the copies of the version.
-scripts_check_version() {
-    if bin/version --check; then
-        printf 'passed\tscripts.version\t\n'
-    else
-        printf 'failed\tscripts.version\tbin/version --check\n'
+        outcome_of scripts.actionlint "see its findings above" "$1/bin/actionlint" .github/workflows/*.yml
     fi
 }

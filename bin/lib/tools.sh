@@ -1,0 +1,64 @@
+# shellcheck shell=bash
+# Installs what the tests need, if it may. A test whose tool is missing is skipped, and says why.
+# Sourced by bin/verify after debian.sh, jdk.sh and otp.sh, at the top of the source tree.
+
+# command=package, for everything that the tests use besides a JDK
+tools="mvn=maven erl=erlang-base rebar3=rebar3 ip=iproute2 iptables=iptables kill=procps unshare=util-linux chromium=chromium"
+tools+=" shellcheck=shellcheck zsh=zsh"
+tools+=" dig=bind9-dnsutils dnsmasq=dnsmasq-base"
+
+tools_install() {
+    echo "verify: installing $*"
+    debian_install "$@"
+}
+
+tools_for_all() {
+    local missing
+    # shellcheck disable=SC2086 # split on purpose
+    mapfile -t missing < <(debian_missing $tools)
+    ((${#missing[@]})) && debian_may_install && tools_install "${missing[@]}"
+    tools_jdk
+    otp_fetch_conda target/otp actionlint actionlint=1.7
+}
+
+tools_jdk() {
+    local package
+    (jdk_find 2>/dev/null) && return
+    debian_may_install || return
+    for package in openjdk-25-jdk-headless temurin-25-jdk; do
+        tools_install "$package" 2>/dev/null && return
+    done
+}
+
+# Installs the small programs that the tests with several hosts run.
+tools_for_hosts() {
+    otp_fetch_newest target/otp
+    otp_fetch_conda target/otp openssh openssh
+    debian_may_install || return
+    mkdir -p target/otp
+    otp_fetch_jinterface target/otp
+    otp_fetch_promtool target/otp
+    otp_fetch_postgresql target/otp
+    otp_fetch_pgbouncer target/otp
+    otp_fetch_conda target/otp helm kubernetes-helm
+    type -P mix >/dev/null || tools_install elixir
+    # Libraries without a command. Their tests report it if they are missing.
+    dpkg -s erlang-mnesia >/dev/null 2>&1 || tools_install erlang-mnesia
+    dpkg -s erlang-ssl >/dev/null 2>&1 || tools_install erlang-ssl
+    dpkg -s gcc libc6-dev erlang-dev >/dev/null 2>&1 || tools_install gcc libc6-dev erlang-dev
+}
+
+# Installs other releases of Erlang, and whole applications.
+tools_for_long() {
+    debian_may_install || return
+    tools_install debootstrap erlang-crypto erlang-eldap erlang-inets erlang-mnesia \
+        erlang-os-mon erlang-parsetools erlang-public-key erlang-runtime-tools erlang-src \
+        erlang-ssl erlang-syntax-tools erlang-tools erlang-xmerl erlang-asn1 erlang-odbc libexpat1 \
+        libgd3 libyaml-0-2
+    otp_fetch target/otp
+    otp_fetch_rabbitmq target/otp
+    otp_fetch_conda target/otp rabbitmq4 rabbitmq-server=4
+    otp_fetch_ejabberd target/otp
+    otp_fetch_conda target/otp couchdb couchdb=3.3
+    type -P curl >/dev/null || tools_install curl
+}
