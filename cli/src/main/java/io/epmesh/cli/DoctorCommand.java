@@ -47,15 +47,15 @@ final class DoctorCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        List<CheckResult> findings = findings();
+        List<CheckResult> results = results();
         switch (peer.format) {
-            case JSON -> peer.json(out -> CheckResultJson.write(out, findings));
-            case TABLE -> findings.forEach(this::print);
+            case JSON -> peer.json(out -> CheckResultJson.write(out, results));
+            case TABLE -> results.forEach(this::print);
         }
-        return findings.stream().allMatch(CheckResult::isOk) ? ExitCode.OK : ExitCode.NO;
+        return results.stream().allMatch(CheckResult::isOk) ? ExitCode.OK : ExitCode.NO;
     }
 
-    private List<CheckResult> findings() {
+    private List<CheckResult> results() {
         try {
             String name = node == null ? "" : node.replaceFirst("\\.$", "");
             if (node != null && (name.contains("@") || !DnsClient.isInMeshZone(name))) {
@@ -79,16 +79,15 @@ final class DoctorCommand implements Command {
         return Doctor.node(name, peer.port(), Configuration.of(sources, facts).dataDir(), cookie);
     }
 
-    private void print(CheckResult finding) {
+    private void print(CheckResult result) {
         peer.terminal()
                 .out()
                 .println(
                         Table.printable(
                                 "%-5s %s: %s"
-                                        .formatted(
-                                                label(finding), finding.step(), finding.text())));
-        if (!finding.advice().isEmpty()) {
-            peer.terminal().out().println("      -> " + Table.printable(finding.advice()));
+                                        .formatted(label(result), result.step(), result.text())));
+        if (!result.advice().isEmpty()) {
+            peer.terminal().out().println("      -> " + Table.printable(result.advice()));
         }
     }
 
@@ -109,14 +108,14 @@ final class DoctorCommand implements Command {
         return name + "@" + HostFacts.read(peer.terminal().environment()).names().getFirst();
     }
 
-    private static String label(CheckResult finding) {
-        if (!finding.isChecked()) {
+    private static String label(CheckResult result) {
+        if (!result.isChecked()) {
             return "?";
         }
-        if (!finding.isOk()) {
+        if (!result.isOk()) {
             return "WRONG";
         }
-        return finding.advice().isEmpty() ? "ok" : "note";
+        return result.advice().isEmpty() ? "ok" : "note";
     }
 
     private List<CheckResult> host() throws ConfigurationException {
@@ -131,9 +130,9 @@ final class DoctorCommand implements Command {
         try {
             return Doctor.host(running, Configuration.of(own, facts).settings());
         } catch (ConfigurationException e) {
-            List<CheckResult> findings = new ArrayList<>(Doctor.host(e));
-            findings.addAll(Doctor.host(running, List.of()));
-            return findings;
+            List<CheckResult> results = new ArrayList<>(Doctor.host(e));
+            results.addAll(Doctor.host(running, List.of()));
+            return results;
         }
     }
 }

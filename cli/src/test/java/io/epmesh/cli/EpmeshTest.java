@@ -367,7 +367,7 @@ class EpmeshTest {
                                 .formatted(peer));
     }
 
-    /// The file is compared with the peer's settings. Other findings are still reported.
+    /// The file is compared with the peer's settings. Other results are still reported.
     @Test
     void doctor_fileThatIsNotInUse_isTold() throws Exception {
         Path file = Files.writeString(directory.resolve("epmesh.conf"), "http = 127.0.0.1:4399\n");

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /// Checks whether `cable-ports` has a port for each node of this host. Whether a firewall lets
 /// other hosts in can only be checked from there, by a [NodeCheck].
-record CablePorts(Configuration configuration, Inspector inspector, CheckResults findings) {
+record CablePorts(Configuration configuration, Inspector inspector, CheckResults results) {
     private static final String STEP = "cable-ports";
 
     /// The peer must be running.
@@ -26,7 +26,7 @@ record CablePorts(Configuration configuration, Inspector inspector, CheckResults
         if (inspector.names(epmd) instanceof EpmdResult.Listed(int _, List<NamedPort> nodes)) {
             check(range, nodes);
         } else {
-            findings.failed(STEP, "not checked: the peer did not list its nodes", "try again");
+            results.failed(STEP, "not checked: the peer did not list its nodes", "try again");
         }
     }
 
@@ -37,7 +37,7 @@ record CablePorts(Configuration configuration, Inspector inspector, CheckResults
                         .filter(node -> node.port() >= range.first() && node.port() <= range.last())
                         .toList();
         if (!within.isEmpty()) {
-            findings.wrong(
+            results.wrong(
                     STEP,
                     "nodes on this host listen on the relay's ports: "
                             + within.stream()
@@ -47,7 +47,7 @@ record CablePorts(Configuration configuration, Inspector inspector, CheckResults
                             + " other cable-ports");
         }
         if (nodes.size() > size - within.size()) {
-            findings.wrong(
+            results.wrong(
                     STEP,
                     "%d-%d has only %d of the %d ports that this host's nodes need"
                             .formatted(
@@ -58,7 +58,7 @@ record CablePorts(Configuration configuration, Inspector inspector, CheckResults
                     "widen cable-ports, in the firewall too: other hosts cannot find nodes without"
                             + " a port");
         } else if (within.isEmpty()) {
-            findings.ok(
+            results.ok(
                     STEP,
                     "%d-%d has room for this host's nodes; run 'epmesh doctor NODE' on another host"
                                     .formatted(range.first(), range.last())

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 
-/// Writes findings as JSON.
+/// Writes results as JSON.
 public final class CheckResultJson {
     private static final JsonFactory FACTORY =
             JsonFactory.builder().build().disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
@@ -15,18 +15,18 @@ public final class CheckResultJson {
 
     /// Writes `{"findings":[{"step","well","checked","text","advice"}]}` and leaves the stream
     /// open. `advice` is absent if there is nothing to do.
-    public static void write(OutputStream out, List<CheckResult> findings) throws IOException {
+    public static void write(OutputStream out, List<CheckResult> results) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(out)) {
             json.writeStartObject();
             json.writeArrayFieldStart("findings");
-            for (CheckResult finding : findings) {
+            for (CheckResult result : results) {
                 json.writeStartObject();
-                json.writeStringField("step", finding.step());
-                json.writeBooleanField("well", finding.isOk());
-                json.writeBooleanField("checked", finding.isChecked());
-                json.writeStringField("text", finding.text());
-                if (!finding.advice().isEmpty()) {
-                    json.writeStringField("advice", finding.advice());
+                json.writeStringField("step", result.step());
+                json.writeBooleanField("well", result.isOk());
+                json.writeBooleanField("checked", result.isChecked());
+                json.writeStringField("text", result.text());
+                if (!result.advice().isEmpty()) {
+                    json.writeStringField("advice", result.advice());
                 }
                 json.writeEndObject();
             }

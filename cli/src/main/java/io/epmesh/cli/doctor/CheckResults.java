@@ -3,7 +3,7 @@ package io.epmesh.cli.doctor;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Collects the findings of one run, in order. Not thread-safe.
+/// Collects the results of one run, in order. Not thread-safe.
 final class CheckResults {
     private final List<CheckResult> found = new ArrayList<>();
 

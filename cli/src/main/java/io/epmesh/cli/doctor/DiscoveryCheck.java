@@ -12,7 +12,7 @@ final class DiscoveryCheck {
     private final String name;
     private final int epmdPort;
     private final Inspector inspector;
-    private final CheckResults findings = new CheckResults();
+    private final CheckResults results = new CheckResults();
 
     /// @param epmdPort of this host's peer
     DiscoveryCheck(String name, int epmdPort, Inspector inspector) {
@@ -22,13 +22,13 @@ final class DiscoveryCheck {
     }
 
     List<CheckResult> run() {
-        findings.attempt("dns", this::check);
-        return findings.all();
+        results.attempt("dns", this::check);
+        return results.all();
     }
 
     private void check() {
         if (!(inspector.atPort(epmdPort) instanceof PortOccupant.Peer peer)) {
-            findings.wrong(
+            results.wrong(
                     "mesh",
                     "no peer answers on port %d of this host".formatted(epmdPort),
                     "'epmesh doctor' says why");
@@ -36,12 +36,12 @@ final class DiscoveryCheck {
         }
         Optional<Readiness> notJoined = inspector.readiness(epmdPort).filter(it -> !it.joined());
         if (peer.dns().isEmpty()) {
-            findings.wrong(
+            results.wrong(
                     "dns",
                     "the peer has no DNS port: it is off, or was taken at the start",
                     "set dns to a free ADDRESS:PORT and restart the peer");
         } else if (notJoined.isPresent()) {
-            findings.wrong(
+            results.wrong(
                     "mesh",
                     "this peer has not joined its mesh, so it lists no nodes",
                     notJoined.get().reason());
@@ -54,19 +54,19 @@ final class DiscoveryCheck {
         List<InetAddress> addresses = inspector.resolveAt(server, name);
         String nodes = name.substring(0, name.indexOf('.'));
         if (addresses.isEmpty()) {
-            findings.wrong(
+            results.wrong(
                     "dns",
                     "%s has no address: the mesh has no node called '%s'".formatted(name, nodes),
                     "the first label is the part before the @ of a node's name; 'epmesh names'"
                             + " lists them");
             return;
         }
-        findings.ok(
+        results.ok(
                 "dns",
                 addresses.stream()
                         .map(InetAddress::getHostAddress)
                         .collect(Collectors.joining(", ", name + " is ", "")));
-        findings.note(
+        results.note(
                 "nodes",
                 "only inet_res finds this name, in nodes with 'epmesh env'",
                 "it stands for nodes called '%s' anywhere in the mesh: give each cluster its own"

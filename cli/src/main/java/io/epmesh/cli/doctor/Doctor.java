@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The checks of `epmesh doctor`. Each blocks, and returns its findings in order.
+/// The checks of `epmesh doctor`. Each blocks, and returns its results in order.
 public final class Doctor {
     private Doctor() {}
 
@@ -20,12 +20,12 @@ public final class Doctor {
     /// @param next the settings that the next start would use
     public static List<CheckResult> host(Configuration configuration, List<Setting> next) {
         try (SystemInspector inspector = new SystemInspector()) {
-            List<CheckResult> findings =
+            List<CheckResult> results =
                     new ArrayList<>(new HostCheck(configuration, next, inspector).run());
             new Namespaces(Path.of("/proc"))
                     .nodesWithoutHostsFile()
-                    .forEach(node -> findings.add(withoutHostsFile(node)));
-            return findings;
+                    .forEach(node -> results.add(withoutHostsFile(node)));
+            return results;
         }
     }
 

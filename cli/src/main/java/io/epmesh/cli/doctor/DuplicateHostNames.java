@@ -13,7 +13,7 @@ final class DuplicateHostNames {
 
     /// Compares only each host's first name, since hosts may share others, such as a bridge's
     /// address. Peers with the same address count as one host.
-    static void check(List<PeerEntry> peers, CheckResults findings) {
+    static void check(List<PeerEntry> peers, CheckResults results) {
         Map<String, Set<String>> addresses = new TreeMap<>();
         for (PeerEntry peer : peers) {
             if (peer.state() == PeerEntry.State.UP && !peer.hosts().isEmpty()) {
@@ -24,7 +24,7 @@ final class DuplicateHostNames {
         }
         addresses.forEach((name, at) -> {
             if (at.size() > 1) {
-                findings.wrong(
+                results.wrong(
                         "host-name",
                         "%d hosts are named %s (%s), so their nodes' names can conflict"
                                 .formatted(at.size(), name, String.join(", ", at)),

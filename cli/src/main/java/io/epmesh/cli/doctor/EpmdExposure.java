@@ -8,11 +8,11 @@ import java.util.List;
 /// bound sockets, because a systemd socket unit opens them regardless of `epmd-address`.
 ///
 /// @param bound addresses of the sockets; empty if the system does not list them
-record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, CheckResults findings) {
+record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, CheckResults results) {
     void run(PortOccupant.Peer peer) {
         lookups(peer);
         if (epmd.remoteAccess()) {
-            findings.note(
+            results.note(
                     "remote-access",
                     "is on, so whoever reaches port %d from loopback, also through a proxy or ssh, can connect to the mesh's nodes"
                             .formatted(epmd.port()),
@@ -24,20 +24,20 @@ record EpmdExposure(Configuration.Epmd epmd, List<InetAddress> bound, CheckResul
         List<InetAddress> wanted = epmd.addresses();
         if (!wanted.isEmpty()
                 && bound.stream().anyMatch(it -> !it.isLoopbackAddress() && !wanted.contains(it))) {
-            findings.note(
+            results.note(
                     "epmd-address",
                     "port %d is open on more addresses than %s"
                             .formatted(epmd.port(), peer.value("epmd-address")),
                     "the peer disconnects clients there; to close the port, set ListenStream with"
                             + " 'systemctl edit epmesh.socket'");
         } else if (isLoopback(bound.isEmpty() ? wanted : bound)) {
-            findings.ok("epmd-allow", "the port listens on loopback only");
+            results.ok("epmd-allow", "the port listens on loopback only");
             return;
         }
         if (!peer.value("epmd-allow").equals("any")) {
-            findings.ok("epmd-allow", "only allowed hosts can list this host's nodes");
+            results.ok("epmd-allow", "only allowed hosts can list this host's nodes");
         } else if (!isLoopback(wanted)) {
-            findings.note(
+            results.note(
                     "epmd-allow",
                     "any host that can reach this one can list its nodes",
                     "epmd-allow = peers, once all hosts of the cluster have a peer; until then"

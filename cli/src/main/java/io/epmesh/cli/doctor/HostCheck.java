@@ -16,7 +16,7 @@ final class HostCheck {
     private final Configuration configuration;
     private final List<Setting> next;
     private final Inspector inspector;
-    private final CheckResults findings = new CheckResults();
+    private final CheckResults results = new CheckResults();
 
     /// @param next the settings that the next start would use
     HostCheck(Configuration configuration, List<Setting> next, Inspector inspector) {
@@ -27,26 +27,26 @@ final class HostCheck {
 
     List<CheckResult> run() {
         PortOccupant occupant = inspector.atPort(configuration.epmd().port());
-        PeerCheck peerCheck = new PeerCheck(configuration, inspector, findings);
+        PeerCheck peerCheck = new PeerCheck(configuration, inspector, results);
         settings();
         names(occupant);
-        new HostFiles(configuration, id(occupant), findings).run();
+        new HostFiles(configuration, id(occupant), results).run();
         peerCheck.seeds();
         epmdPort(occupant);
         gossipPort();
         if (occupant instanceof PortOccupant.Peer peer) {
             exposure(peer);
-            findings.attempt("node-tls", new TlsCheck(configuration, inspector, findings)::run);
-            new CablePorts(configuration, inspector, findings).run();
-            findings.attempt("relay", this::relay);
+            results.attempt("node-tls", new TlsCheck(configuration, inspector, results)::run);
+            new CablePorts(configuration, inspector, results).run();
+            results.attempt("relay", this::relay);
             peerCheck.run(peer);
-            findings.attempt("hosts file", this::hostsFile);
-            findings.attempt(
+            results.attempt("hosts file", this::hostsFile);
+            results.attempt(
                     "files",
-                    new UnwrittenFiles(configuration.epmd().port(), inspector, findings)::run);
-            findings.attempt("networks", this::namespaces);
+                    new UnwrittenFiles(configuration.epmd().port(), inspector, results)::run);
+            results.attempt("networks", this::namespaces);
         }
-        return findings.all();
+        return results.all();
     }
 
     /// Finds a configuration that changed after the peer started, or a peer started without it.
@@ -91,7 +91,7 @@ final class HostCheck {
                             "start the peer with 'epmesh takeover', which keeps the names; if"
                                     + " systemd has an epmd.socket, stop that first");
             case PortOccupant.Unidentified(String reason) ->
-                    findings.failed(
+                    results.failed(
                             step,
                             "port %d answers EPMD requests, but no others: %s"
                                     .formatted(port, reason),
@@ -125,7 +125,7 @@ final class HostCheck {
         } else if (addresses.isEmpty()
                 && occupant instanceof PortOccupant.Peer peer
                 && peer.dns().isPresent()) {
-            findings.note(
+            results.note(
                     "host name",
                     "the system does not resolve '%s', so only the mesh knows it".formatted(host),
                     "ordinary nodes on other hosts need 'epmesh env', or a line in DNS or their hosts file");
@@ -175,13 +175,11 @@ final class HostCheck {
 
     private void exposure(PortOccupant.Peer peer) {
         new EpmdExposure(
-                        configuration.epmd(),
-                        inspector.bound(configuration.epmd().port()),
-                        findings)
+                        configuration.epmd(), inspector.bound(configuration.epmd().port()), results)
                 .run(peer);
         Configuration.Gossip gossip = configuration.gossip();
         if (gossip.keyFile().isEmpty() && !gossip.address().isLoopbackAddress()) {
-            findings.note(
+            results.note(
                     "insecure-gossip",
                     "any host that can reach port %d can read and change the names of the mesh"
                             .formatted(gossip.port()),
@@ -208,7 +206,7 @@ final class HostCheck {
         if (!configuration.relay().isOn() && cables == 0) {
             return;
         }
-        findings.note(
+        results.note(
                 "relay",
                 "connections between nodes that end if this peer stops: " + cables,
                 "Mnesia, RabbitMQ and ejabberd take that for a partition: stop this host's nodes"
@@ -222,7 +220,7 @@ final class HostCheck {
                         .map(Readiness::hostsOmitted)
                         .orElse(0);
         if (omitted > 0) {
-            findings.note(
+            results.note(
                     "hosts file",
                     "is full, so nodes with 'epmesh env' may not resolve %d of the mesh's hosts"
                             .formatted(omitted),
@@ -247,7 +245,7 @@ final class HostCheck {
                                         + ")")
                         .toList();
         if (!unknown.isEmpty()) {
-            findings.note(
+            results.note(
                     "networks",
                     "nodes on this host run in a network of their own, as containers do, and no"
                             + " peer knows them: "
@@ -263,10 +261,10 @@ final class HostCheck {
     }
 
     private void ok(String step, String text) {
-        findings.ok(step, text);
+        results.ok(step, text);
     }
 
     private void wrong(String step, String text, String advice) {
-        findings.wrong(step, text, advice);
+        results.wrong(step, text, advice);
     }
 }

@@ -21,13 +21,13 @@ import java.util.Optional;
 final class HostFiles {
     private final Configuration configuration;
     private final Optional<String> running;
-    private final CheckResults findings;
+    private final CheckResults results;
 
     /// @param running the peer's id, if it runs
-    HostFiles(Configuration configuration, Optional<String> running, CheckResults findings) {
+    HostFiles(Configuration configuration, Optional<String> running, CheckResults results) {
         this.configuration = configuration;
         this.running = running;
-        this.findings = findings;
+        this.results = results;
     }
 
     void run() {
@@ -41,7 +41,7 @@ final class HostFiles {
     private void dataDirectory() {
         Path directory = configuration.dataDir();
         if (!Files.isDirectory(directory)) {
-            findings.note(
+            results.note(
                     "data-dir",
                     directory + " does not exist yet",
                     "the first start creates it, if the peer's user has permission");
@@ -52,7 +52,7 @@ final class HostFiles {
                     "without it a restart loses names, and mappings are refused: chown it to the"
                             + " peer's user, or run this command as that user");
         } else {
-            findings.ok("data-dir", directory + " can be written");
+            results.ok("data-dir", directory + " can be written");
         }
     }
 
@@ -65,7 +65,7 @@ final class HostFiles {
         try {
             Optional<String> stored = Identity.storedPeer(directory).map(Object::toString);
             if (stored.filter(peer::equals).isPresent()) {
-                findings.ok("data-dir", "the peer uses " + directory);
+                results.ok("data-dir", "the peer uses " + directory);
             } else if (stored.isEmpty() && isUnreadable(directory)) {
                 notChecked("data-dir", directory);
             } else {
@@ -91,11 +91,11 @@ final class HostFiles {
                 if (configuration.nodeTls()) {
                     wrong("data-dir", excess.toString(), advice);
                 } else {
-                    findings.note("data-dir", excess.toString(), advice);
+                    results.note("data-dir", excess.toString(), advice);
                 }
             }
         } catch (IOException e) {
-            findings.failed(
+            results.failed(
                     "data-dir", "the modes of its files were not checked: " + e, "check the disk");
         }
     }
@@ -103,7 +103,7 @@ final class HostFiles {
     private void operatorFile() {
         Optional<Path> file = configuration.operatorFile();
         if (file.isEmpty()) {
-            findings.ok("operator-file", "not configured");
+            results.ok("operator-file", "not configured");
             return;
         }
         try {
@@ -143,7 +143,7 @@ final class HostFiles {
                     "%s cannot be read by %s, the owner of data-dir".formatted(file, user.get()),
                     "chgrp it to a group of that user, and chmod g+r");
         } else {
-            findings.ok(step, file + " " + text);
+            results.ok(step, file + " " + text);
         }
     }
 
@@ -177,10 +177,10 @@ final class HostFiles {
     }
 
     private void notChecked(String step, Path file) {
-        findings.skipped(step, "not checked: this user cannot read " + file, "");
+        results.skipped(step, "not checked: this user cannot read " + file, "");
     }
 
     private void wrong(String step, String text, String advice) {
-        findings.wrong(step, text, advice);
+        results.wrong(step, text, advice);
     }
 }

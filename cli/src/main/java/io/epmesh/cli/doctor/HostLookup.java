@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// Resolves the host part of a node's name as a node on this host would. Each method returns the
 /// address that such a node would connect to.
-record HostLookup(String host, Inspector inspector, CheckResults findings) {
+record HostLookup(String host, Inspector inspector, CheckResults results) {
     private static final String STEP = "host";
 
     /// A label that only a wildcard answers.
@@ -64,7 +64,7 @@ record HostLookup(String host, Inspector inspector, CheckResults findings) {
         try {
             found = dns.flatMap(server -> inspector.resolveAt(server, host).stream().findFirst());
         } catch (QueryException e) {
-            findings.failed(
+            results.failed(
                     STEP,
                     "the system does not resolve '%s', and %s".formatted(host, e.getMessage()),
                     "try again, and check the name servers in /etc/resolv.conf");
@@ -77,7 +77,7 @@ record HostLookup(String host, Inspector inspector, CheckResults findings) {
                             + "; or add it to DNS or to the hosts file, or start the nodes with"
                             + " -epmd_module epmesh_epmd, which needs no DNS");
         }
-        findings.note(
+        results.note(
                 STEP,
                 "only the mesh knows %s, as %s".formatted(host, found.get().getHostAddress()),
                 "ordinary nodes need 'epmesh env'"
@@ -89,7 +89,7 @@ record HostLookup(String host, Inspector inspector, CheckResults findings) {
     }
 
     private Optional<InetAddress> ok(InetAddress address) {
-        findings.ok(STEP, "%s is %s".formatted(host, address.getHostAddress()));
+        results.ok(STEP, "%s is %s".formatted(host, address.getHostAddress()));
         return Optional.of(address);
     }
 
@@ -98,7 +98,7 @@ record HostLookup(String host, Inspector inspector, CheckResults findings) {
     }
 
     private Optional<InetAddress> wrong(String text, String advice) {
-        findings.wrong(STEP, text, advice);
+        results.wrong(STEP, text, advice);
         return Optional.empty();
     }
 }

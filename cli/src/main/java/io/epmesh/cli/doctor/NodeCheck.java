@@ -30,7 +30,7 @@ final class NodeCheck {
     private final FullName node;
     private final int epmdPort;
     private final Inspector inspector;
-    private final CheckResults findings = new CheckResults();
+    private final CheckResults results = new CheckResults();
     private final PortCheck ports;
 
     private boolean hasPeer;
@@ -56,18 +56,18 @@ final class NodeCheck {
         this.node = node;
         this.epmdPort = epmdPort;
         this.inspector = inspector;
-        ports = new PortCheck(node, cookie, inspector, findings);
+        ports = new PortCheck(node, cookie, inspector, results);
     }
 
     List<CheckResult> run() {
-        findings.attempt(
+        results.attempt(
                 "mesh",
                 () -> {
                     checkRoutes();
                     ports.checkRequirements(
                             hasPeer ? inspector.nodes(epmdPort, Scope.LOCAL) : List.of());
                 });
-        return findings.all();
+        return results.all();
     }
 
     private void checkRoutes() {
@@ -78,7 +78,7 @@ final class NodeCheck {
                                 it.type() == NodeEntry.Type.NORMAL
                                         ? "ask-nodes is false on its host"
                                         : NOT_BEAM));
-        HostLookup lookup = new HostLookup(node.host(), inspector, findings);
+        HostLookup lookup = new HostLookup(node.host(), inspector, results);
         Optional<InetAddress> host = usesMeshHost ? lookup.ofMeshHost() : lookup.run(entry, dns);
         Optional<InetSocketAddress> byEpmd = host.flatMap(it -> epmd(it, entry));
         // A node that is named by loopback need not listen at the address that its peer advertises.
@@ -90,7 +90,7 @@ final class NodeCheck {
             return;
         }
         byMesh.ifPresent(to -> ports.identify("distribution port", to, refusedAdvice()));
-        boolean answers = findings.all().getLast().isOk();
+        boolean answers = results.all().getLast().isOk();
         // If a mapped node answers, another port from epmd is a relay's. If it does not, a relay on
         // this host cannot reach it either.
         boolean isBrokenAnyway =
@@ -103,7 +103,7 @@ final class NodeCheck {
             ports.identify("port by epmd", byEpmd.get(), refusedAdvice());
         }
         if (isUnlisted && ports.hasAnswered()) {
-            findings.excuse(
+            results.excuse(
                     "mesh",
                     "it is reached through its host's epmd, but 'epmesh names' and discovery miss it until a peer there joins");
         }
@@ -196,7 +196,7 @@ final class NodeCheck {
                 String advice = "'epmesh cables' shows when it ends, and 'epmesh fix' ends it now";
                 switch (effect) {
                     case Effect.Open _ -> {}
-                    case Effect.Slow _ -> findings.note("cut", text, advice);
+                    case Effect.Slow _ -> results.note("cut", text, advice);
                     case Effect.Stall _, Effect.Reset _ -> wrong("cut", text, advice);
                 }
             }
@@ -259,7 +259,7 @@ final class NodeCheck {
                 yield Optional.empty();
             }
             case EpmdResult.Unavailable _ when isInContainer -> {
-                findings.note(
+                results.note(
                         "epmd",
                         "%s has no epmd, as is usual for a container".formatted(node.host()),
                         "only nodes with -epmd_module epmesh_epmd reach the node");
@@ -351,10 +351,10 @@ final class NodeCheck {
     }
 
     private void ok(String step, String text) {
-        findings.ok(step, text);
+        results.ok(step, text);
     }
 
     private void wrong(String step, String text, String advice) {
-        findings.wrong(step, text, advice);
+        results.wrong(step, text, advice);
     }
 }

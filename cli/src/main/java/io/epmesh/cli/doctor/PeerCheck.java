@@ -26,12 +26,12 @@ final class PeerCheck {
 
     private final Configuration configuration;
     private final Inspector inspector;
-    private final CheckResults findings;
+    private final CheckResults results;
 
-    PeerCheck(Configuration configuration, Inspector inspector, CheckResults findings) {
+    PeerCheck(Configuration configuration, Inspector inspector, CheckResults results) {
         this.configuration = configuration;
         this.inspector = inspector;
-        this.findings = findings;
+        this.results = results;
     }
 
     /// Checks whether the peers in `join` would accept this one.
@@ -61,7 +61,7 @@ final class PeerCheck {
         KeyResult answer = inspector.checkKey(gossip, key);
         if (key.isEmpty() && answer != KeyResult.UNREACHABLE) {
             if (configuration.gossip().keyFile().isPresent()) {
-                findings.skipped(
+                results.skipped(
                         step,
                         "is reachable; its key was not checked, since this user cannot read key-file",
                         "");
@@ -122,7 +122,7 @@ final class PeerCheck {
         for (int i = 0; i < others.size(); i++) {
             checkReachable(others.get(i), failures.get(i).join());
         }
-        DuplicateHostNames.check(peer.peers(), findings);
+        DuplicateHostNames.check(peer.peers(), results);
         peer.peers().stream()
                 .filter(PeerEntry::self)
                 .forEach(self ->
@@ -138,7 +138,7 @@ final class PeerCheck {
     /// Adds the problems that the peer reports, except for targets that failed in [#seeds].
     private void joinProblems(Status status) {
         List<String> faulty =
-                findings.all().stream().filter(it -> !it.isOk()).map(CheckResult::step).toList();
+                results.all().stream().filter(it -> !it.isOk()).map(CheckResult::step).toList();
         for (JoinProblem problem : status.joinProblems()) {
             String step = "join " + problem.target();
             if (!faulty.contains(step)) {
@@ -147,7 +147,7 @@ final class PeerCheck {
         }
         for (JoinTarget target : configuration.gossip().join()) {
             String step = "join " + target.label();
-            if (findings.all().stream().map(CheckResult::step).noneMatch(step::equals)) {
+            if (results.all().stream().map(CheckResult::step).noneMatch(step::equals)) {
                 ok(step, "the peer reports no problem");
             }
         }
@@ -167,7 +167,7 @@ final class PeerCheck {
         if (HostPort.parseAddress(other.gossipAddress()).isEmpty()) {
             wrong(step, "advertises no usable address", "correct gossip-advertise there");
         } else if (failure.isPresent() && other.state() == PeerEntry.State.UP) {
-            findings.note(
+            results.note(
                     step,
                     "is up, but %s cannot be reached from here: %s"
                             .formatted(other.gossipAddress(), failure.get()),
@@ -311,10 +311,10 @@ final class PeerCheck {
     }
 
     private void ok(String step, String text) {
-        findings.ok(step, text);
+        results.ok(step, text);
     }
 
     private void wrong(String step, String text, String advice) {
-        findings.wrong(step, text, advice);
+        results.wrong(step, text, advice);
     }
 }

@@ -24,7 +24,7 @@ final class PortCheck {
     private final FullName node;
     private final Optional<Cookie> cookie;
     private final Inspector inspector;
-    private final CheckResults findings;
+    private final CheckResults results;
 
     /// The first port at which the node gave its name.
     private Optional<Answer> answer = Optional.empty();
@@ -37,11 +37,11 @@ final class PortCheck {
 
     private record Answer(InetSocketAddress at, Identified identity) {}
 
-    PortCheck(FullName node, Optional<Cookie> cookie, Inspector inspector, CheckResults findings) {
+    PortCheck(FullName node, Optional<Cookie> cookie, Inspector inspector, CheckResults results) {
         this.node = node;
         this.cookie = cookie;
         this.inspector = inspector;
-        this.findings = findings;
+        this.results = results;
     }
 
     /// Whether the node has given its name at some port.
@@ -57,13 +57,13 @@ final class PortCheck {
         obstacle = reason;
     }
 
-    /// Adds one finding about a port.
+    /// Adds one result about a port.
     ///
     /// @param refusedAdvice the advice if the port cannot be reached
     void identify(String step, InetSocketAddress at, String refusedAdvice) {
         int port = at.getPort();
         if (leftAlone.isPresent()) {
-            findings.skipped(
+            results.skipped(
                     step,
                     "port %d was not checked, since %s".formatted(port, leftAlone.get()),
                     "doctor does not connect to such a node: try it from one of your own nodes");
@@ -73,10 +73,10 @@ final class PortCheck {
             case Identified found when isNode(found) -> {
                 answer = answer.or(() -> Optional.of(new Answer(at, found)));
                 String hint = "; if a node still cannot connect, check its cookie";
-                findings.ok(step, node + " answers there" + (cookie.isPresent() ? "" : hint));
+                results.ok(step, node + " answers there" + (cookie.isPresent() ? "" : hint));
             }
             case Identified found ->
-                    findings.wrong(
+                    results.wrong(
                             step,
                             "the node on port %d is %s".formatted(port, found.fullName()),
                             found.fullName().startsWith(node.name() + "@")
@@ -86,33 +86,33 @@ final class PortCheck {
                                             + " node");
             case HandshakeResult.Encrypted() -> {
                 obstacle = "this user has no certificate that the node accepts";
-                findings.ok(
+                results.ok(
                         step,
                         "port %d speaks TLS: only nodes with -proto_dist inet_tls can connect"
                                 .formatted(port));
             }
             case HandshakeResult.NotAllowed _ -> {
                 obstacle = "the node has an allow list";
-                findings.ok(
+                results.ok(
                         step,
                         "a node answers on port %d, but accepts only those that it was given"
                                         .formatted(port)
                                 + " with net_kernel:allow/1");
             }
             case HandshakeResult.Accepts() ->
-                    findings.wrong(
+                    results.wrong(
                             step,
                             "port %d accepts connections, but does not answer like a node"
                                     .formatted(port),
                             "the node there is suspended or overloaded, or another program is using"
                                     + " the port ('ss -ltnp sport = :%d' there)".formatted(port));
             case HandshakeResult.OutOfSockets(String reason) ->
-                    findings.failed(
+                    results.failed(
                             step,
                             "port %d was not checked: %s".formatted(port, reason),
                             "raise the limit of open files, for example with ulimit -n");
             case HandshakeResult.Refused(String reason) ->
-                    findings.wrong(
+                    results.wrong(
                             step,
                             "port %d of %s: %s"
                                     .formatted(port, at.getAddress().getHostAddress(), reason),
@@ -177,7 +177,7 @@ final class PortCheck {
                         .map(FullName::toString)
                         .toList();
         if (!others.isEmpty()) {
-            findings.note(
+            results.note(
                     "name",
                     "%s has a %s name, so %s on this host cannot connect to it"
                             .formatted(
@@ -199,7 +199,7 @@ final class PortCheck {
     private void checkFamily() {
         List<InetAddress> addresses = inspector.resolve(node.host());
         if (!addresses.isEmpty() && addresses.stream().allMatch(PortCheck::isIpv6)) {
-            findings.ok(
+            results.ok(
                     FAMILY,
                     "%s has only IPv6: only nodes with -proto_dist inet6_tcp or inet6_tls can"
                                     .formatted(node.host())
@@ -210,7 +210,7 @@ final class PortCheck {
     private void checkTls(Identified identity) {
         if (identity.certificate().isEmpty()) {
             if (inspector.hasNodeCertificate()) {
-                findings.note(
+                results.note(
                         "tls",
                         "%s uses clear text, so nodes with 'epmesh env --tls' cannot connect to it"
                                 .formatted(node),
@@ -218,15 +218,15 @@ final class PortCheck {
             }
         } else if (node.host().endsWith(".")) {
             // The node refuses such a server name. This check has sent none.
-            findings.wrong(
+            results.wrong(
                     "tls",
                     "the host '%s' ends in a dot, which Erlang's TLS rejects"
                             .formatted(node.host()),
                     "name the node without that dot");
         } else if (NodeCertificate.covers(identity.certificate().get(), node.host())) {
-            findings.ok("tls", "it uses TLS: only nodes with 'epmesh env --tls' can connect");
+            results.ok("tls", "it uses TLS: only nodes with 'epmesh env --tls' can connect");
         } else {
-            findings.wrong(
+            results.wrong(
                     "tls",
                     "the certificate of %s lacks the host '%s'".formatted(node, node.host()),
                     "add that name to host-name of the peer there");
@@ -234,26 +234,26 @@ final class PortCheck {
     }
 
     private void checkCookie(Cookie given) {
-        CookieResult result =
+        CookieResult checked =
                 answer.map(it -> inspector.checkCookie(it.at(), it.identity(), given))
                         .orElse(CookieResult.UNKNOWN);
-        switch (result) {
-            case ACCEPTED -> findings.ok(COOKIE, "%s has the same cookie".formatted(node));
+        switch (checked) {
+            case ACCEPTED -> results.ok(COOKIE, "%s has the same cookie".formatted(node));
             case REJECTED ->
-                    findings.wrong(
+                    results.wrong(
                             COOKIE,
                             "%s has another cookie".formatted(node),
                             "give all nodes the same one; -setcookie and RELEASE_COOKIE take"
                                     + " precedence over ~/.erlang.cookie");
             case WITHHELD ->
-                    findings.failed(
+                    results.failed(
                             COOKIE,
                             "not checked, since %s uses clear text and the environment asks for TLS"
                                     .formatted(node),
                             "start the node with TLS, or remove the flags for TLS from ERL_AFLAGS"
                                     + " and Erlang's other variables");
             case UNKNOWN ->
-                    findings.failed(
+                    results.failed(
                             COOKIE,
                             "not checked, since " + obstacle,
                             "correct that, or run epmesh:diagnose/1 on the node that cannot"

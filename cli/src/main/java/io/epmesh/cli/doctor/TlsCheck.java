@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /// Checks how the nodes of this host are protected: which of them speak clear text, and whether
 /// those with TLS can be reached.
-record TlsCheck(Configuration configuration, Inspector inspector, CheckResults findings) {
+record TlsCheck(Configuration configuration, Inspector inspector, CheckResults results) {
     /// The most nodes to probe on this host, and on all others together.
     private static final int MAX_NODES = 128;
 
@@ -63,7 +63,7 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults f
     private List<Probed> probe(List<NodeEntry> all, String where) {
         List<NodeEntry> nodes = all.stream().filter(NodeEntry::mayAsk).toList();
         if (nodes.size() < all.size()) {
-            findings.skipped(
+            results.skipped(
                     "node-tls",
                     "not checked %s, since they are not the BEAM or ask-nodes is false: %s"
                             .formatted(
@@ -71,7 +71,7 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults f
                     "");
         }
         if (nodes.size() > MAX_NODES) {
-            findings.skipped(
+            results.skipped(
                     "node-tls",
                     "checked only %d of %d nodes %s".formatted(MAX_NODES, nodes.size(), where),
                     "");
@@ -87,7 +87,7 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults f
         List<Probed> probed = probes.stream().map(CompletableFuture::join).toList();
         List<NodeEntry> silent = with(Transport.UNKNOWN, probed);
         if (!silent.isEmpty()) {
-            findings.skipped(
+            results.skipped(
                     "node-tls",
                     "not checked %s, since they do not answer here: %s"
                             .formatted(where, list(silent)),
@@ -123,7 +123,7 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults f
     private void exposure(List<NodeEntry> clear, List<NodeEntry> encrypted) {
         List<NodeEntry> exposed = clear.stream().filter(this::isExposed).toList();
         if (!exposed.isEmpty()) {
-            findings.note(
+            results.note(
                     "clear text",
                     "nodes that accept clear text from other hosts: " + list(exposed),
                     "anybody with the cookie can run code there, and the network sees all"
@@ -133,11 +133,11 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults f
                                                     ? ""
                                                     : "set key-file and node-tls = true, and "));
         } else if (!encrypted.isEmpty()) {
-            findings.ok("node-tls", "nodes of this host with TLS: " + list(encrypted));
+            results.ok("node-tls", "nodes of this host with TLS: " + list(encrypted));
         }
         for (NodeEntry node : configuration.nodeTls() ? clear : exposed) {
             if (!listening(node).isEmpty() && inspector.lacksSsl(node.port())) {
-                findings.note(
+                results.note(
                         "release",
                         "the release of %s lacks the application ssl, so it cannot start with TLS"
                                 .formatted(node.node()),
@@ -156,7 +156,7 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults f
                         .filter(it -> names.contains(it.node().name()) && isExposed(it))
                         .toList();
         if (configuration.nodeTls() && !open.isEmpty()) {
-            findings.wrong(
+            results.wrong(
                     "mixed nodes",
                     "nodes accept clear text from other hosts while others of the same name use"
                             + " TLS: "
@@ -164,7 +164,7 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults f
                     "restart them with -args_file tls/vm.args of data-dir, see docs/tls.md, and"
                             + " check that no script overwrites ERL_AFLAGS");
         } else if (!clear.isEmpty() && !encrypted.isEmpty()) {
-            findings.note(
+            results.note(
                     "mixed nodes",
                     "nodes with TLS (%s) and without (%s) cannot connect to each other"
                             .formatted(list(encrypted), list(clear)),
@@ -175,7 +175,7 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults f
     private void certificate(List<NodeEntry> nodes) {
         TlsFiles files = new TlsFiles(configuration.dataDir());
         if (!Files.isReadable(files.node()) && !Files.notExists(files.node())) {
-            findings.skipped(
+            results.skipped(
                     "certificate", "not checked: this user cannot read " + files.node(), "");
             return;
         }
@@ -188,9 +188,9 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults f
                                     !NodeCertificate.covers(own.certificate(), it.node().host()))
                             .toList();
             if (uncovered.isEmpty()) {
-                findings.ok("certificate", files.node() + " names the hosts of all nodes here");
+                results.ok("certificate", files.node() + " names the hosts of all nodes here");
             } else {
-                findings.wrong(
+                results.wrong(
                         "certificate",
                         "lacks the host of %s, so no node can connect there with TLS"
                                 .formatted(list(uncovered)),
@@ -199,7 +199,7 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults f
             }
             keyGroup(files.node());
         } catch (IOException e) {
-            findings.wrong("certificate", String.valueOf(e.getMessage()), "check the peer's log");
+            results.wrong("certificate", String.valueOf(e.getMessage()), "check the peer's log");
         }
     }
 
@@ -212,7 +212,7 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults f
         PosixFileAttributes node = Files.readAttributes(nodeKey, PosixFileAttributes.class);
         if (mesh.permissions().contains(PosixFilePermission.GROUP_READ)
                 && mesh.group().equals(node.group())) {
-            findings.note(
+            results.note(
                     "certificate",
                     "the group %s can read the mesh's key as well as the nodes' key"
                             .formatted(node.group().getName()),

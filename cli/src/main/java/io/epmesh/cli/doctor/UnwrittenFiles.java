@@ -5,11 +5,11 @@ import io.epmesh.node.mesh.Readiness;
 import java.util.List;
 
 /// Reports the files that the peer cannot write. Only the peer knows what they should hold.
-record UnwrittenFiles(int epmdPort, Inspector inspector, CheckResults findings) {
+record UnwrittenFiles(int epmdPort, Inspector inspector, CheckResults results) {
     void run() {
         for (UnwrittenFile file :
                 inspector.readiness(epmdPort).map(Readiness::unwritten).orElse(List.of())) {
-            findings.wrong(file.kind(), file.text(), UnwrittenFile.ADVICE);
+            results.wrong(file.kind(), file.text(), UnwrittenFile.ADVICE);
         }
     }
 }

@@ -8,15 +8,15 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DuplicateHostNamesTest {
-    private final CheckResults findings = new CheckResults();
+    private final CheckResults results = new CheckResults();
 
     @Test
     void check_twoHostsOfOneName_isWrong() {
         DuplicateHostNames.check(
                 List.of(h1("192.0.2.1", PeerEntry.State.UP), h1("192.0.2.9", PeerEntry.State.UP)),
-                findings);
+                results);
 
-        assertThat(findings.all())
+        assertThat(results.all())
                 .singleElement()
                 .matches(it -> !it.isOk())
                 .extracting(CheckResult::text)
@@ -29,9 +29,9 @@ class DuplicateHostNamesTest {
         PeerEntry up = h1("192.0.2.1", PeerEntry.State.UP);
 
         DuplicateHostNames.check(
-                List.of(up, up, h1("192.0.2.9", PeerEntry.State.ORPHANED)), findings);
+                List.of(up, up, h1("192.0.2.9", PeerEntry.State.ORPHANED)), results);
 
-        assertThat(findings.all()).isEmpty();
+        assertThat(results.all()).isEmpty();
     }
 
     private static PeerEntry h1(String address, PeerEntry.State state) {

@@ -61,7 +61,7 @@ class HostCheckTest {
     @Test
     void run_allIsOk_saysSo() throws Exception {
         assertThat(wrong()).isEmpty();
-        assertThat(findings())
+        assertThat(results())
                 .extracting(CheckResult::step)
                 .containsExactly(
                         "host name",
@@ -267,11 +267,11 @@ class HostCheckTest {
     @Test
     void run_noNativeTls_isSaidWhereThereIsAKey() throws Exception {
         inspector.withoutNativeTls = Optional.of("musl");
-        assertThat(findings()).extracting(CheckResult::step).doesNotContain("encryption");
+        assertThat(results()).extracting(CheckResult::step).doesNotContain("encryption");
         Path file = directory.resolve("mesh.pem");
         MeshKey.create(file);
         flags.put(ConfigurationKey.KEY_FILE, file.toString());
-        assertThat(findings())
+        assertThat(results())
                 .filteredOn(it -> it.step().equals("encryption"))
                 .singleElement()
                 .satisfies(it -> assertThat(it.text()).endsWith(": musl"));
@@ -368,7 +368,7 @@ class HostCheckTest {
     void run_clockWithinWhatTheRoundTripCanTell_isOk() throws Exception {
         inspector.atPort = clocks(Duration.ofMillis(1_100), Duration.ofMillis(300));
         assertThat(wrong()).isEmpty();
-        assertThat(findings()).extracting(CheckResult::step).contains("clocks");
+        assertThat(results()).extracting(CheckResult::step).contains("clocks");
     }
 
     @Test
@@ -394,7 +394,7 @@ class HostCheckTest {
         List<NamedPort> nodes = new ArrayList<>(List.of(node("a", 9100), node("b", 9101)));
         inspector.names.put(FakeInspector.at("127.0.0.1", 4369), nodes);
         assertThat(wrong()).isEmpty();
-        assertThat(findings()).extracting(CheckResult::step).contains("cable-ports");
+        assertThat(results()).extracting(CheckResult::step).contains("cable-ports");
         nodes.add(node("c", 9102));
         assertThat(wrong())
                 .extracting(CheckResult::text)
@@ -431,11 +431,11 @@ class HostCheckTest {
     }
 
     private List<CheckResult> advice() throws Exception {
-        return findings().stream().filter(it -> it.isOk() && !it.advice().isEmpty()).toList();
+        return results().stream().filter(it -> it.isOk() && !it.advice().isEmpty()).toList();
     }
 
     private List<CheckResult> wrong() throws Exception {
-        return findings().stream().filter(it -> !it.isOk()).toList();
+        return results().stream().filter(it -> !it.isOk()).toList();
     }
 
     @Test
@@ -447,14 +447,14 @@ class HostCheckTest {
                                 entry("h2", "no address", PeerEntry.State.UP, false)),
                         "peers",
                         true);
-        assertThat(findings())
+        assertThat(results())
                 .extracting(it -> it.step() + ": " + it.text())
                 .contains(
                         "peer h2: advertises no usable address",
                         "agreement: all peers that are up agree");
     }
 
-    private List<CheckResult> findings() throws Exception {
+    private List<CheckResult> results() throws Exception {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));

@@ -24,17 +24,17 @@ class HostFilesTest {
     void run_othersCanReadTheNodesKey_isWrong() throws Exception {
         MeshKey.create(data.resolve("mesh.pem"));
         MeshKeys.certify(data, "h1");
-        assertThat(findings()).allMatch(CheckResult::isOk);
+        assertThat(results()).allMatch(CheckResult::isOk);
 
         Path key = data.resolve("tls/node.pem");
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
-        assertThat(findings())
+        assertThat(results())
                 .filteredOn(it -> !it.isOk())
                 .extracting(CheckResult::text)
                 .containsExactly(key + " has mode 0644 (expected: 0640)");
     }
 
-    private List<CheckResult> findings() throws Exception {
+    private List<CheckResult> results() throws Exception {
         Map<ConfigurationKey, String> flags =
                 Map.of(
                         ConfigurationKey.DATA_DIR,
@@ -46,8 +46,8 @@ class HostFilesTest {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
-        CheckResults findings = new CheckResults();
-        new HostFiles(configuration, Optional.empty(), findings).run();
-        return findings.all();
+        CheckResults results = new CheckResults();
+        new HostFiles(configuration, Optional.empty(), results).run();
+        return results.all();
     }
 }

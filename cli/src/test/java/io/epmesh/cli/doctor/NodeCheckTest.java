@@ -49,8 +49,8 @@ class NodeCheckTest {
 
     @Test
     void run_allIsOk_saysSo() {
-        assertThat(findings()).allMatch(CheckResult::isOk);
-        assertThat(findings())
+        assertThat(results()).allMatch(CheckResult::isOk);
+        assertThat(results())
                 .extracting(it -> it.step() + ": " + it.text())
                 .containsExactly(
                         "mesh: b@h2 is at 192.0.2.2 port 9100",
@@ -63,7 +63,7 @@ class NodeCheckTest {
     @Test
     void run_peerDoesNotAnswerTheLookup_isNotChecked() {
         inspector.isSlow = true;
-        assertThat(findings())
+        assertThat(results())
                 .extracting(CheckResult::isOk, CheckResult::isChecked, CheckResult::text)
                 .containsExactly(tuple(false, false, "not checked: no answer in time"));
     }
@@ -72,7 +72,7 @@ class NodeCheckTest {
     void run_nodeOfAHostWithoutAPeer_isNotWrong() {
         inspector.nodes.clear();
         assertThat(wrong()).isEmpty();
-        assertThat(findings().getFirst().text()).isEqualTo("no peer knows b@h2");
+        assertThat(results().getFirst().text()).isEqualTo("no peer knows b@h2");
     }
 
     @Test
@@ -100,7 +100,7 @@ class NodeCheckTest {
     void run_noPeerHere_goesOnByEpmd() {
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
         assertThat(wrong()).containsExactly("mesh: no peer answers on port 4369 of this host");
-        assertThat(findings()).last().extracting(CheckResult::step).isEqualTo("port by epmd");
+        assertThat(results()).last().extracting(CheckResult::step).isEqualTo("port by epmd");
     }
 
     @Test
@@ -157,13 +157,13 @@ class NodeCheckTest {
                         List.of(self),
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
         inspector.handshakes.clear();
-        assertThat(findings())
+        assertThat(results())
                 .last()
                 .extracting(CheckResult::advice)
                 .asString()
                 .contains("open the");
         inspector.nodes.put("b@h2", entry(9100, NodeEntry.State.UP, Optional.of(self.id())));
-        assertThat(findings())
+        assertThat(results())
                 .last()
                 .extracting(CheckResult::advice)
                 .asString()
@@ -192,21 +192,21 @@ class NodeCheckTest {
         assertThat(wrong()).containsExactly("distribution port: the node on port 9100 is c@h2");
         inspector.handshakes.put(
                 PORT, new HandshakeResult.Identified("b@h2.example", OptionalLong.empty()));
-        assertThat(findings()).last().extracting(CheckResult::advice).asString().contains("-sname");
+        assertThat(results()).last().extracting(CheckResult::advice).asString().contains("-sname");
     }
 
     @Test
     void run_tls_isOk() {
         inspector.handshakes.put(PORT, new HandshakeResult.Encrypted());
-        assertThat(findings()).allMatch(CheckResult::isOk);
-        assertThat(findings()).last().asString().contains("inet_tls");
+        assertThat(results()).allMatch(CheckResult::isOk);
+        assertThat(results()).last().asString().contains("inet_tls");
     }
 
     @Test
     void run_nodeWithAnAllowList_isOk() {
         inspector.handshakes.put(PORT, new HandshakeResult.NotAllowed(false));
-        assertThat(findings()).allMatch(CheckResult::isOk);
-        assertThat(findings()).last().asString().contains("net_kernel:allow/1");
+        assertThat(results()).allMatch(CheckResult::isOk);
+        assertThat(results()).last().asString().contains("net_kernel:allow/1");
     }
 
     /// It is still registered, because its connection is open, but the node does not run.
@@ -225,7 +225,7 @@ class NodeCheckTest {
                 "b@h2",
                 entry(NodeEntry.Source.MAPPING, NodeEntry.Type.NORMAL, NodeEntry.Protocol.MODERN));
         inspector.handshakes.clear();
-        assertThat(findings())
+        assertThat(results())
                 .filteredOn(it -> it.step().equals("distribution port"))
                 .singleElement()
                 .satisfies(it -> assertThat(it.advice()).contains("epmesh remove-node b@h2"));
@@ -247,7 +247,7 @@ class NodeCheckTest {
                         NodeEntry.Source.LIVE,
                         NodeEntry.Type.HIDDEN,
                         new NodeEntry.Protocol(5, 5, 0)));
-        assertThat(findings())
+        assertThat(results())
                 .first()
                 .extracting(CheckResult::text)
                 .asString()
@@ -268,7 +268,7 @@ class NodeCheckTest {
     @Test
     void run_meshHostUnknown_advisesTheHostsFile() {
         inspector.hosts.remove("h2");
-        assertThat(findings())
+        assertThat(results())
                 .filteredOn(it -> !it.isOk())
                 .singleElement()
                 .satisfies(it -> assertThat(it.advice()).contains("DNS"));
@@ -277,7 +277,7 @@ class NodeCheckTest {
                         List.of(new Setting("mesh-host", "h2,h2.local", "flag")),
                         List.of(),
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
-        assertThat(findings())
+        assertThat(results())
                 .filteredOn(it -> !it.isOk())
                 .singleElement()
                 .satisfies(it -> assertThat(it.advice()).contains("127.77.0.1 h2"));
@@ -297,10 +297,10 @@ class NodeCheckTest {
     @Test
     void run_ordinaryNodeBehindTheRelayOfItsHost_isOk_orAdvisesCablePorts() {
         inspector.nodes.put("b@h2", entry(9200, NodeEntry.State.UP));
-        assertThat(findings()).allMatch(CheckResult::isOk);
+        assertThat(results()).allMatch(CheckResult::isOk);
         inspector.handshakes.clear();
         assertThat(wrong()).containsExactly("relay: port 9100 of 192.0.2.2: Connection refused");
-        assertThat(findings()).last().asString().contains("cable-ports");
+        assertThat(results()).last().asString().contains("cable-ports");
     }
 
     /// The node listens on its own loopback, and the epmd here leads to it through the relay.
@@ -310,8 +310,8 @@ class NodeCheckTest {
         inspector.hosts.put("h2", relayed.getAddress());
         inspector.ports.put(FakeInspector.at("127.77.0.1", 4369), found(40000));
         inspector.handshakes.put(relayed, inspector.handshakes.remove(PORT));
-        assertThat(findings()).allMatch(CheckResult::isOk);
-        assertThat(findings()).last().extracting(CheckResult::step).isEqualTo("relay");
+        assertThat(results()).allMatch(CheckResult::isOk);
+        assertThat(results()).last().extracting(CheckResult::step).isEqualTo("relay");
     }
 
     @Test
@@ -342,9 +342,9 @@ class NodeCheckTest {
     @Test
     void run_answersButEpmdDoesNotKnowIt_neverSaysThatItIsNotRunning() {
         inspector.ports.put(EPMD, new EpmdResult.NotFound());
-        assertThat(findings().toString()).contains("answers there").doesNotContain("not running");
+        assertThat(results().toString()).contains("answers there").doesNotContain("not running");
         map();
-        assertThat(findings().toString())
+        assertThat(results().toString())
                 .contains("only nodes with -epmd_module")
                 .doesNotContain("not running");
     }
@@ -359,7 +359,7 @@ class NodeCheckTest {
                         List.of(new Setting("dns", "127.0.0.1:4373", "default")),
                         List.of(),
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
-        assertThat(findings().toString()).contains("epmesh env", "when it ends", "epmd-address");
+        assertThat(results().toString()).contains("epmesh env", "when it ends", "epmd-address");
     }
 
     @Test
@@ -392,13 +392,13 @@ class NodeCheckTest {
     }
 
     private List<String> wrong() {
-        return findings().stream()
+        return results().stream()
                 .filter(it -> !it.isOk())
                 .map(it -> it.step() + ": " + it.text())
                 .toList();
     }
 
-    private List<CheckResult> findings() {
+    private List<CheckResult> results() {
         return new NodeCheck(FullName.parse("b@h2"), 4369, Optional.empty(), inspector).run();
     }
 

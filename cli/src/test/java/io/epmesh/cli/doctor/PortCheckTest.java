@@ -26,10 +26,10 @@ final class PortCheckTest {
     @TempDir private Path directory;
 
     @Test
-    void cookie_sameOrAnother_isTheLastFinding() throws IOException {
+    void cookie_sameOrAnother_isTheLastResult() throws IOException {
         inspector.handshakes.put(PORT, NODE);
         inspector.cookieResult = CookieResult.ACCEPTED;
-        assertThat(findings())
+        assertThat(results())
                 .containsExactly(
                         new CheckResult("port", true, "b@h2 answers there", ""),
                         new CheckResult("cookie", true, "b@h2 has the same cookie", ""));
@@ -50,30 +50,30 @@ final class PortCheckTest {
     void refused_nodeAnswersInTheOtherFamily_saysSo() throws IOException {
         InetSocketAddress six = FakeInspector.at("2001:db8::2", 9100);
         inspector.hosts.put("h2", six.getAddress());
-        assertThat(findings().getFirst().advice()).isEqualTo("open it");
+        assertThat(results().getFirst().advice()).isEqualTo("open it");
         inspector.handshakes.put(six, NODE);
-        assertThat(findings().getFirst().advice()).startsWith("the node answers only over IPv6");
+        assertThat(results().getFirst().advice()).startsWith("the node answers only over IPv6");
     }
 
     @Test
     void clearText_onlyAHostWithACertificateGetsANote() throws IOException {
         inspector.handshakes.put(PORT, NODE);
-        assertThat(findings()).extracting(CheckResult::step).doesNotContain("tls");
+        assertThat(results()).extracting(CheckResult::step).doesNotContain("tls");
         inspector.hasNodeCertificate = true;
-        assertThat(findings()).extracting(CheckResult::step).contains("tls");
+        assertThat(results()).extracting(CheckResult::step).contains("tls");
     }
 
     private List<String> wrong() throws IOException {
-        return findings().stream().filter(it -> !it.isOk()).map(CheckResult::text).toList();
+        return results().stream().filter(it -> !it.isOk()).map(CheckResult::text).toList();
     }
 
-    private List<CheckResult> findings() throws IOException {
+    private List<CheckResult> results() throws IOException {
         Cookie cookie = Cookie.read(Files.writeString(directory.resolve("cookie"), "s3cret"));
-        CheckResults findings = new CheckResults();
+        CheckResults results = new CheckResults();
         PortCheck check =
-                new PortCheck(FullName.parse("b@h2"), Optional.of(cookie), inspector, findings);
+                new PortCheck(FullName.parse("b@h2"), Optional.of(cookie), inspector, results);
         check.identify("port", PORT, "open it");
         check.checkRequirements(List.of());
-        return findings.all();
+        return results.all();
     }
 }

@@ -78,10 +78,10 @@ class TlsCheckTest {
         node("other@h2", THERE, "0.0.0.0", Transport.CLEAR_TEXT);
         node("shop@localhost", HERE, "127.0.0.1", Transport.CLEAR_TEXT);
         node("a@h1", HERE, "0.0.0.0", Transport.TLS);
-        assertThat(findings()).allMatch(CheckResult::isOk);
+        assertThat(results()).allMatch(CheckResult::isOk);
 
         turnOn("rw-------");
-        assertThat(findings())
+        assertThat(results())
                 .filteredOn(it -> !it.isOk())
                 .extracting(CheckResult::text)
                 .singleElement()
@@ -93,9 +93,9 @@ class TlsCheckTest {
     void run_certificateLacksAHost_isWrong() throws Exception {
         turnOn("rw-------");
         node("a@H1", HERE, "0.0.0.0", Transport.TLS);
-        assertThat(findings()).allMatch(CheckResult::isOk).allMatch(it -> it.advice().isEmpty());
+        assertThat(results()).allMatch(CheckResult::isOk).allMatch(it -> it.advice().isEmpty());
         node("b@shop", HERE, "0.0.0.0", Transport.TLS);
-        assertThat(findings())
+        assertThat(results())
                 .filteredOn(it -> !it.isOk())
                 .extracting(CheckResult::advice)
                 .containsExactly("add 'shop' to host-name, and restart the peer and the node");
@@ -172,15 +172,15 @@ class TlsCheckTest {
     }
 
     private List<String> texts() throws Exception {
-        return findings().stream().map(CheckResult::text).toList();
+        return results().stream().map(CheckResult::text).toList();
     }
 
-    private List<CheckResult> findings() throws Exception {
-        CheckResults findings = new CheckResults();
+    private List<CheckResult> results() throws Exception {
+        CheckResults results = new CheckResults();
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
-        new TlsCheck(configuration, inspector, findings).run();
-        return findings.all();
+        new TlsCheck(configuration, inspector, results).run();
+        return results.all();
     }
 }

@@ -27,7 +27,7 @@ final class UncheckedTest {
                         new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
         inspector.isSlow = true;
 
-        assertThat(finding("node-tls", Map.of()))
+        assertThat(result("node-tls", Map.of()))
                 .returns(false, CheckResult::isChecked)
                 .returns(false, CheckResult::isOk);
     }
@@ -39,7 +39,7 @@ final class UncheckedTest {
         inspector.keys.put(seed, Inspector.KeyResult.OTHER);
 
         assertThat(
-                        finding(
+                        result(
                                 "join h2",
                                 Map.of(
                                         ConfigurationKey.JOIN,
@@ -54,12 +54,12 @@ final class UncheckedTest {
     void epmdOfAnotherProgram_isNotOfferedForATakeover() throws Exception {
         inspector.atPort = new PortOccupant.Epmd(1, Optional.of("ergo (pid 7)"));
 
-        CheckResult finding = finding("epmd port", Map.of());
-        assertThat(finding.text()).isEqualTo("ergo (pid 7) is using port 4369 with its own epmd");
-        assertThat(finding.advice()).doesNotContain("epmesh takeover");
+        CheckResult result = result("epmd port", Map.of());
+        assertThat(result.text()).isEqualTo("ergo (pid 7) is using port 4369 with its own epmd");
+        assertThat(result.advice()).doesNotContain("epmesh takeover");
     }
 
-    private CheckResult finding(String step, Map<ConfigurationKey, String> flags) throws Exception {
+    private CheckResult result(String step, Map<ConfigurationKey, String> flags) throws Exception {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));

@@ -13,12 +13,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// What `doctor` says about host names, and about names in `epmesh.internal`.
-class NameFindingsTest {
+class NameResultsTest {
     private static final InetAddress PARKED = InetAddress.ofLiteral("10.9.9.9");
 
     private final FakeInspector inspector = new FakeInspector();
 
-    NameFindingsTest() {
+    NameResultsTest() {
         peerHas("127.0.0.1:4373");
     }
 
