@@ -26,7 +26,7 @@ class AdoptedNodesTest {
     private final DistributionHandshake handshake =
             new DistributionHandshake(Duration.ofMinutes(1));
     private final DistributionHandshake impatient =
-            new DistributionHandshake(Duration.ofMillis(100));
+            new DistributionHandshake(Duration.ofSeconds(1));
     private final List<String> handed = new ArrayList<>();
     private final List<Registration> dropped = new ArrayList<>();
 

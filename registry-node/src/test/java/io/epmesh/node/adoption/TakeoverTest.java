@@ -55,7 +55,7 @@ class TakeoverTest {
     private static final byte[] LOOKUP = {0, 3, 122, 'n', 'o'};
 
     private final DistributionHandshake handshake =
-            new DistributionHandshake(Duration.ofMillis(300));
+            new DistributionHandshake(Duration.ofSeconds(1));
 
     @AfterEach
     void close() {

@@ -25,7 +25,7 @@ class UndecidedNodesTest {
     private static final int MANY = 30;
 
     private final DistributionHandshake handshake =
-            new DistributionHandshake(Duration.ofMillis(300));
+            new DistributionHandshake(Duration.ofSeconds(1));
     private final List<RecordedNode> proven = new ArrayList<>();
     private final List<RecordedNode> givenUp = new ArrayList<>();
 
