@@ -128,6 +128,9 @@ recv({Module, Socket, Bits}) ->
         %% With TLS 1.3 a server rejects a certificate after the client's handshake has ended.
         {error, {tls_alert, _} = Alert} ->
             {error, tls_failed(Alert)};
+        %% A TLS node closes without a word if the certificate has no host of its allow list.
+        {error, closed} when Module =/= gen_tcp ->
+            {error, not_allowed};
         _ ->
             {error, no_answer}
     end.

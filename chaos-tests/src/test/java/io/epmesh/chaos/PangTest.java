@@ -113,6 +113,23 @@ final class PangTest {
                         twists));
     }
 
+    /// The node closes the connection without a word, since the certificate has no allowed host.
+    @Test
+    void tlsNodeWithAnAllowList_behindARelay_isNotCalledSuspended() {
+        Set<Twist> twists = Set.of(Twist.TARGET_ALLOWS_ANOTHER);
+        check(
+                "by hand",
+                new NodePair(
+                        Name.LONG,
+                        true,
+                        true,
+                        Route.ORDINARY,
+                        true,
+                        Otp.NEWEST,
+                        Otp.NEWEST,
+                        twists));
+    }
+
     /// With TLS an allow list compares only hosts, so it lets the shell in.
     @Test
     void shell_tlsNodeWithAnAllowList_usesTls() throws Exception {
