@@ -240,7 +240,10 @@ mix_prunesTheCodePath_nodeStillConnects(Config) ->
         {"EPMESH_VIA", "127.0.0.1:" ++ integer_to_list(Port)}
     ],
     A = epmesh_world:node(?config(dir, Config), a, #{port => Port, env => Env}),
-    Kept = [filename:join(code:lib_dir(App), "ebin") || App <- [kernel, stdlib]],
+    Kept = [
+        filename:join(epmesh_world:call(A, {code, lib_dir, [App]}), "ebin")
+     || App <- [kernel, stdlib]
+    ],
     true = epmesh_world:call(A, {code, set_path, [Kept]}),
     %% The loader remembers -pa, which a client in ERL_LIBS does not have.
     ok = epmesh_world:call(A, {erl_prim_loader, set_path, [Kept]}),
