@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DemoTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+    /// The machine has the name of a host of the tour, as the tutorial's machines do.
     @Test
     void once_withErlangNextToAnEpmd_showsTheTourAndLeavesNothing(@TempDir Path directory)
             throws IOException {
@@ -22,7 +23,7 @@ final class DemoTest {
             Host host = hosts.host(1);
             host.run("epmd", "-daemon").orFail();
 
-            Finished demo = Commands.run(demo(host, directory, "", "--once")).orFail();
+            Finished demo = Commands.run(demo(host, directory, "hostname h2", "--once")).orFail();
 
             assertThat(demo.out().lines().map(String::strip).filter(it -> it.matches("p[ao]ng")))
                     .containsExactly("pang", "pong", "pong", "pong", "pang", "pong");
@@ -41,11 +42,17 @@ final class DemoTest {
             host.run("epmd", "-daemon").orFail();
 
             Finished demo =
-                    Commands.run(demo(host, directory, "PATH=$PWD/path", "--once")).orFail();
+                    Commands.run(demo(host, directory, "hostname a; PATH=$PWD/path", "--once"))
+                            .orFail();
 
             assertThat(demo.out())
                     .containsSubsequence(
-                            "no erl", "failed", "add-node", "connected", "epmesh cut", "failed")
+                            "no erl",
+                            "failed",
+                            "add-node c@h4",
+                            "connected",
+                            "epmesh cut",
+                            "failed")
                     .endsWith("connected\n")
                     .doesNotContain("pong");
             checkNothingLeft(directory);

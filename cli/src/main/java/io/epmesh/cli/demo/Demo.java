@@ -50,7 +50,7 @@ public final class Demo implements AutoCloseable {
                         + Host.quoted(sandbox.directory().resolve(DemoNetwork.TOKEN_FILE)));
         transcript.line("   commands    " + onH3 + " epmesh peers");
         if (erl.isPresent()) {
-            transcript.line("   your node   " + onH3 + " erl -sname me@h3");
+            transcript.line("   your node   " + onH3 + " erl -sname me@" + network.host(3).name());
         }
         transcript.checkRead();
         new CountDownLatch(1).await();

@@ -1,5 +1,6 @@
 package io.epmesh.cli.demo;
 
+import io.epmesh.base.system.HostName;
 import io.epmesh.node.hosts.Inetrc;
 import io.epmesh.node.local.HostAliases;
 import java.io.Closeable;
@@ -46,9 +47,11 @@ final class DemoNetwork implements Closeable {
     /// Chooses the ports, writes the hosts' files, and starts to forward.
     void open(Path home, Launcher launcher, Optional<Path> erl) throws IOException {
         List<Integer> ports = freePorts(PEERS + 4);
+        // Nodes resolve the machine's own name to 127.0.0.1, whatever the mesh knows of it.
+        String prefix = HostName.read().matches("(?i)h[1-4](\\..*)?") ? "g" : "h";
         for (int number = 1; number <= PEERS + 1; number++) {
             InetAddress address = InetAddress.ofLiteral("127.0.0.1" + number);
-            hosts.add(new Host("h" + number, address, ports.removeLast(), home));
+            hosts.add(new Host(prefix + number, address, ports.removeLast(), home));
         }
         int gossipPort = ports.removeLast();
         int dnsPort = ports.removeLast();

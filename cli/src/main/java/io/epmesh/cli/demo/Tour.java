@@ -36,28 +36,33 @@ final class Tour {
     }
 
     void run() throws IOException, InterruptedException, DemoException {
-        transcript.line("The hosts h1 to h4 are loopback addresses of this machine. Their shells");
+        transcript.line(
+                "The hosts %s to %s are loopback addresses of this machine. Their shells"
+                        .formatted(h1.name(), h4.name()));
         transcript.line("have variables for free ports, and those of 'epmesh env'.");
         if (!hasErlang) {
             transcript.line("There is no erl on the PATH, so the demo's own nodes speak EPMD.");
         }
 
         transcript.heading("1. Three peers share a key and form a mesh.");
-        transcript.command("h1$", "epmesh keys new mesh.pem");
+        transcript.command(h1.name() + "$", "epmesh keys new mesh.pem");
         transcript.output(runChecked(h1, "epmesh keys new mesh.pem"));
         startPeers(network.withPeers());
 
         transcript.heading("2. A node registers on its host, and every peer knows it.");
-        Node a = startNode("a@h1", h1);
-        Node b = startNode("b@h2", h2);
-        showWhenMatching(h3, "epmesh names", "a@h1 .* live", "b@h2 .* live");
+        Node a = startNode("a@" + h1.name(), h1);
+        Node b = startNode("b@" + h2.name(), h2);
+        showWhenMatching(h3, "epmesh names", a.name() + " .* live", b.name() + " .* live");
 
-        transcript.heading("3. h4 has no peer, no epmd and no DNS name. One add-node serves all.");
-        Node c = startUnregisteredNode("c@h4", h4);
+        transcript.heading(
+                "3. %s has no peer, no epmd and no DNS name. One add-node serves all."
+                        .formatted(h4.name()));
+        Node c = startUnregisteredNode("c@" + h4.name(), h4);
         expectPang(a, c);
         showCommand(
                 h3,
-                "epmesh add-node c@h4 %s:%d".formatted(h4.address().getHostAddress(), h4.port()));
+                "epmesh add-node %s %s:%d"
+                        .formatted(c.name(), h4.address().getHostAddress(), h4.port()));
         expectPong(a, c);
         expectPong(b, c);
 
@@ -65,14 +70,18 @@ final class Tour {
         killPeer(h2);
         startPeers(List.of(h2));
         showWhenMatching(
-                h2, "epmesh names", "a@h1 .* live", "b@h2 .* (live|adopted)", "c@h4 .* mapping");
+                h2,
+                "epmesh names",
+                a.name() + " .* live",
+                b.name() + " .* (live|adopted)",
+                c.name() + " .* mapping");
 
         transcript.heading("5. Any host can cut a connection, and fix it.");
         expectPong(a, b);
-        showCommand(h3, "epmesh cut a@h1 b@h2 --reset");
+        showCommand(h3, "epmesh cut %s %s --reset".formatted(a.name(), b.name()));
         expectPang(a, b);
-        showDiagnosis(h1, "epmesh doctor b@h2", "WRONG cut");
-        showCommand(h3, "epmesh fix a@h1 b@h2");
+        showDiagnosis(h1, "epmesh doctor " + b.name(), "WRONG cut");
+        showCommand(h3, "epmesh fix %s %s".formatted(a.name(), b.name()));
         expectPong(a, b);
     }
 
