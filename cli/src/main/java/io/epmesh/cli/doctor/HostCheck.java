@@ -28,9 +28,10 @@ final class HostCheck {
     List<CheckResult> run() {
         PortOccupant occupant = inspector.atPort(configuration.epmd().port());
         PeerCheck peerCheck = new PeerCheck(configuration, inspector, results);
-        settings();
+        HostFiles files = new HostFiles(configuration, id(occupant), results);
+        settings(files);
         names(occupant);
-        new HostFiles(configuration, id(occupant), results).run();
+        files.run();
         peerCheck.seeds();
         epmdPort(occupant);
         gossipPort();
@@ -50,7 +51,7 @@ final class HostCheck {
     }
 
     /// Finds a configuration that changed after the peer started, or a peer started without it.
-    private void settings() {
+    private void settings(HostFiles files) {
         Map<String, String> running =
                 configuration.settings().stream()
                         .collect(Collectors.toMap(Setting::key, Setting::value));
@@ -64,6 +65,7 @@ final class HostCheck {
                         "restart the peer, unless flags or the environment set its value:"
                                 + " 'systemctl restart epmesh', or without systemd 'epmesh leave'"
                                 + " and a new start");
+                files.checkChanged(setting);
             }
         }
     }
@@ -103,7 +105,7 @@ final class HostCheck {
                                     .formatted(port),
                             "find the program ('ss -ltnp sport = :%d') and stop it; if it is"
                                             .formatted(port)
-                                    + " systemd with epmesh.socket, 'systemctl status epmesh' says"
+                                    + " systemd with epmesh.socket, 'journalctl -u epmesh' says"
                                     + " why no peer runs");
             case PortOccupant.Nothing(String reason) ->
                     wrong(

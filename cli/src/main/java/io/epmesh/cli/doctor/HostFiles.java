@@ -4,6 +4,8 @@ import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
+import io.epmesh.node.config.Setting;
+import io.epmesh.node.config.Syntax;
 import io.epmesh.node.mesh.DataModes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,8 +35,23 @@ final class HostFiles {
     void run() {
         running.ifPresentOrElse(this::dataDirectoryOf, this::dataDirectory);
         modes();
-        operatorFile();
+        configuration
+                .operatorFile()
+                .ifPresentOrElse(
+                        this::operatorFile, () -> results.ok("operator-file", "not configured"));
         configuration.gossip().keyFile().ifPresent(this::key);
+    }
+
+    /// Checks the file that a changed setting names, if any: without it the next start fails.
+    void checkChanged(Setting setting) {
+        if (setting.value().equals(Syntax.NONE)) {
+            return;
+        }
+        switch (setting.key()) {
+            case "key-file" -> key(Path.of(setting.value()));
+            case "operator-file" -> operatorFile(Path.of(setting.value()));
+            default -> {}
+        }
     }
 
     /// Checks whether the next start could use the directory.
@@ -100,18 +117,13 @@ final class HostFiles {
         }
     }
 
-    private void operatorFile() {
-        Optional<Path> file = configuration.operatorFile();
-        if (file.isEmpty()) {
-            results.ok("operator-file", "not configured");
-            return;
-        }
+    private void operatorFile(Path file) {
         try {
-            var _ = Operator.read(file.get());
-            checkReadableByPeer("operator-file", file.get(), "holds a token");
+            var _ = Operator.read(file);
+            checkReadableByPeer("operator-file", file, "holds a token");
         } catch (IOException e) {
             reportReadFailure(
-                    "operator-file", file.get(), e, "see 'Who may write' in docs/configuration.md");
+                    "operator-file", file, e, "see 'Who may write' in docs/configuration.md");
         }
     }
 
@@ -129,10 +141,12 @@ final class HostFiles {
         }
     }
 
-    /// The command may run as root, which can read files that the peer cannot.
+    /// The command may run as root, which can read files that the peer cannot. That matters for a
+    /// running peer too: it reads a changed key, and needs both files at its next start.
     private void checkReadableByPeer(String step, Path file, String text) throws IOException {
         Optional<UserPrincipal> user = Optional.empty();
-        if (running.isEmpty() && Files.isDirectory(configuration.dataDir())) {
+        if (System.getProperty("user.name").equals("root")
+                && Files.isDirectory(configuration.dataDir())) {
             user = Optional.of(Files.getOwner(configuration.dataDir()));
         }
         if (user.isPresent()

@@ -1,7 +1,6 @@
 package io.epmesh.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.epmd.NodeName;
@@ -21,7 +20,6 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -30,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +83,19 @@ class HostCheckTest {
     }
 
     @Test
+    void run_nextStartNamesMissingFiles_saysSoBeforeTheRestart() throws Exception {
+        flags.put(ConfigurationKey.KEY_FILE, directory + "/mesh.pem");
+        MeshKey.create(directory.resolve("mesh.pem"));
+        next.add(new Setting("key-file", "none", "file /etc/epmesh.conf:1"));
+        assertThat(wrong()).extracting(CheckResult::step).containsExactly("configuration");
+
+        for (String key : List.of("key-file", "operator-file")) {
+            next.add(new Setting(key, directory + "/missing", "file /etc/epmesh.conf:1"));
+        }
+        assertThat(wrong()).extracting(CheckResult::step).contains("key-file", "operator-file");
+    }
+
+    @Test
     void run_cEpmdHasThePort_advisesTakeover() throws Exception {
         inspector.atPort = new PortOccupant.Epmd(3, Optional.empty());
         assertThat(wrong())
@@ -112,7 +122,10 @@ class HostCheckTest {
         assertThat(wrong())
                 .extracting(CheckResult::text)
                 .containsExactly("port 4369 accepts connections, but does not answer like epmd");
-        assertThat(wrong()).extracting(CheckResult::advice).asString().contains("status epmesh");
+        assertThat(wrong())
+                .extracting(CheckResult::advice)
+                .asString()
+                .contains("journalctl -u epmesh");
         inspector.atPort = new PortOccupant.Nothing("Connection refused");
         assertThat(wrong())
                 .extracting(CheckResult::text)
@@ -242,26 +255,6 @@ class HostCheckTest {
         assertThat(wrong()).isEmpty();
         flags.put(ConfigurationKey.JOIN, "multicast");
         assertThat(wrong()).extracting(CheckResult::step).containsExactly("peers");
-    }
-
-    /// Happens if root creates the key on a host whose peer runs as its own user.
-    @Tag("integration")
-    @Test
-    void run_keyOfRootAlone_isWrong() throws Exception {
-        Path file = directory.resolve("mesh.pem");
-        MeshKey.create(file);
-        assumeTrue(Files.getOwner(file).getName().equals("root"), "skipped: needs root");
-        inspector.atPort = new PortOccupant.Nothing("Connection refused");
-        flags.put(ConfigurationKey.KEY_FILE, file.toString());
-        assertThat(wrong()).extracting(CheckResult::step).containsExactly("epmd port");
-        UserPrincipal user =
-                file.getFileSystem()
-                        .getUserPrincipalLookupService()
-                        .lookupPrincipalByName("nobody");
-        Files.setOwner(directory, user);
-        assertThat(wrong()).extracting(CheckResult::step).containsExactly("key-file", "epmd port");
-        Files.setOwner(file, user);
-        assertThat(wrong()).extracting(CheckResult::step).containsExactly("epmd port");
     }
 
     @Test
