@@ -1,5 +1,6 @@
 package io.epmesh.cli;
 
+import io.epmesh.base.files.FileErrors;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
@@ -215,7 +216,10 @@ final class EnvCommand implements Command {
         } catch (IOException e) {
             throw new ConfigurationException(
                     "%s: cannot read %s: %s (expected: an inetrc file)"
-                            .formatted(extended != null ? "--extend" : INETRC, named, e));
+                            .formatted(
+                                    extended != null ? "--extend" : INETRC,
+                                    named,
+                                    FileErrors.reason(e)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epmesh.cli;
 
+import io.epmesh.base.files.FileErrors;
 import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -28,7 +29,7 @@ final class KeysNewCommand implements Command {
             terminal.error("%s already exists and was not changed".formatted(file));
             return ExitCode.NO;
         } catch (IOException e) {
-            terminal.error("cannot create %s: %s".formatted(file, e.getMessage()));
+            terminal.error("cannot create %s: %s".formatted(file, FileErrors.reason(e)));
             return ExitCode.NO;
         }
         terminal.out()

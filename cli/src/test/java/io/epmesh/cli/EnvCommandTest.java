@@ -109,7 +109,9 @@ class EnvCommandTest {
     @Test
     void env_ownFileIsMissing_exportsNothing(@TempDir Path home) {
         assertThat(env(home, Map.of("ERL_INETRC", home + "/missing"))).isEqualTo(2);
-        assertThat(text()).contains("ERL_INETRC: cannot read").doesNotContain("export");
+        assertThat(text())
+                .contains("ERL_INETRC: cannot read", ": No such file or directory")
+                .doesNotContain("export");
     }
 
     @Test

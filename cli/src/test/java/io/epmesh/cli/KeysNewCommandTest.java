@@ -37,7 +37,8 @@ class KeysNewCommandTest {
     void keysNew_noSuchDirectory_saysSo() {
         Path file = directory.resolve("none/mesh.pem");
         assertThat(run("keys", "new", file.toString())).isEqualTo(ExitCode.NO);
-        assertThat(err.toString(StandardCharsets.UTF_8)).contains(file.toString());
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .contains(file + ": No such file or directory");
     }
 
     private int run(String... arguments) {

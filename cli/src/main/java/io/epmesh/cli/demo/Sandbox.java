@@ -2,6 +2,7 @@ package io.epmesh.cli.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.base.files.FileErrors;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -70,7 +71,7 @@ final class Sandbox implements AutoCloseable {
         } catch (IOException e) {
             throw new DemoException(
                     "cannot make a directory in %s: %s. Set TMPDIR to another place"
-                            .formatted(parent, e));
+                            .formatted(parent, FileErrors.reason(e)));
         }
     }
 

@@ -1,11 +1,8 @@
 package io.epmesh.node.disk;
 
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
+import io.epmesh.base.files.FileErrors;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Objects;
 
 /// A file of the peer that is out of date, because the last write failed. The class that keeps the
 /// file reports this, and tries again, until a write succeeds.
@@ -42,20 +39,8 @@ public record UnwrittenFile(String kind, String path, String reason, String effe
 
         /// {@return a file of this kind whose write has failed}
         public UnwrittenFile failed(Path path, Exception cause) {
-            return new UnwrittenFile(label(), path.toString(), reasonOf(cause), effect);
+            return new UnwrittenFile(label(), path.toString(), FileErrors.reason(cause), effect);
         }
-    }
-
-    /// Java drops the system's text for some errors, and names only the file.
-    private static String reasonOf(Exception cause) {
-        String text =
-                switch (cause) {
-                    case AccessDeniedException _ -> "Permission denied";
-                    case NoSuchFileException _ -> "No such file or directory";
-                    case FileSystemException e -> e.getReason();
-                    default -> cause.getMessage();
-                };
-        return Objects.requireNonNullElse(text, cause.toString());
     }
 
     /// {@return whether it is of this kind}
