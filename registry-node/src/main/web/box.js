@@ -32,8 +32,8 @@ export function hostBox(host, choice) {
 export function groupBox(group, choice, toggle) {
   const {width, inside, hosts, isOpen} = group;
   const cables = inside && `${inside.words} inside`;
-  const range = [hosts[0], hosts.at(-1)].map(withoutDomain).join(hosts.length > 2 ? ' … ' : ', ');
-  const note = [troubleOf(group), range, isOpen && cables].filter(Boolean).join(' · ');
+  const names = hosts.slice(0, 2).map(withoutDomain).join(', ') + (hosts.length > 2 ? ', …' : '');
+  const note = [troubleOf(group), !group.lines.length && 'no nodes', names, isOpen && cables].filter(Boolean).join(' · ');
   const sides = ['A', 'B'].filter((side) => hosts.some((host) =>
     choice?.sides.get(host.name) === side || host.nodes.some((node) => choice?.sides.get(node.node) === side)));
   const about = [group.name, note, ...sides.map((side) => 'side ' + side)].join(', ');

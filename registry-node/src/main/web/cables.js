@@ -43,8 +43,8 @@ export function cablesPanel(sides, choose, onRelay) {
   const noRelayWarning = h('p', {class: 'alarm'}, 'Neither side has a relay, so nothing between them can be cut.');
   const offer = h('section', {}, h('h2', {}, 'Cut or slow'), chosen, noRelayWarning, form);
   const inForce = h('section', {}, h('h2', {}, 'Cables'), orders, said);
-  const none = h('p', {class: 'empty none'}, 'No peer has a relay, so the mesh does not see connections '
-    + 'between nodes. To cut or slow them, start the peers with ', h('code', {}, '--relay all'), '.');
+  const none = h('p', {class: 'empty none'}, 'No peer has a relay, so most connections between nodes '
+    + 'bypass the mesh. To cut or slow them, start the peers with ', h('code', {}, '--relay all'), '.');
   const element = [offer, inForce, none];
 
   const of = (side) => [...sides].filter(([, it]) => it === side).map(([what]) => what);

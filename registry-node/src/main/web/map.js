@@ -146,6 +146,7 @@ function legend(hosts, links, isCrowded) {
   return h('ul', {class: 'legend'},
     hosts.some((host) => host.nodes.length > host.mappings) && item('●', 'registered node'),
     hosts.some((host) => host.mappings) && item('◇', 'mapping'),
-    has('gossip') && item(h('i', {class: 'of-gossip'}), 'gossip with this peer' + (isCrowded ? ', unless in sync' : '')),
-    has('cable') && item(h('i', {}), 'cables: connections between nodes through a relay'));
+    has('gossip agree') && item(h('i', {class: 'of-gossip'}), 'gossip with this peer'),
+    has('cable') && item(h('i', {}), 'cables: connections between nodes through a peer'),
+    isCrowded && h('li', {}, 'peers in sync with this one have no line'));
 }

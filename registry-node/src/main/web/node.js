@@ -45,7 +45,7 @@ export function nodeView(name) {
       const others = answer.names.filter((it) => it.node === name && !it.winner);
       show(conflicts, h('h2', {class: 'alarm'}, '◆ Conflict'),
         h('p', {class: 'empty'}, 'Other entries have the same full name. All lookups return '
-          + 'the one above; stop or rename the others:'),
+          + 'the one above; stop, rename or remove the others:'),
         h('ul', {class: 'plain'}, others.map((it) => h('li', {}, h('code', {}, address(it.address, it.port)),
           it.source === 'mapping' ? ' a mapping' : ` ${it.source}, ${it.state}, at ${peerName(it.peer)}`))));
     } catch (error) {

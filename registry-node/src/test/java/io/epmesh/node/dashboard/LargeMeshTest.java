@@ -83,9 +83,16 @@ class LargeMeshTest {
         assertCards("mq-1|29 hosts|10 hosts|5 hosts|db");
         assertThat(browser.texts(".map .folded .name"))
                 .isEqualTo("rabbit|rabbitmqcli-7-rabbit|shop|worker*");
-        assertThat(browser.texts(".map .folded .note")).contains("mq-2 … mq-30", "×29");
+        assertThat(browser.texts(".map .folded .note")).contains("mq-2, mq-3, …", "×29");
         assertThat(browser.texts(".map .gossip title"))
                 .contains("mq-1 and 29 hosts: gossip, in sync");
+    }
+
+    @Test
+    void hostsWithoutNodes_saySo() throws Exception {
+        show("/", FORTY + "host('idle-1'); host('idle-2');");
+        assertCards("mq-1|29 hosts|10 hosts|2 hosts");
+        assertThat(browser.texts(".map .folded .note")).contains("no nodes · idle-1, idle-2");
     }
 
     @Test
