@@ -62,7 +62,8 @@ final class FilePing extends FILE_PING implements SharedList.Store {
     @Override
     public String advice() {
         return "mount the directory, let the peer's user write there (with systemd:"
-                + " ReadWritePaths), and delete files that no peer has written";
+                + " ReadWritePaths, and a restart after the mount), and delete files that no peer"
+                + " has written";
     }
 
     @Override

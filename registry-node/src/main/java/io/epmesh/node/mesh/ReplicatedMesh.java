@@ -291,7 +291,7 @@ public final class ReplicatedMesh implements Mesh {
         if (address.isEmpty()) {
             return CompletableFuture.completedFuture(
                     new WriteOutcome.Refused(
-                            "nxdomain: host '%s' does not resolve here"
+                            "nxdomain: host '%s' does not resolve here (expected: a known host, or an address)"
                                     .formatted(host.orElse(name.host()))));
         }
         NodeMapping mapping =

@@ -247,10 +247,10 @@ class ReplicatedMeshTest {
 
         assertRefused(
                 view.addMapping(request("d@elsewhere", Optional.of("no..host"), 8001)),
-                "nxdomain: host 'no..host' does not resolve here");
+                "nxdomain: host 'no..host' does not resolve here (expected: a known host, or an address)");
         assertRefused(
                 view.addMapping(request("d@no..host", Optional.empty(), 8001)),
-                "nxdomain: host 'no..host' does not resolve here");
+                "nxdomain: host 'no..host' does not resolve here (expected: a known host, or an address)");
     }
 
     @Test
