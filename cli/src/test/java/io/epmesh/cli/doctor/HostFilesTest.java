@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ class HostFilesTest {
                 .containsExactly(key + " has mode 0644 (expected: 0640)");
     }
 
+    @Tag("integration")
     @ParameterizedTest(name = "peer runs: {0}")
     @ValueSource(booleans = {false, true})
     void run_keyOfRootAlone_isWrong(boolean runs) throws Exception {
