@@ -60,3 +60,12 @@ build_if_needed() {
     # shellcheck disable=SC2034 # for the caller
     app=$(cd "$build_run/current" && pwd -P)
 }
+
+# Copies the program in directory $1 to $2. The class archives need the jars' times. Netty's native
+# libraries are left out: each is there for a moment while a peer starts, and cp would miss it.
+build_copy() {
+    mkdir -p "$2" && cp -p "$1"/*.jar "$2" || return 1
+    for build_archive in "$1"/*.jsa; do
+        [ ! -f "$build_archive" ] || cp -p "$build_archive" "$2" || return 1
+    done
+}

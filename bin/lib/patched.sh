@@ -1,10 +1,12 @@
 # shellcheck shell=bash
-# Applies a patch of the source to a built program. Sourced by bash; expects $root and JAVA_HOME.
+# Applies a patch of the source to a built program. Sourced by bash after build.sh; expects $root
+# and JAVA_HOME.
 
 : "${root:?}"
 
 # Copies the program in directory $2 to $3, and replaces the classes whose sources patch $1 changes.
-# Prints the reason if it fails.
+# Prints the reason if it fails. javac copies a constant into the classes that use it, so a patch
+# that changes one must change these too.
 patched_app() {
     local patch=$1 from=$2 to=$3 work outcome
     work=$(mktemp -d) || return
@@ -16,7 +18,7 @@ patched_app() {
 
 patched_in() {
     local work=$1 patch=$2 from=$3 to=$4 source sources=()
-    mkdir -p "$to" && cp -R "$from/." "$to/" || return
+    build_copy "$from" "$to" || return
     mapfile -t sources < <(sed -n 's:^--- a/::p' "$patch")
     for source in "${sources[@]}"; do
         mkdir -p "$work/$(dirname "$source")" && cp "$root/$source" "$work/$source" || return

@@ -42,8 +42,7 @@ final class DemoTest {
             host.run("epmd", "-daemon").orFail();
 
             Finished demo =
-                    Commands.run(demo(host, directory, "hostname a; PATH=$PWD/path", "--once"))
-                            .orFail();
+                    Commands.run(demo(host, directory, "PATH=$PWD/path", "--once")).orFail();
 
             assertThat(demo.out())
                     .containsSubsequence(
@@ -138,14 +137,14 @@ final class DemoTest {
         }
     }
 
-    /// The user may not be able to read the source tree, so it gets a copy of the program. The
-    /// class archives are valid only while the jars keep their times.
+    /// The user may not be able to read the source tree, so it gets a copy of the program.
     private static ProcessBuilder demo(Host host, Path directory, String setup, String options) {
         String script =
                 """
+                hostname a
                 mkdir home tmp path
                 cp -RL "$0/bin" bin
-                cp -RL --preserve=timestamps "$1" app
+                root=$0 && . bin/lib/build.sh && build_copy "$1" app
                 for it in sh env sed locale perl rm sleep; do ln -s "$(command -v $it)" path; done
                 chmod -R a+rX .
                 chown 65534 home tmp
