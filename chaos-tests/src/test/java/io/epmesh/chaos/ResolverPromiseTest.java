@@ -37,6 +37,10 @@ final class ResolverPromiseTest {
     private Workplace here;
     private final List<ScriptedNameServer> servers = new ArrayList<>();
 
+    /// The results of all scenes. A run's index is in the names that it asks for, so that none gets
+    /// a slow answer that the peer has kept from the scene before.
+    private final List<CompletableFuture<List<String>>> runs = new ArrayList<>();
+
     /// What `resolv.conf` says, and how its servers behave.
     @SuppressWarnings("ImmutableEnumChecker") // the list is immutable
     enum Scene {
@@ -104,13 +108,13 @@ final class ResolverPromiseTest {
     void lookups_giveTheSameResults_withNoMoreQueries(Scene scene) throws Exception {
         String variable = enter(scene);
         List<String> releases = releases();
-        List<CompletableFuture<List<String>>> runs = new ArrayList<>();
+        int first = runs.size();
         for (String erl : releases) {
             runs.add(lookUp(scene, runs.size(), erl));
             runs.add(lookUp(scene, runs.size(), variable + erl));
         }
-        for (int without = 0; without < runs.size(); without += 2) {
-            String erl = releases.get(without / 2);
+        for (int without = first; without < runs.size(); without += 2) {
+            String erl = releases.get((without - first) / 2);
             int with = without + 1;
             assertThat(comparable(runs.get(with).join(), scene, erl))
                     .as(erl)
@@ -227,8 +231,8 @@ final class ResolverPromiseTest {
         List<String> marks =
                 List.of(
                         "mark%d-%d".formatted(run, way),
-                        ".%d.%d.10.in-addr".formatted(way, 200 + run),
-                        ".%d.%d.b.a.".formatted(way, run));
+                        ".%d.%d.10.in-addr".formatted(way, 100 + run),
+                        ".%d.%x.%x.a.".formatted(way, run % 16, run / 16));
         return servers.stream()
                 .flatMap(server -> server.questions().stream())
                 .flatMap(question ->
