@@ -188,7 +188,8 @@ peer_replacesEpmd_stockNodeFindsIt(Config) ->
     {ok, _} = epmesh_world:call(Node, {application, ensure_all_started, [epmesh]}),
     Link = fun() -> maps:get(link, epmesh_world:call(Node, {epmesh, info, []})) end,
     epmesh_world:until(fun() -> Link() =:= {down, plain_epmd} end),
-    _ = epmesh_world:said_until(Epmd, "got PORT2_REQ"),
+    %% Unless it has once found its name, a node that never registers again waits five minutes.
+    _ = epmesh_world:said_until(Epmd, "sent PORT2_RESP (ok)"),
     epmesh_world:stop_epmd(Epmd),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     epmesh_world:until(fun() -> Link() =:= up end, 30000).
