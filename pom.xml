@@ -48,13 +48,13 @@
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <errorprone.version>2.50.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.20.1</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
     <kubernetes.version>27.0.0</kubernetes.version>
     <gson.version>2.14.0</gson.version>
     <gson-fire.version>1.9.0</gson-fire.version>
@@ -62,11 +62,11 @@
     <jazzer.version>0.30.0</jazzer.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.0</junit.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <junit.version>5.14.5</junit.version>
+    <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <surefire.version>3.5.4</surefire.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
