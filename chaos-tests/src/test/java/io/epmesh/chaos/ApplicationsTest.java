@@ -27,6 +27,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ApplicationsTest {
     private static final Set<Way> NONE = Set.of();
 
+    /// Starts a node with the flags that it inherits. A release's own `erl` may lack a boot file.
+    private static final String CHILD =
+            """
+            env -i HOME=$HOME ERL_AFLAGS=\\"$ERL_AFLAGS\\" PATH=/usr/local/bin:/usr/bin:/bin \
+            erl -sname child -noinput -eval 'erlang:display({init:get_argument(proto_dist), \
+            erl_epmd:port_please(child, localhost)}), halt().'\
+            """;
+
     private static final List<Row> ROWS =
             List.of(
                     new Row(
@@ -200,6 +208,11 @@ final class ApplicationsTest {
                     .endsWith(way.isTls() ? ",tls,inet}}" : ",tcp,inet}}");
             assertThat(visitor.eval(call(one, "epmd_module", "")))
                     .isEqualTo(way == Way.CLIENT ? "epmesh_epmd" : "erl_epmd");
+            if (way.isTls()) {
+                assertThat(visitor.eval("rpc:call('%s', os, cmd, [\"%s\"]).".formatted(one, CHILD)))
+                        .as("the protocol and the port of a node that the application starts")
+                        .containsAnyOf("inet_tls", "noport");
+            }
         }
         awaitVerified(first, one, other);
         for (Host host : hosts.servers()) {

@@ -1,6 +1,7 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.base.threads.TaskThread;
+import io.epmesh.node.tls.Drafts;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.AccessDeniedException;
@@ -32,6 +33,8 @@ public final class DataModes implements AutoCloseable {
 
     /// Marks a directory that several users share on purpose, such as `/tmp`.
     private static final int STICKY = 01000;
+
+    private static final int SET_GID = 02000;
 
     private final Path directory;
     private final TaskThread thread;
@@ -109,16 +112,36 @@ public final class DataModes implements AutoCloseable {
         problems = left;
     }
 
-    private static void mend(Excess excess, List<String> left) {
+    private void mend(Excess excess, List<String> left) {
         if ((excess.mode() & STICKY) != 0) {
             left.add(excess + ". Give the peer a directory that it does not share");
             return;
         }
         try {
-            Files.setAttribute(excess.file(), "unix:mode", excess.wanted());
+            if (excess.file().equals(directory.resolve("tls")) && (excess.mode() & SET_GID) != 0) {
+                mendKeepingGroup(excess, left);
+            } else {
+                Files.setAttribute(excess.file(), "unix:mode", excess.wanted());
+            }
             LOG.log(Level.WARNING, "data-dir: {0}, which is now mended", excess);
         } catch (IOException e) {
             left.add("%s, and the peer cannot change that: %s".formatted(excess, e));
+        }
+    }
+
+    private static void mendKeepingGroup(Excess tls, List<String> left) throws IOException {
+        try {
+            Drafts.prepare(tls.file());
+        } catch (IOException e) {
+            left.add(
+                    "nodes may be unable to read the next certificate (%s). As root: chmod g+s %s"
+                            .formatted(e, tls.file()));
+        }
+        try {
+            Files.setAttribute(tls.file(), "unix:mode", tls.wanted());
+        } catch (IOException _) {
+            // systemd's RestrictSUIDSGID refuses every mode with this bit.
+            Files.setAttribute(tls.file(), "unix:mode", tls.wanted() & ~SET_GID);
         }
     }
 

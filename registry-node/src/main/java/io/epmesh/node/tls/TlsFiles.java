@@ -10,6 +10,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -51,9 +52,14 @@ public final class TlsFiles {
                           Beam <- Files, filename:extension(Beam) =:= ".beam"])
                   || lists:member("mix", [filename:basename(Argument)
                                           || Argument <- init:get_plain_arguments()])],
-                 % RabbitMQ passes these flags to its helper for peer discovery, which does not
-                 % start if it inherits them too.
-                 [os:unsetenv("ERL_AFLAGS") || code:is_loaded(rabbit_prelaunch) =/= false],
+                 % RabbitMQ starts helper nodes, which must inherit TLS or open no port. From 3.13
+                 % on (the first with Khepri), one gets our flags as arguments, and does not start
+                 % if it inherits them too.
+                 [os:putenv("ERL_AFLAGS", "-dist_listen false")
+                  || code:is_loaded(rabbit_prelaunch) =/= false,
+                     is_list(code:lib_dir(khepri)) orelse
+                         string:find(os:getenv("ERL_AFLAGS", ""), filename:dirname(File))
+                             =:= nomatch],
                  Directory = filename:dirname(File),
                  Both = [{certfile, filename:join(Directory, "node.pem")},
                          {keyfile, filename:join(Directory, "node.pem")},
@@ -179,7 +185,7 @@ public final class TlsFiles {
         }
     }
 
-    private static void replace(Path file, String text) throws IOException {
+    private void replace(Path file, String text) throws IOException {
         byte[] wanted = text.getBytes(UTF_8);
         if (Files.isReadable(file)
                 && Files.getPosixFilePermissions(file).equals(FILE_MODE)
@@ -187,6 +193,8 @@ public final class TlsFiles {
                 && Arrays.equals(Files.readAllBytes(file), wanted)) {
             return;
         }
-        AtomicFile.write(file, text, FILE_MODE);
+        Path draft = Drafts.directory(directory).resolve(file.getFileName());
+        AtomicFile.write(draft, text, FILE_MODE);
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE); // no effect if they are the same
     }
 }

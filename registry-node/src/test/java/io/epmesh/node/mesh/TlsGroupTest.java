@@ -1,0 +1,54 @@
+package io.epmesh.node.mesh;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.epmesh.node.tls.MeshKeys;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A peer outside the group of `tls` cleared the set-group-ID bit when it mended the mode. The next
+/// certificate then had the peer's group, and no node could read it.
+@Tag("integration")
+class TlsGroupTest {
+    private static final int NODES = 54_321;
+
+    @Test
+    void certificate_afterAPeerOutsideTheGroupMendedTheMode_hasTheGroup(@TempDir Path data)
+            throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "needs root");
+        Path tls = Files.createDirectory(data.resolve("tls"));
+        Files.setAttribute(tls, "unix:gid", NODES);
+        Files.setAttribute(tls, "unix:mode", 02777);
+
+        Process peer =
+                new ProcessBuilder(
+                                "setpriv",
+                                "--bounding-set=-fsetid,-chown",
+                                "--inh-caps=-all",
+                                System.getProperty("java.home") + "/bin/java",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                TlsGroupTest.class.getName(),
+                                data.toString())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(peer.getInputStream().readAllBytes(), UTF_8);
+
+        assertThat(peer.waitFor()).as(output).isZero();
+        assertThat(DataModes.excesses(data)).isEmpty();
+        assertThat(Files.getAttribute(tls.resolve("node.pem"), "unix:gid")).isEqualTo(NODES);
+    }
+
+    static void main(String[] arguments) throws Exception {
+        Path data = Path.of(arguments[0]);
+        try (DataModes modes = new DataModes(data, _ -> {})) {
+            modes.mend();
+        }
+        MeshKeys.certify(data, "h1");
+    }
+}
