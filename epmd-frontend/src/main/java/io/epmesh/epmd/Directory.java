@@ -38,7 +38,16 @@ public interface Directory {
         return false;
     }
 
-    /// Answers a lookup between addresses for which [#redirects] is true, as soon as it can.
+    /// Whether [#redirect] answers a lookup because the answer is not known yet.
+    ///
+    /// @param name as asked for
+    /// @param remote the client's address
+    /// @return whether it does; false by default
+    default boolean defers(NodeName name, InetAddress remote) {
+        return false;
+    }
+
+    /// Answers a lookup for which [#redirects] or [#defers] is true, as soon as it can.
     ///
     /// @param name as asked for
     /// @param registered the registration of this server that has the short name

@@ -121,7 +121,7 @@ final class FastLookupHandler extends ChannelInboundHandlerAdapter {
         FrameDecoder.refuseSurplus(request);
         ByteBuf body = request.slice().skipBytes(FrameDecoder.LENGTH_BYTES);
         EpmdRequest decoded = RequestCodec.decode(body);
-        if (decoded instanceof PortPlease2(NodeName name) && !requests.redirects(channel)) {
+        if (decoded instanceof PortPlease2(NodeName name) && !requests.redirects(channel, name)) {
             answer(channel, name);
             return true;
         }

@@ -86,7 +86,8 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         switch (request) {
-            case PortPlease2(NodeName name) when redirects(ctx.channel()) -> redirect(ctx, name);
+            case PortPlease2(NodeName name) when redirects(ctx.channel(), name) ->
+                    redirect(ctx, name);
             case PortPlease2(NodeName name) -> reply(ctx, lookup(ctx.channel(), name));
             case Names() -> names(ctx);
             case Alive2 alive when admission.mayRegister(ctx.channel()) ->
@@ -121,8 +122,9 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
     }
 
     /// Whether the reply to a lookup may take a while.
-    boolean redirects(Channel channel) {
-        return directory.redirects(remote(channel), local(channel).getAddress());
+    boolean redirects(Channel channel, NodeName name) {
+        return directory.redirects(remote(channel), local(channel).getAddress())
+                || directory.defers(name, remote(channel));
     }
 
     /// Replies when the directory knows the answer. Nothing is read until then.

@@ -203,6 +203,19 @@ public final class NameTable {
                 .map(RankedEntry::entry);
     }
 
+    /// The registration of a short name at a living peer, if that peer may still learn its host
+    /// part.
+    public Optional<NodeRegistration> unasked(PeerId peer, String name) {
+        Key key = NodeRegistration.key(name);
+        return Optional.ofNullable(snapshot().owners().get(peer))
+                .filter(owner -> owner.phase() == Phase.LIVING)
+                .map(owner -> owner.entries().get(key))
+                .flatMap(value -> NodeRegistration.decode(key, value))
+                .filter(node ->
+                        node.hostIs() == HostIs.ASSUMED && !node.declined() && node.port() != 0)
+                .filter(node -> description(peer).filter(node::mayAsk).isPresent());
+    }
+
     /// The entry for a short name on this host: its own node, whatever other peers have, otherwise
     /// a mapping for one of its names.
     public Optional<NodeEntry> lookupHere(String name) {

@@ -19,16 +19,17 @@ import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.http.HttpPorts;
 import io.epmesh.node.http.Monitoring;
 import io.epmesh.node.local.AccessRules;
-import io.epmesh.node.local.BoundAddresses;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameLearner;
+import io.epmesh.node.local.NodeInspection;
 import io.epmesh.node.local.PeerAddresses;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.lookup.ThisHost;
 import io.epmesh.node.mesh.Convergence;
 import io.epmesh.node.mesh.DataDirectory;
 import io.epmesh.node.mesh.OrphanVerification;
+import io.epmesh.node.mesh.PendingNames;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.ReplicatedMesh;
 import io.epmesh.node.mesh.Replication;
@@ -219,6 +220,7 @@ public final class Daemon {
                         new ReplicatedMesh.ThisPeer(
                                 task -> Thread.ofVirtual().name("resolve").start(task),
                                 this::readiness,
+                                new PendingNames(replication.published(), nodes, learner)::await,
                                 () -> schedule(lifetime::stop, LEAVE_GRACE_MILLIS)));
         sessions =
                 new MeshSessions(
@@ -245,6 +247,7 @@ public final class Daemon {
                         relay::open,
                         nodes,
                         learner::hurry,
+                        mesh::pendingName,
                         adoption.recorder(),
                         lifetime::killRequested);
         epmdStarter =
@@ -260,8 +263,9 @@ public final class Daemon {
 
     /// Subscribes the parts to the changes of those that were built before them.
     private void addListeners() {
-        BoundAddresses bound = new BoundAddresses(scheduler, nodes, learner);
-        nodes.setListener(new LocalNodesListener(replication, learner, bound, adoption));
+        NodeInspection inspection =
+                new NodeInspection(scheduler, nodes, learner, configuration.nodeTls());
+        nodes.setListener(new LocalNodesListener(replication, learner, inspection, adoption));
         network.onBound(relay::moveTo);
         replication.onPublished(cuts::published);
         replication.onPublished((_, _) -> dns.changed());

@@ -28,8 +28,9 @@ import java.util.function.Supplier;
 ///
 /// @param table supplies the current name table
 /// @param relay opens a listener at an address, and returns its port
-/// @param learnName completes when the full name of a local node is as well known as it will soon
-///   be
+/// @param learnName asks a new node of this host for its full name, and completes when it has
+///   answered or failed to
+/// @param pendingName see [io.epmesh.node.mesh.Mesh#pendingName]
 /// @param onStop run when an epmd client stops this peer
 record EpmdDirectory(
         Resolver resolver,
@@ -37,6 +38,7 @@ record EpmdDirectory(
         BiFunction<Resolution.ViaRelay, InetAddress, CompletionStage<Optional<Integer>>> relay,
         LocalNodes nodes,
         Function<String, CompletionStage<Void>> learnName,
+        Function<String, Optional<CompletionStage<Void>>> pendingName,
         RegistrationListener listener,
         Runnable onStop)
         implements Directory {
@@ -67,6 +69,17 @@ record EpmdDirectory(
         return resolver.mayRedirect(remote, local, table.get());
     }
 
+    @Override
+    public boolean defers(NodeName name, InetAddress remote) {
+        return pending(name, remote).isPresent();
+    }
+
+    private Optional<CompletionStage<Void>> pending(NodeName name, InetAddress remote) {
+        return name.isFull() && resolver.answersFullNames(remote)
+                ? pendingName.apply(name.value())
+                : Optional.empty();
+    }
+
     /// If no listener can be opened, the node is not found: its own port would evade the cuts.
     @Override
     public CompletionStage<Optional<PortInfo>> redirect(
@@ -76,7 +89,9 @@ record EpmdDirectory(
             InetAddress local) {
         Question question =
                 new Question.Epmd(name, registered.map(Registration::info), remote, local);
-        return learnName.apply(name.value()).thenCompose(_ -> redirect(question, local));
+        return pending(name, remote)
+                .orElseGet(() -> learnName.apply(name.value()))
+                .thenCompose(_ -> redirect(question, local));
     }
 
     private CompletionStage<Optional<PortInfo>> redirect(Question question, InetAddress local) {

@@ -2,9 +2,9 @@ package io.epmesh.node;
 
 import io.epmesh.epmd.Registration;
 import io.epmesh.node.adoption.RestartRecovery;
-import io.epmesh.node.local.BoundAddresses;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameLearner;
+import io.epmesh.node.local.NodeInspection;
 import io.epmesh.node.mesh.Replication;
 
 /// Forwards changes of this host's nodes to gossip, adoption and the learning of names and
@@ -12,7 +12,7 @@ import io.epmesh.node.mesh.Replication;
 record LocalNodesListener(
         Replication replication,
         NameLearner learner,
-        BoundAddresses bound,
+        NodeInspection inspection,
         RestartRecovery adoption)
         implements LocalNodes.Listener {
     @Override
@@ -22,7 +22,7 @@ record LocalNodesListener(
 
     @Override
     public void appeared(Registration registration) {
-        bound.find(registration);
+        inspection.request(registration);
     }
 
     @Override

@@ -185,6 +185,7 @@ class EpmdDirectoryTest {
                 },
                 nodes,
                 _ -> CompletableFuture.completedStage(null),
+                _ -> Optional.empty(),
                 listener,
                 () -> heard.add("stop"));
     }

@@ -241,6 +241,7 @@ class RelayedLookupTest {
                         relay::open,
                         nodes,
                         _ -> CompletableFuture.completedStage(null),
+                        _ -> Optional.empty(),
                         new FakeRegistrationListener(),
                         () -> {});
     }

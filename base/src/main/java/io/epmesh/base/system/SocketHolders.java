@@ -1,5 +1,7 @@
 package io.epmesh.base.system;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryIteratorException;
@@ -10,7 +12,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -73,6 +77,38 @@ public final class SocketHolders {
             return List.of(); // not Linux
         }
         return holders;
+    }
+
+    /// The command lines of the processes that hold some sockets, by inode. Processes that we may
+    /// not see are left out.
+    ///
+    /// @param program selects the processes by the file name of their executable
+    /// @param descriptors how many descriptors of each process are scanned
+    public static Map<Long, List<String>> commandLines(
+            Set<Long> inodes, Predicate<String> program, int descriptors) {
+        Map<Long, List<String>> found = new HashMap<>();
+        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[1-9]*")) {
+            for (Path process : processes) {
+                if (program.test(program(process))) {
+                    for (long inode : held(process, inodes, descriptors)) {
+                        commandLine(process).ifPresent(words -> found.put(inode, words));
+                    }
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            return Map.of(); // not Linux
+        }
+        return found;
+    }
+
+    /// `ProcessHandle` would cut a long command line short.
+    private static Optional<List<String>> commandLine(Path process) {
+        try {
+            String line = new String(Files.readAllBytes(process.resolve("cmdline")), UTF_8);
+            return line.isEmpty() ? Optional.empty() : Optional.of(List.of(line.split("\0")));
+        } catch (IOException e) {
+            return Optional.empty(); // it has ended
+        }
     }
 
     /// The descriptors of a process's sockets, by inode. Empty if we may not see them or the

@@ -2,6 +2,7 @@ package io.epmesh.node.hosts;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ResolvConf;
+import io.epmesh.base.threads.PacedTask;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NameHistory;

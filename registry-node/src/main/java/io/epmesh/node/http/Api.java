@@ -152,10 +152,9 @@ final class Api {
                                             out, mesh.history().table(), monitoring.dns())));
             case "/api/v1/status" -> mesh.status().thenApplyAsync(this::status, WRITER);
             default ->
-                    done(
-                            path.startsWith(NODES)
-                                    ? node(path.substring(NODES.length()))
-                                    : Dashboard.reply(path));
+                    path.startsWith(NODES)
+                            ? node(path.substring(NODES.length()))
+                            : done(Dashboard.reply(path));
         };
     }
 
@@ -194,7 +193,13 @@ final class Api {
                 MeshJson::node);
     }
 
-    private Reply node(String node) {
+    private CompletionStage<Reply> node(String node) {
+        return mesh.pendingName(node)
+                .map(it -> it.thenApplyAsync(_ -> lookup(node), WRITER))
+                .orElseGet(() -> done(lookup(node)));
+    }
+
+    private Reply lookup(String node) {
         return mesh.lookup(node)
                 .map(entry -> Reply.ok(out -> MeshJson.node(out, entry)))
                 .orElseGet(() -> error(HttpResponseStatus.NOT_FOUND, node, "a node of the mesh"));

@@ -16,6 +16,7 @@ import io.epmesh.names.PeerDescription;
 import java.net.InetAddress;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
@@ -48,7 +49,7 @@ public final class LocalNodes {
         /// [#entries] have changed.
         void changed();
 
-        /// A node has registered, or was adopted.
+        /// A node has registered, or was adopted. This call follows [#unidentified].
         default void appeared(Registration registration) {}
 
         /// A node has registered whose full name is not verified yet.
@@ -116,6 +117,11 @@ public final class LocalNodes {
         listener.changed();
     }
 
+    /// The names of this host, the canonical one first.
+    public List<String> hosts() {
+        return state.get().description().hosts();
+    }
+
     /// What this peer publishes.
     public PMap<Key, Bytes> entries() {
         return state.get().entries().byKey();
@@ -137,10 +143,10 @@ public final class LocalNodes {
     /// Notifies the listener of a registered node, which may have ended in the meantime.
     public void announce(Registration registration) {
         listener.changed();
-        listener.appeared(registration);
         if (isUnasked(registration)) {
             listener.unidentified(registration);
         }
+        listener.appeared(registration);
     }
 
     /// Adds a node that is adopted, with its identity if that is known. The caller must [#announce]

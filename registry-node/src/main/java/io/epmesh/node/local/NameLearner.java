@@ -25,9 +25,7 @@ import java.util.function.Predicate;
 /// is asked in a distribution handshake after it registers, a few at a time. A node that does not
 /// answer is asked again, unless it logs every handshake. Owned by the thread of `scheduler`.
 public final class NameLearner {
-    /// A node registers early in its boot. Up to OTP 25 a release has not loaded `crypto` by then,
-    /// and with TLS it logs crashes if anything connects. Tools such as RabbitMQ's launcher also
-    /// start nodes that are gone within this time.
+    /// The latest time for the [FirstQuestion].
     private static final Duration BOOT_TIME = Duration.ofSeconds(1);
 
     private static final List<Duration> RETRIES =
@@ -50,16 +48,35 @@ public final class NameLearner {
     private final Deque<Attempt> waiting = new ArrayDeque<>();
     private int inFlight;
 
-    /// First attempts that have no result yet, by the node's name. Any thread may use it.
-    private final Map<String, Attempt> first = new ConcurrentHashMap<>();
+    /// The nodes whose first attempts have no result yet, by name. Any thread may use it.
+    private final Map<String, NewNode> pending = new ConcurrentHashMap<>();
 
-    /// @param due completes when the attempt may begin
+    /// The steps from a registration to the first result.
+    private static final class NewNode {
+        final long id;
+
+        /// A lookup has missed the node.
+        final CompletableFuture<Void> missed = new CompletableFuture<>();
+
+        /// The first attempts may begin.
+        final CompletableFuture<Void> due = new CompletableFuture<>();
+
+        /// The attempts at the addresses to which the node may be bound have ended.
+        final CompletableFuture<Void> askedWhereBound = new CompletableFuture<>();
+
+        /// The node has answered, or all first attempts have ended.
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+
+        NewNode(long id) {
+            this.id = id;
+        }
+    }
+
     /// @param done completes when it has ended, however
     private record Attempt(
             Registration registration,
             InetAddress address,
             int number,
-            CompletableFuture<Void> due,
             CompletableFuture<Void> done) {}
 
     /// @param mayAsk whether this peer may connect to a node; the others keep their assumed names
@@ -74,13 +91,17 @@ public final class NameLearner {
         this.mayAsk = mayAsk;
     }
 
-    /// Asks a node for its full name. Any thread.
+    /// Asks a node for its full name. A call of [#inspected] must follow. Any thread.
     public void learn(Registration registration) {
         if (mayAsk.test(registration.info())) {
             String name = registration.name().value();
-            Attempt attempt = attempt(registration, registration.source(), 0, BOOT_TIME);
-            first.put(name, attempt);
-            var _ = attempt.done().thenRun(() -> first.remove(name, attempt));
+            NewNode node = new NewNode(registration.id());
+            pending.put(name, node);
+            schedule(() -> node.due.complete(null), BOOT_TIME.toMillis());
+            var _ = node.done.thenRun(() -> pending.remove(name, node));
+            var _ =
+                    firstAttempt(registration, registration.source(), node.due)
+                            .runAfterBoth(node.askedWhereBound, () -> node.done.complete(null));
         }
     }
 
@@ -90,33 +111,75 @@ public final class NameLearner {
     /// @return completes when the node has answered, within a second; at once if it was asked
     ///   before
     public CompletionStage<Void> hurry(String name) {
-        Attempt attempt = first.get(name);
-        if (attempt == null) {
+        NewNode node = pending.get(name);
+        if (node == null) {
             return CompletableFuture.completedStage(null);
         }
-        attempt.due().complete(null);
-        return attempt.done().copy().completeOnTimeout(null, HURRY_MILLIS, TimeUnit.MILLISECONDS);
+        node.due.complete(null);
+        return node.done.copy().completeOnTimeout(null, HURRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /// Asks at an address to which the node may be bound. Any thread.
-    void learnAt(Registration registration, InetAddress address) {
-        if (mayAsk.test(registration.info())) {
-            var _ = attempt(registration, address, 0, BOOT_TIME);
+    /// Whether a node with this short name is still to be asked for the first time. Any thread.
+    public boolean isPending(String name) {
+        return pending.containsKey(name);
+    }
+
+    /// Asks a node as soon as its [FirstQuestion] allows, because a lookup may have missed it. Any
+    /// thread.
+    ///
+    /// @return completes when the node is no longer pending; the caller must limit its wait
+    public CompletableFuture<Void> missed(String name) {
+        NewNode node = pending.get(name);
+        if (node == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        node.missed.complete(null);
+        return node.done.copy();
+    }
+
+    /// Takes the result of a [NodeInspection].
+    ///
+    /// @param bound addresses to which the node may be bound; it is asked there too
+    void inspected(Registration registration, List<InetAddress> bound, FirstQuestion when) {
+        NewNode node = newNode(registration).orElse(null);
+        if (node == null) {
+            if (mayAsk.test(registration.info())) {
+                bound.forEach(address -> attemptLater(registration, address, 0, BOOT_TIME));
+            }
+            return;
+        }
+        CompletableFuture<?>[] attempts =
+                bound.stream()
+                        .map(address -> firstAttempt(registration, address, node.due))
+                        .toArray(CompletableFuture<?>[]::new);
+        var _ = CompletableFuture.allOf(attempts).thenAccept(node.askedWhereBound::complete);
+        switch (when) {
+            case AT_ONCE -> node.due.complete(null);
+            case ON_DEMAND -> {
+                var _ = node.missed.thenAccept(node.due::complete);
+            }
+            case AFTER_BOOT -> {}
         }
     }
 
-    private Attempt attempt(
+    private Optional<NewNode> newNode(Registration registration) {
+        return Optional.ofNullable(pending.get(registration.name().value()))
+                .filter(it -> it.id == registration.id());
+    }
+
+    /// @param due completes when the attempt may begin
+    /// @return completes when it has ended
+    private CompletableFuture<Void> firstAttempt(
+            Registration registration, InetAddress address, CompletionStage<Void> due) {
+        Attempt attempt = new Attempt(registration, address, 0, new CompletableFuture<>());
+        var _ = due.thenRun(() -> execute(() -> enqueue(attempt)));
+        return attempt.done();
+    }
+
+    private void attemptLater(
             Registration registration, InetAddress address, int number, Duration delay) {
-        Attempt attempt =
-                new Attempt(
-                        registration,
-                        address,
-                        number,
-                        new CompletableFuture<>(),
-                        new CompletableFuture<>());
-        var _ = attempt.due().thenRun(() -> execute(() -> enqueue(attempt)));
-        schedule(() -> attempt.due().complete(null), delay.toMillis());
-        return attempt;
+        Attempt attempt = new Attempt(registration, address, number, new CompletableFuture<>());
+        schedule(() -> enqueue(attempt), delay.toMillis());
     }
 
     private void enqueue(Attempt attempt) {
@@ -161,6 +224,7 @@ public final class NameLearner {
                 nodes.boundTo(registration, attempt.address());
             }
             var _ = nodes.verified(registration, full.substring(name.length() + 1), known);
+            newNode(registration).ifPresent(node -> node.done.complete(null));
         } else {
             retryOrGiveUp(attempt, result);
         }
@@ -174,7 +238,7 @@ public final class NameLearner {
             nodes.declined(registration);
         } else if (attempt.number() < RETRIES.size() && nodes.isUnasked(registration)) {
             Duration pause = RETRIES.get(attempt.number());
-            var _ = attempt(registration, attempt.address(), attempt.number() + 1, pause);
+            attemptLater(registration, attempt.address(), attempt.number() + 1, pause);
         }
     }
 

@@ -75,6 +75,11 @@ public final class Resolver {
         return aliasedHost(local).isPresent() || seesOverrides(remote, table) || isRelayedAt(local);
     }
 
+    /// {@return whether an EPMD client may look up full names}
+    public boolean answersFullNames(InetAddress remote) {
+        return host.isOwn().test(remote) || host.isMember().test(remote);
+    }
+
     /// {@return the host without an epmd that an address of this host stands for}
     public Optional<String> aliasedHost(InetAddress local) {
         return host.aliases().apply(local);

@@ -44,6 +44,13 @@ public interface Mesh {
     /// @return the entry, if there is one
     Optional<NodeEntry> lookup(String node);
 
+    /// Call this before a lookup. If that would miss while new nodes with the same short name have
+    /// not given their full names, they are asked now.
+    ///
+    /// @param node as for [#lookup]; it need not be valid
+    /// @return completes within 1.5 s, when the lookup can be answered; empty if it can be now
+    Optional<CompletionStage<Void>> pendingName(String node);
+
     /// {@return all known peers, including this one; last come those that only an earlier run knew}
     Iterator<PeerEntry> peers();
 

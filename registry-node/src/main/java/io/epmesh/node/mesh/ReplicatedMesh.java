@@ -67,9 +67,13 @@ public final class ReplicatedMesh implements Mesh {
     ///
     /// @param hostLookups looks up host names, which may take seconds
     /// @param readiness see [Mesh#readiness]
+    /// @param pendingName see [Mesh#pendingName]
     /// @param stop stops the peer, soon
     public record ThisPeer(
-            Executor hostLookups, Function<Optional<String>, Readiness> readiness, Runnable stop) {}
+            Executor hostLookups,
+            Function<Optional<String>, Readiness> readiness,
+            Function<String, Optional<CompletionStage<Void>>> pendingName,
+            Runnable stop) {}
 
     /// @param gossip the running one: it is replaced when this peer takes a new identity
     /// @param convergence of the peers of that gossip
@@ -120,6 +124,11 @@ public final class ReplicatedMesh implements Mesh {
                         instanceof Resolution.Direct(NodeEntry entry)
                 ? Optional.of(entry)
                 : Optional.empty();
+    }
+
+    @Override
+    public Optional<CompletionStage<Void>> pendingName(String node) {
+        return self.pendingName().apply(node);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.epmesh.node.session;
 
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.base.network.Effect;
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.RegistrationHolder;
 import io.epmesh.gossip.UnavailableException;
@@ -11,9 +10,7 @@ import io.epmesh.names.Glob;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NameWatch;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.CutSides;
 import io.epmesh.node.cables.Cuts;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Mesh;
@@ -25,7 +22,6 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +65,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     /// Requests without a complete answer.
     private int inFlight;
 
-    private boolean hasHadRequests;
+    private long requests;
     private boolean ended;
 
     /// Number of the request being decoded, for its error.
@@ -115,6 +111,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         in.skipBytes(Frame.LENGTH_BYTES);
         Frame frame = Frame.decode(in.readSlice(length).nioBuffer());
         decodingRequest = frame.request();
+        requests++;
         Optional<Request> request = MeshCodec.decodeRequest(frame);
         if (request.isEmpty()) {
             String text =
@@ -127,12 +124,32 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             text ->
                                     output.write(
                                             frame, Answer.Failure.of(ErrorCode.NOT_ALLOWED, text)),
-                            () -> start(ctx, frame, request.get()));
+                            () -> startWhenKnown(ctx, frame, request.get()));
         }
-        hasHadRequests = true;
         if (!ended) {
             ctx.channel().config().setAutoRead(!isFull(ctx));
         }
+    }
+
+    /// The lookup of a new node waits for its name, while later requests go on.
+    private void startWhenKnown(ChannelHandlerContext ctx, Frame frame, Request request) {
+        Optional<CompletionStage<Void>> pending =
+                request instanceof Request.ForNode it
+                        ? mesh.pendingName(it.node())
+                        : Optional.empty();
+        if (pending.isEmpty()) {
+            start(ctx, frame, request);
+            return;
+        }
+        inFlight++;
+        Runnable known =
+                () -> {
+                    if (!ended) {
+                        start(ctx, frame, request);
+                    }
+                    answered(ctx);
+                };
+        var _ = pending.get().thenRun(() -> ctx.executor().execute(known));
     }
 
     private void start(ChannelHandlerContext ctx, Frame frame, Request request) {
@@ -190,33 +207,10 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             ctx, frame, mesh.status(), status -> one(new Answer.StatusIs(status)));
             case Request.GetReadiness(var host) ->
                     output.write(frame, new Answer.ReadinessIs(mesh.readiness(host)));
-            case Request.Cut cut ->
-                    order(
-                            ctx,
-                            frame,
-                            cuts.cut(
-                                    new CutRequest(
-                                            sides(cut.sides()),
-                                            switch (cut.treatment()) {
-                                                case STALL -> Effect.stall();
-                                                case RESET -> Effect.reset();
-                                            },
-                                            cut.oneWay(),
-                                            cut.lastsMillis().map(Duration::ofMillis))));
-            case Request.Slow slow ->
-                    order(
-                            ctx,
-                            frame,
-                            cuts.cut(
-                                    new CutRequest(
-                                            sides(slow.sides()),
-                                            new Effect.Slow(
-                                                    Duration.ofMillis(slow.latencyMillis()),
-                                                    Duration.ofMillis(slow.jitterMillis())),
-                                            slow.oneWay(),
-                                            slow.lastsMillis().map(Duration::ofMillis))));
+            case Request.Cut cut -> order(ctx, frame, cuts.cut(CutRequests.of(cut)));
+            case Request.Slow slow -> order(ctx, frame, cuts.cut(CutRequests.of(slow)));
             case Request.Fix(var sides) ->
-                    order(ctx, frame, cuts.fix(sides.map(MeshSessionHandler::sides)));
+                    order(ctx, frame, cuts.fix(sides.map(CutRequests::sides)));
             case Request.Cables _ ->
                     awaitRetained(
                             ctx,
@@ -252,7 +246,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
 
     /// Cancels pending replies first, because from here on the socket carries the node's bytes.
     private void connect(ChannelHandlerContext ctx, Frame frame, String node) {
-        if (hasHadRequests || internalBuffer().isReadable()) {
+        if (requests > 1 || internalBuffer().isReadable()) {
             throw new IllegalArgumentException(
                     "connect: with other requests (expected: as the only one of its session)");
         }
@@ -266,10 +260,6 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         ctx.channel().config().setAutoRead(false);
         ctx.pipeline().remove(WriteStallTimeout.class);
         ctx.pipeline().remove(this);
-    }
-
-    private static CutSides sides(Request.Sides sides) {
-        return CutSides.parse(sides.left(), sides.right());
     }
 
     private void order(ChannelHandlerContext ctx, Frame frame, CompletionStage<CutResult> stage) {

@@ -11,7 +11,12 @@ import java.util.Optional;
 sealed interface Request {
     record Names(Scope scope, Optional<String> glob) implements Request {}
 
-    record Lookup(String node) implements Request {}
+    /// A request that looks up one node.
+    sealed interface ForNode extends Request {
+        String node();
+    }
+
+    record Lookup(String node) implements ForNode {}
 
     record Peers() implements Request {}
 
@@ -122,12 +127,12 @@ sealed interface Request {
     ///
     /// @param node a full name, or a short name of this host
     /// @param family of the addresses that the client can use
-    record Route(String node, Family family) implements Request {}
+    record Route(String node, Family family) implements ForNode {}
 
     /// Turns the session's connection into a cable to a node.
     ///
     /// @param node a full name, or a short name of this host
-    record Connect(String node) implements Request {}
+    record Connect(String node) implements ForNode {}
 
     enum Family {
         IPV4,

@@ -118,6 +118,11 @@ public final class FakeMesh implements Mesh, Cuts {
     }
 
     @Override
+    public Optional<CompletionStage<Void>> pendingName(String node) {
+        return Optional.empty();
+    }
+
+    @Override
     public Iterator<PeerEntry> peers() {
         return List.of(Samples.SELF, Samples.SILENT).iterator();
     }

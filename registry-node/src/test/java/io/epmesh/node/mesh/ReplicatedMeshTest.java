@@ -318,6 +318,7 @@ class ReplicatedMeshTest {
         return new ReplicatedMesh.ThisPeer(
                 Runnable::run,
                 _ -> new Readiness(true, List.of(), false, 0),
+                _ -> Optional.empty(),
                 stops::incrementAndGet);
     }
 

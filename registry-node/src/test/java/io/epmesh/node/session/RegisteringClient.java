@@ -53,6 +53,13 @@ public final class RegisteringClient implements AutoCloseable {
         return new Socket(route.address(), route.port());
     }
 
+    /// {@return whether the peer turns this session into a cable to a node, as for `EPMESH_VIA`}
+    public boolean becomesCableTo(String node) throws IOException {
+        socket.getOutputStream()
+                .write(MeshCodec.encodeRequest(1, new Request.Connect(node)).encode());
+        return MeshCodec.decodeAnswer(read()) instanceof Answer.Done;
+    }
+
     /// Registers, and waits for the answer.
     ///
     /// @param node full or short name

@@ -1,0 +1,143 @@
+package io.epmesh.node.mesh;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.base.network.Addresses;
+import io.epmesh.epmd.EpmdClient;
+import io.epmesh.epmd.NodeName;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameLookup;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.NameLearner;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// Holds back the lookup of a full name that may belong to a new node, whose host part is still
+/// assumed. Thread-safe.
+///
+/// A node of this host is asked by the [NameLearner]. For a node of another host, the same lookup
+/// goes to that host's EPMD port, which makes its peer ask. The answer is taken only from gossip.
+/// So the node is also found, a little later, if that port is closed or that peer is older.
+public final class PendingNames {
+    /// Longer than the second after which every peer asks by itself.
+    private static final Duration MAX_WAIT = Duration.ofMillis(1_500);
+
+    /// If more hosts start a node of one name at once, the rest of them ask after their second.
+    private static final int MAX_PROMPTS = 8;
+
+    private static final int MAX_REMEMBERED = 4_096;
+
+    private final ReplicatedMesh.Published published;
+    private final LocalNodes nodes;
+    private final NameLearner learner;
+    private final Semaphore prompts = new Semaphore(MAX_PROMPTS);
+
+    /// Lookups share one wait for each node, so a node that never answers delays them only once.
+    private final Cache<RemoteNode, CompletableFuture<Void>> waits =
+            Caffeine.newBuilder().maximumSize(MAX_REMEMBERED).executor(Runnable::run).build();
+
+    private record RemoteNode(PeerId owner, String name, Instant since) {}
+
+    public PendingNames(ReplicatedMesh.Published published, LocalNodes nodes, NameLearner learner) {
+        this.published = published;
+        this.nodes = nodes;
+        this.learner = learner;
+    }
+
+    /// Implements [Mesh#pendingName].
+    public Optional<CompletionStage<Void>> await(String text) {
+        FullName node = text.contains("@") ? FullName.read(text).orElse(null) : null;
+        // Under the names of its own host, a node is found without a question.
+        if (node == null || isFound(node) || table().peerOfHost(node.host()).isPresent()) {
+            return Optional.empty();
+        }
+        List<CompletableFuture<Void>> answers =
+                Stream.concat(Stream.of(learner.missed(node.name())), askElsewhere(node))
+                        .filter(answer -> !answer.isDone())
+                        .toList();
+        if (answers.isEmpty()) {
+            return Optional.empty();
+        }
+        CompletableFuture<Void> settled =
+                CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new));
+        for (CompletableFuture<Void> answer : answers) {
+            var _ =
+                    answer.thenRun(() -> {
+                        if (isFound(node)) {
+                            settled.complete(null);
+                        }
+                    });
+        }
+        return Optional.of(limited(settled));
+    }
+
+    private boolean isFound(FullName node) {
+        return new NameLookup(table(), nodes::entry).full(node).isPresent();
+    }
+
+    private Stream<CompletableFuture<Void>> askElsewhere(FullName wanted) {
+        NameTable table = table();
+        return table.descriptions().keySet().stream()
+                .filter(peer -> !peer.equals(table.snapshot().self()))
+                .flatMap(peer ->
+                        table
+                                .unasked(peer, wanted.name())
+                                .map(it -> new RemoteNode(peer, it.name(), it.since()))
+                                .stream())
+                .map(node -> waits.get(node, _ -> ask(node, wanted)));
+    }
+
+    private CompletableFuture<Void> ask(RemoteNode node, FullName wanted) {
+        CompletableFuture<Void> answered = limited(new CompletableFuture<>());
+        Runnable check =
+                () -> {
+                    if (table().unasked(node.owner(), node.name()).isEmpty()) {
+                        answered.complete(null);
+                    }
+                };
+        var _ = answered.thenRun(published.onChange().apply(check));
+        check.run();
+        table().description(node.owner()).ifPresent(owner -> prompt(owner, wanted));
+        return answered;
+    }
+
+    private void prompt(PeerDescription owner, FullName wanted) {
+        Optional<InetAddress> address = Addresses.parse(owner.advertise().getFirst());
+        String name = wanted.toString();
+        if (address.isEmpty()
+                || name.length() > NodeName.MAX_CODE_POINTS
+                || !prompts.tryAcquire()) {
+            return;
+        }
+        InetSocketAddress server = new InetSocketAddress(address.get(), owner.epmdPort());
+        Thread.ofVirtual()
+                .name("prompt")
+                .start(() -> {
+                    try {
+                        var _ = new EpmdClient(server, MAX_WAIT).lookup(new NodeName(name));
+                    } finally {
+                        prompts.release();
+                    }
+                });
+    }
+
+    private static CompletableFuture<Void> limited(CompletableFuture<Void> wait) {
+        return wait.completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private NameTable table() {
+        return published.names().get().table();
+    }
+}
