@@ -6,8 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,17 +52,22 @@ public final class Journal implements AutoCloseable {
 
     private FileChannel channel;
 
+    /// Identifies the file that `channel` writes to; empty if the system has no such keys.
+    private Optional<Object> key;
+
     /// Whether a power failure could still undo the last rename.
     private boolean renamed;
 
     /// Where the next record goes. Everything before it is complete.
     private long end;
 
-    private Journal(Path file, UnaryOperator<FileChannel> disk, FileChannel channel, long end) {
+    private Journal(Path file, UnaryOperator<FileChannel> disk, FileChannel channel, long end)
+            throws IOException {
         this.file = file;
         this.disk = disk;
         this.channel = channel;
         this.end = end;
+        this.key = keyOf(file);
     }
 
     /// An opened journal and what was found in it.
@@ -150,12 +157,24 @@ public final class Journal implements AutoCloseable {
         end = channel.position();
         renamed = true;
         before.close();
+        key = keyOf(file);
         force();
     }
 
-    /// {@return whether the file is gone, so that appended records would be lost}
-    public boolean isDeleted() {
-        return Files.notExists(file);
+    /// {@return whether another program has deleted, replaced or resized the file} Appended records
+    /// would be lost then, so the caller must [#rewrite] it.
+    public boolean isDetached() {
+        try {
+            return !keyOf(file).equals(key) || Files.size(file) != end;
+        } catch (IOException e) {
+            return e
+                    instanceof
+                    NoSuchFileException; // in a closed directory, the open file still works
+        }
+    }
+
+    private static Optional<Object> keyOf(Path file) throws IOException {
+        return Optional.ofNullable(Files.readAttributes(file, BasicFileAttributes.class).fileKey());
     }
 
     /// The size of the file in bytes.

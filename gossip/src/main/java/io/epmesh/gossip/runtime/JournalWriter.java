@@ -206,7 +206,7 @@ final class JournalWriter {
             for (Task task : tasks) {
                 switch (task) {
                     case Task.Local local -> {
-                        if (syncFailed || journal.isDeleted()) {
+                        if (syncFailed || journal.isDetached()) {
                             rewrite(local.before());
                         }
                         append(local, appended);

@@ -17,6 +17,7 @@ import io.epmesh.gossip.wire.Message;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JournalWriterTest {
     private static final WriterId LOCAL = new WriterId(1, 1);
@@ -91,6 +94,25 @@ class JournalWriterTest {
     void local_reportedDurable_isInTheFile() throws Exception {
         writer.start();
         assertThat(local(1, "a")).isTrue();
+        assertThat(report()).isEqualTo("durable 1");
+        assertThat(replayed()).isEqualTo(mappings(put(LOCAL, 1, "a")).byKey());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deleted", "moved over", "emptied"})
+    void local_afterTheFileWasLost_isInTheFile(String fate) throws Exception {
+        switch (fate) {
+            case "deleted" -> Files.delete(file);
+            case "emptied" -> Files.writeString(file, "");
+            default ->
+                    Files.move(
+                            Files.copy(file, directory.resolve("backup")),
+                            file,
+                            StandardCopyOption.ATOMIC_MOVE);
+        }
+        writer.start();
+        assertThat(local(1, "a")).isTrue();
+
         assertThat(report()).isEqualTo("durable 1");
         assertThat(replayed()).isEqualTo(mappings(put(LOCAL, 1, "a")).byKey());
     }

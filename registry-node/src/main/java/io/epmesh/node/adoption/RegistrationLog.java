@@ -178,7 +178,10 @@ public final class RegistrationLog implements AutoCloseable {
 
     private void change(LogRecord entry) {
         apply(entry);
-        if (failure.isPresent() || journal == null || journal.size() > compactAt) {
+        if (failure.isPresent()
+                || journal == null
+                || journal.size() > compactAt
+                || journal.isDetached()) {
             rewrite();
         } else {
             append(entry);

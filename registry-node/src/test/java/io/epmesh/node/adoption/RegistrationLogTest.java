@@ -9,6 +9,7 @@ import io.epmesh.epmd.PortInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -78,6 +79,17 @@ class RegistrationLogTest {
         assertThat(read("boot-2")).isEmpty();
         assertThat(read("boot-2")).isEmpty();
         assertThat(read(BOOT)).isEmpty();
+    }
+
+    @Test
+    void put_afterAFileWasMovedOverTheLog_keepsAllNodes() throws IOException {
+        try (RegistrationLog log = RegistrationLog.open(file, BOOT)) {
+            Path backup = Files.copy(file, directory.resolve("backup"));
+            log.put(node("a", 5));
+            Files.move(backup, file, StandardCopyOption.ATOMIC_MOVE);
+            log.put(node("b", 6));
+        }
+        assertThat(read(BOOT)).hasSize(2);
     }
 
     @Test
