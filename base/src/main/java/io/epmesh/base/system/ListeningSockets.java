@@ -30,6 +30,10 @@ public final class ListeningSockets {
     private static final String LISTENING = "0A";
     private static final Pattern SPACES = Pattern.compile("\\s+");
 
+    /// Linux lists listening sockets first, and numbers its rows from 0. gVisor does neither. So a
+    /// table is only left after this many connections in a row that have Linux's numbers.
+    private static final int CONNECTIONS_TO_READ = 32;
+
     private final Map<Integer, List<Listener>> byPort;
 
     private ListeningSockets(Map<Integer, List<Listener>> byPort) {
@@ -58,7 +62,7 @@ public final class ListeningSockets {
     }
 
     /// Reads the kernel's tables, and keeps only the sockets on `ports`. The time does not grow
-    /// with the number of connections, because the kernel lists listening sockets first.
+    /// with the number of connections, because Linux lists listening sockets first.
     ///
     /// @return empty if the system does not list its sockets
     public static Optional<ListeningSockets> read(Set<Integer> ports) {
@@ -89,11 +93,15 @@ public final class ListeningSockets {
             throws IOException {
         String heading = lines.readLine();
         String line = heading == null ? null : lines.readLine();
-        while (line != null) {
+        for (int row = 0, connections = 0;
+                line != null && connections < CONNECTIONS_TO_READ;
+                row++, line = lines.readLine()) {
             String[] columns = SPACES.split(line.strip(), 11);
             if (columns.length < 10 || !columns[3].equals(LISTENING)) {
-                return;
+                connections = columns[0].equals(row + ":") ? connections + 1 : 0;
+                continue;
             }
+            connections = 0;
             int colon = columns[1].indexOf(':');
             int port = Integer.parseInt(columns[1].substring(colon + 1), 16);
             if (ports.contains(port)) {
@@ -103,7 +111,6 @@ public final class ListeningSockets {
                                 Long.parseLong(columns[9]));
                 byPort.computeIfAbsent(port, _ -> new ArrayList<>()).add(listener);
             }
-            line = lines.readLine();
         }
     }
 

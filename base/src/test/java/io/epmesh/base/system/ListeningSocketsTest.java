@@ -66,6 +66,15 @@ class ListeningSocketsTest {
     }
 
     @Test
+    void read_listenerAfterConnections_isFound() throws IOException {
+        String connection = "0: 0100007F:1113 0100007F:9999 01" + REST + "503 1\n";
+        String listener = "1: 00000000:1111 00000000:0000 0A" + REST + "501 1\n";
+
+        assertThat(read(connection + listener, "").soleInodeAt(0x1111)).hasValue(501);
+        assertThat(read(connection.repeat(1_000) + listener, "").soleInodeAt(0x1111)).hasValue(501);
+    }
+
+    @Test
     void read_noTables_isEmpty() {
         assertThat(
                         ListeningSockets.read(
