@@ -1,5 +1,6 @@
 package io.epmesh.epmd;
 
+import io.epmesh.base.system.SocketError;
 import io.epmesh.base.threads.IoThread;
 import io.epmesh.base.threads.IoThread.Poller;
 import io.epmesh.epmd.ListenPlan.Family;
@@ -143,7 +144,7 @@ enum Transport {
         return switch (bindFailure) {
             case NativeIoException e -> e.expectedErr() == LINUX_EADDRINUSE;
             // The JDK throws the same class for an address that is not the host's.
-            case BindException e -> String.valueOf(e.getMessage()).contains("in use");
+            case BindException e -> SocketError.ADDRESS_IN_USE.isIn(String.valueOf(e.getMessage()));
             case Throwable _ -> false;
         };
     }

@@ -1,5 +1,6 @@
 package io.epmesh.gossip.discovery;
 
+import io.epmesh.base.system.SocketError;
 import java.lang.System.Logger.Level;
 
 /// Logs why this peer cannot join its mesh: once, and again only if the reason changes. Not
@@ -25,17 +26,15 @@ public final class JoinWarnings {
         }
     }
 
-    /// Only the system's message distinguishes the reasons: Netty and the JDK use one class for
-    /// both.
     private static String text(String meshName, NetworkSettings.Place place, String reason) {
         String address = place.address().getHostAddress();
-        if (reason.contains("in use")) {
+        if (SocketError.ADDRESS_IN_USE.isIn(reason)) {
             return ("gossip-port: %d is in use at %s, by another program or as this peer's"
                             + " epmd-port, so this peer cannot join its mesh. Set another"
                             + " gossip-port, the same on all hosts")
                     .formatted(place.port(), address);
         }
-        if (reason.contains("assign requested address")) {
+        if (SocketError.ADDRESS_NOT_AVAILABLE.isIn(reason)) {
             return ("gossip-address: this host does not have %s yet; the peer will join its mesh"
                             + " when it does")
                     .formatted(address);

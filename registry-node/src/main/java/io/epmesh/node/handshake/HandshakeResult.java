@@ -1,5 +1,6 @@
 package io.epmesh.node.handshake;
 
+import io.epmesh.base.system.SocketError;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,10 +51,9 @@ public sealed interface HandshakeResult {
     ///
     /// @param reason a human-readable message
     record Refused(String reason) implements HandshakeResult {
-        /// Whether the port is known to be closed; otherwise the route may be at fault. This checks
-        /// the message, because Java uses one exception type for several errors.
+        /// Whether the port is known to be closed; otherwise the route may be at fault.
         public boolean isPortClosed() {
-            return reason.contains("refused");
+            return SocketError.CONNECTION_REFUSED.isIn(reason);
         }
     }
 

@@ -1,0 +1,63 @@
+package io.epmesh.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.gossip.discovery.JoinWarnings;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.node.handshake.DistributionHandshake;
+import io.epmesh.node.handshake.HandshakeResult;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Errors of the system were recognized by their English text, which only the launcher ensures.
+@Tag("integration")
+class TranslatedErrorsTest {
+    @Test
+    void errors_inGerman_areRecognized() throws Exception {
+        String printed = RestrictedJvm.run("env LANGUAGE=de LC_ALL=C.UTF-8", Errors.class, "");
+
+        assumeTrue(!printed.contains("Connection refused"), "needs libc's German messages");
+        assertThat(printed)
+                .contains("closed: true", "is in use at 127.0.0.1", "does not have 192.0.2.1 yet");
+    }
+
+    static final class Errors {
+        private Errors() {}
+
+        static void main() throws Exception {
+            InetSocketAddress address;
+            try (ServerSocket taken = new ServerSocket(0, 1, Addresses.LOOPBACK_V4)) {
+                address = (InetSocketAddress) taken.getLocalSocketAddress();
+                bind(address.getAddress(), address.getPort());
+                bind(InetAddress.ofLiteral("192.0.2.1"), address.getPort());
+            }
+            try (DistributionHandshake handshake =
+                    new DistributionHandshake(Duration.ofMinutes(1))) {
+                var refused =
+                        (HandshakeResult.Refused)
+                                handshake.reach(address).toCompletableFuture().get();
+                System.out.println(refused.reason() + ", closed: " + refused.isPortClosed());
+            }
+        }
+
+        private static void bind(InetAddress address, int port) {
+            try {
+                new ServerSocket(port, 1, address).close();
+            } catch (IOException e) {
+                new JoinWarnings()
+                        .failed(
+                                "mesh",
+                                new NetworkSettings.Place(address, port, Optional.empty()),
+                                e);
+            }
+        }
+    }
+}
