@@ -3,11 +3,14 @@ package io.epmesh.base.system;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.epmesh.base.network.Addresses;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -15,9 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Asks the system's resolver for the addresses of a name, and tells "no such name" from a failure.
-/// `InetAddress` has that difference only in a message, which libc translates and Java's cache
-/// drops. Thread-safe.
+/// Asks the system's resolver for the addresses of a name or the reverse, and tells "no such name"
+/// from a failure. `InetAddress` has that difference only in a message, which libc translates and
+/// Java's cache drops. Thread-safe.
 public final class AddressLookup {
     /// The layouts below are those of 64-bit Linux. Java's property replaces the system's resolver.
     private static final boolean USES_LIBC =
@@ -37,6 +40,62 @@ public final class AddressLookup {
             return Optional.of(List.of(InetAddress.getAllByName(name)));
         } catch (UnknownHostException _) {
             return Optional.of(List.of());
+        }
+    }
+
+    /// Finds the name of an address. Blocks like [#of].
+    ///
+    /// @return one name, or none if the address has none; empty on a failure
+    public static Optional<List<String>> namesOf(InetAddress address) {
+        if (USES_LIBC) {
+            return Getnameinfo.call(address);
+        }
+        // An InetAddress caches its canonical name, so use a new one.
+        String name = InetAddress.ofLiteral(address.getHostAddress()).getCanonicalHostName();
+        return Optional.of(Addresses.parse(name).isEmpty() ? List.of(name) : List.of());
+    }
+
+    private static final class Getnameinfo {
+        private static final short AF_INET = 2;
+        private static final short AF_INET6 = 10;
+        private static final int SOCKADDR_IN6_BYTES = 28;
+        private static final int NI_MAXHOST = 1_025;
+        private static final int NI_NAMEREQD = 8;
+
+        private static final MethodHandle GET =
+                Libc.function(
+                        "getnameinfo",
+                        FunctionDescriptor.of(
+                                JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, JAVA_INT,
+                                JAVA_INT));
+
+        static Optional<List<String>> call(InetAddress address) {
+            boolean isV4 = address instanceof Inet4Address;
+            int length = isV4 ? Getaddrinfo.SOCKADDR_IN_BYTES : SOCKADDR_IN6_BYTES;
+            try (Arena arena = Arena.ofConfined()) {
+                MemorySegment socket = arena.allocate(length, Integer.BYTES);
+                socket.set(JAVA_SHORT, 0, isV4 ? AF_INET : AF_INET6);
+                socket.asSlice(isV4 ? 4 : 8).copyFrom(MemorySegment.ofArray(address.getAddress()));
+                MemorySegment name = arena.allocate(NI_MAXHOST);
+                int error =
+                        (int)
+                                GET.invokeExact(
+                                        socket,
+                                        length,
+                                        name,
+                                        NI_MAXHOST,
+                                        MemorySegment.NULL,
+                                        0,
+                                        NI_NAMEREQD);
+                if (error == 0) {
+                    return Optional.of(List.of(name.getString(0)));
+                }
+                return Getaddrinfo.NO_SUCH_NAME.contains(error)
+                        ? Optional.of(List.of())
+                        : Optional.empty();
+            } catch (Throwable bug) {
+                throw new AssertionError("getnameinfo does not throw", bug);
+            }
         }
     }
 

@@ -6,7 +6,6 @@ import io.epmesh.node.hosts.BackgroundChecks.Result;
 import io.epmesh.node.lookup.DomainNames;
 import io.epmesh.node.lookup.HostRoute;
 import java.net.InetAddress;
-import java.util.List;
 import java.util.Optional;
 
 /// The inputs of the hosts file other than the mesh. These checks use the system's resolver as a
@@ -20,7 +19,7 @@ sealed interface ResolverCheck extends BackgroundChecks.Check {
         }
     }
 
-    /// Whether the system has a name for an address.
+    /// Whether the system has a name for an address, which also resolves to it.
     ///
     /// @param ownName this host's name, if the address is local. The reverse name must then have
     ///   the same first label, so that a node recognizes itself, unless `ownName` also resolves to
@@ -28,16 +27,23 @@ sealed interface ResolverCheck extends BackgroundChecks.Check {
     record HasReverseName(InetAddress address, Optional<String> ownName) implements ResolverCheck {
         @Override
         public Result run() {
-            // An InetAddress caches its canonical name, so use a new one.
-            String name = InetAddress.ofLiteral(address.getHostAddress()).getCanonicalHostName();
-            return Result.of(
-                    Addresses.parse(name).isEmpty()
-                            && ownName.map(own -> fits(name, own)).orElse(true));
+            return AddressLookup.namesOf(address)
+                    .map(names -> names.isEmpty() ? Result.NO : fits(names.getFirst()))
+                    .orElse(Result.FAILED);
         }
 
-        private boolean fits(String name, String own) {
-            return DomainNames.firstLabel(name).equalsIgnoreCase(DomainNames.firstLabel(own))
-                    || AddressLookup.of(own).orElse(List.of()).contains(address);
+        private Result fits(String name) {
+            Result confirmed = Addresses.parse(name).isEmpty() ? leadsHere(name) : Result.NO;
+            String own = ownName.orElse(name);
+            boolean hasSameLabel =
+                    DomainNames.firstLabel(name).equalsIgnoreCase(DomainNames.firstLabel(own));
+            return confirmed.isYes() && !hasSameLabel ? leadsHere(own) : confirmed;
+        }
+
+        private Result leadsHere(String name) {
+            return AddressLookup.of(name)
+                    .map(all -> Result.of(all.contains(address)))
+                    .orElse(Result.FAILED);
         }
     }
 

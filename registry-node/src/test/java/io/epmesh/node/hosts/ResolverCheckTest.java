@@ -1,0 +1,37 @@
+package io.epmesh.node.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.epmesh.node.RestrictedJvm;
+import java.net.InetAddress;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("integration")
+class ResolverCheckTest {
+    @Test
+    void reverseLookup_inAnOutage_hasFailed() throws Exception {
+        String printed = RestrictedJvm.run("unshare --map-root-user --net", Lookups.class, "");
+
+        assumeTrue(printed.contains("outage: true"), "the resolver answers without a network");
+        assertThat(printed).contains("failed: true", "loopback has a name: true");
+    }
+
+    static final class Lookups {
+        private Lookups() {}
+
+        static void main() {
+            System.out.println("outage: " + new ResolverCheck.Resolves("h.test").run().hasFailed());
+            System.out.println("failed: " + reverse("192.0.2.1").hasFailed());
+            System.out.println("loopback has a name: " + reverse("127.0.0.1").isYes());
+        }
+
+        private static BackgroundChecks.Result reverse(String address) {
+            return new ResolverCheck.HasReverseName(
+                            InetAddress.ofLiteral(address), Optional.empty())
+                    .run();
+        }
+    }
+}
