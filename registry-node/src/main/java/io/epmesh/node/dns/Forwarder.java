@@ -43,6 +43,9 @@ final class Forwarder {
     /// No server answered, and at least one reported an error.
     record Failed() implements Outcome {}
 
+    /// `resolv.conf` names no server.
+    record NoServers() implements Outcome {}
+
     /// All servers timed out.
     record TimedOut() implements Outcome {}
 
@@ -84,8 +87,8 @@ final class Forwarder {
 
     private Outcome queryServers(Query query, Query.Transport transport) {
         Iterator<InetSocketAddress> remaining = servers.get().iterator();
-        if (!remaining.hasNext()) { // Erlang's own answer in this case
-            return new Answered(DnsCodec.encode(query, DnsAnswer.NO_SUCH_NAME, transport));
+        if (!remaining.hasNext()) {
+            return new NoServers();
         }
         CompletionService<Outcome> outcomes = new ExecutorCompletionService<>(THREADS);
         Outcome best = new TimedOut();

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Decides whether the mesh or the system's name servers answer a query. Called on the thread
 /// `dns`; anything that waits for the network runs on a virtual thread.
@@ -148,6 +149,17 @@ final class Responder {
         return hosts.get().resolved().hosts().containsKey(query.name());
     }
 
+    /// The system's last answer for a host, and the address family that the hosts file adds.
+    private DnsAnswer lastKnown(Query query) {
+        HostsSelection.Result now = hosts.get();
+        return DnsAnswer.ofAddresses(
+                query.type(),
+                Stream.of(now.resolved(), now.file())
+                        .flatMap(file -> file.addresses(query.name()).stream())
+                        .distinct()
+                        .toList());
+    }
+
     private List<InetAddress> addresses(HostRoute route) {
         return switch (route) {
             case HostRoute.Direct(List<InetAddress> addresses) -> addresses;
@@ -169,6 +181,9 @@ final class Responder {
         return switch (outcome) {
             case Forwarder.Answered(ByteBuf response) ->
                     Optional.of(DnsCodec.asResponseTo(query, response));
+            // Erlang's own answer in this case
+            case Forwarder.NoServers _ ->
+                    Optional.of(DnsCodec.encode(query, DnsAnswer.NO_SUCH_NAME, transport));
             case Forwarder.TimedOut _ when transport == Query.Transport.UDP -> Optional.empty();
             case Forwarder.TimedOut _, Forwarder.Failed _ ->
                     Optional.of(DnsCodec.encode(query, DnsAnswer.REFUSED, transport));
@@ -192,7 +207,12 @@ final class Responder {
                             && DnsCodec.hasRecords(response)) {
                         return Optional.of(DnsCodec.asResponseTo(query, response));
                     }
-                    if (!(it instanceof Forwarder.Answered) && !meshAnswer.holdsInOutage()) {
+                    if (it instanceof Forwarder.NoServers && isResolved(query)) {
+                        return Optional.of(DnsCodec.encode(query, lastKnown(query), transport));
+                    }
+                    boolean isOutage =
+                            it instanceof Forwarder.Failed || it instanceof Forwarder.TimedOut;
+                    if (isOutage && !meshAnswer.holdsInOutage()) {
                         return systemOnly(query, transport, it);
                     }
                     unknownToSystem.asMap().putIfAbsent(question(query), true);

@@ -209,6 +209,14 @@ class DnsServerTest {
     }
 
     @Test
+    void noNameServers_movesNoNameOfTheSystem() throws Exception {
+        resolved = HostsFile.parse("10.9.9.9 db.example");
+        mesh.register(1, MeshState.verified("x@db.example", 9001));
+
+        assertThat(records("db.example db.example")).containsExactly("10.9.9.9", "10.9.9.9");
+    }
+
+    @Test
     void mappedHost_withASilentEpmd_leadsToAnAlias() throws Exception {
         mesh.map("c@H3", "127.0.0.1", 9100);
         InetAddress alias = InetAddress.ofLiteral(records("h3").getFirst());
