@@ -57,8 +57,17 @@ public final class PeerDns implements AutoCloseable {
                                 files::selection,
                                 new Forwarder(this::systemServers, DnsClient.TIMEOUT_MILLIS),
                                 mapped));
-        files.start(server.map(DnsServer::address));
+        if (listsHosts()) {
+            files.start(server.map(DnsServer::address));
+        } else {
+            files.startEmpty();
+        }
         running = Optional.of(new Running(files, server));
+    }
+
+    /// The hosts file needs no name server, so it is kept even if the port is taken.
+    private boolean listsHosts() {
+        return configuration.dns().isPresent();
     }
 
     private Optional<DnsServer> listen(Supplier<Responder> responder) throws IOException {
@@ -89,15 +98,14 @@ public final class PeerDns implements AutoCloseable {
 
     /// Call this when the names or the peers of the mesh have changed.
     public void changed() {
-        running.filter(it -> it.server().isPresent()).ifPresent(it -> it.files().changed());
+        running.filter(_ -> listsHosts()).ifPresent(it -> it.files().changed());
     }
 
     /// {@return whether the hosts file may still lack a host}
     ///
     /// @param host empty: the host of any peer or registered node
     public boolean isPending(Optional<String> host) {
-        return running.map(it -> it.server().isPresent() && it.files().isPending(host))
-                .orElse(true);
+        return running.map(it -> listsHosts() && it.files().isPending(host)).orElse(true);
     }
 
     /// {@return the resolver files that cannot be written}

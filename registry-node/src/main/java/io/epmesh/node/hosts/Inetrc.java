@@ -39,7 +39,7 @@ public final class Inetrc {
     private static final Pattern OWN_DOMAIN = Pattern.compile("\\{\\s*domain\\s*,");
     private static final Pattern DOMAIN = Pattern.compile("\\.|\\w[\\w.-]*");
 
-    private final InetSocketAddress peer;
+    private final Optional<InetSocketAddress> dnsPort;
     private final Path hostsFile;
     private final SystemResolver system;
 
@@ -48,11 +48,12 @@ public final class Inetrc {
     /// @param peer the address of the peer's DNS port
     /// @param dataDir the peer's data directory, absolute
     public Inetrc(InetSocketAddress peer, Path dataDir) {
-        this(peer, dataDir, SystemResolver.read());
+        this(Optional.of(peer), dataDir, SystemResolver.read());
     }
 
-    Inetrc(InetSocketAddress peer, Path dataDir, SystemResolver system) {
-        this.peer = peer;
+    /// @param dnsPort empty if the peer has none; nodes then keep their name servers
+    Inetrc(Optional<InetSocketAddress> dnsPort, Path dataDir, SystemResolver system) {
+        this.dnsPort = dnsPort;
         this.hostsFile = dataDir.resolve(HOSTS_FILE_NAME);
         this.system = system;
     }
@@ -63,7 +64,8 @@ public final class Inetrc {
     public String after(String own) {
         StringBuilder text = new StringBuilder(own);
         text.append(own.isEmpty() || own.endsWith("\n") ? "" : "\n").append(MARK);
-        text.append(hasOwnServers(own) ? server("alt_nameserver", peer) : servers());
+        dnsPort.map(peer -> hasOwnServers(own) ? server("alt_nameserver", peer) : servers(peer))
+                .ifPresent(text::append);
         system.domain()
                 .filter(it -> DOMAIN.matcher(it).matches())
                 .filter(_ -> !OWN_DOMAIN.matcher(withoutComments(own)).find())
@@ -121,7 +123,7 @@ public final class Inetrc {
         }
     }
 
-    private String servers() {
+    private String servers(InetSocketAddress peer) {
         StringBuilder text = new StringBuilder("{resolv_conf, \"\"}.\n");
         text.append(server("nameserver", peer));
         system.conf().servers().stream()

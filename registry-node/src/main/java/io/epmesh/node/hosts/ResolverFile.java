@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import java.util.Set;
 
 /// Reads and writes a file of Erlang's resolver: an inetrc, or a hosts file. Text is handled as ISO
@@ -45,22 +46,25 @@ public record ResolverFile(Path path) {
     /// Replaces the text atomically, unless it is the same. Every user may read a new file; an
     /// existing one keeps its owner and permissions.
     public void write(String text) throws IOException {
-        if (has(text)) {
-            return;
+        if (!has(text)) {
+            replace(text, Optional.of(path).filter(Files::exists));
         }
-        boolean exists = Files.exists(path);
-        Path target = exists ? path.toRealPath() : path;
+    }
+
+    /// @param model the file whose owner and permissions the new one gets
+    private void replace(String text, Optional<Path> model) throws IOException {
+        Path target = Files.exists(path) ? path.toRealPath() : path;
         // Several commands may write an application's inetrc at the same time.
         try (AtomicFile atomic = new AtomicFile(target, Long.toHexString(System.nanoTime()))) {
             Path draft = atomic.draft();
-            if (exists) {
-                Files.copy(target, draft, StandardCopyOption.COPY_ATTRIBUTES);
+            if (model.isPresent()) {
+                Files.copy(model.get(), draft, StandardCopyOption.COPY_ATTRIBUTES);
             }
             Files.writeString(
                     draft, text, StandardCharsets.ISO_8859_1, CREATE, TRUNCATE_EXISTING, DSYNC);
             // A copy that may not set the owner, as under systemd, skips the mode too.
             Files.setPosixFilePermissions(
-                    draft, exists ? Files.getPosixFilePermissions(target) : PUBLIC);
+                    draft, model.isPresent() ? Files.getPosixFilePermissions(model.get()) : PUBLIC);
             atomic.commit();
         }
     }
@@ -77,9 +81,12 @@ public record ResolverFile(Path path) {
 
     /// Writes a file of the peer, which the nodes of all users must be able to read.
     void publish(String text) throws IOException {
-        write(text);
-        if (!isPublished(text)) {
-            Files.setPosixFilePermissions(path, PUBLIC);
+        if (Files.isReadable(path) && Files.isWritable(path)) {
+            write(text);
+        }
+        // Only root could copy a closed file, or change the mode of another user's.
+        if (!isPublished(text) || (!Files.isWritable(path) && !has(text))) {
+            replace(text, Optional.empty());
         }
     }
 }

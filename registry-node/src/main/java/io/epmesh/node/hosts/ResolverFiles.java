@@ -91,16 +91,28 @@ public final class ResolverFiles implements AutoCloseable {
 
     /// Starts to maintain the files. Call it before the first [#changed].
     ///
-    /// @param server the peer's DNS port. Without one the files are empty, so nodes that name them
-    ///   resolve as usual
+    /// @param server the peer's DNS port. Without one, nodes get only the hosts file
     public void start(Optional<InetSocketAddress> server) {
-        Runnable refresh =
-                () -> {
-                    Map.copyOf(wanted).forEach(this::mend);
-                    server.ifPresent(this::refresh);
-                };
-        thread.execute(server.isPresent() ? this::restore : this::clear);
-        var _ = thread.scheduleWithFixedDelay(refresh, 0, REFRESH_SECONDS, TimeUnit.SECONDS);
+        thread.execute(this::restore);
+        repeat(() -> {
+            mendAll();
+            refresh(server);
+        });
+    }
+
+    /// Takes the place of [#start] and keeps the files empty, so nodes that name them resolve as
+    /// usual.
+    public void startEmpty() {
+        thread.execute(this::clear);
+        repeat(this::mendAll);
+    }
+
+    private void repeat(Runnable task) {
+        var _ = thread.scheduleWithFixedDelay(task, 0, REFRESH_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void mendAll() {
+        Map.copyOf(wanted).forEach(this::mend);
     }
 
     private void mend(Kind kind, Wanted it) {
@@ -110,7 +122,11 @@ public final class ResolverFiles implements AutoCloseable {
     }
 
     private void restore() {
-        hosts.restore(read(hostsFile), read(resolvedFile));
+        HostsFile resolved = read(resolvedFile);
+        hosts.restore(read(hostsFile), resolved);
+        if (!resolved.hosts().isEmpty()) {
+            wanted.put(Kind.HOSTS_SYSTEM, new Wanted(resolvedFile, resolved.text(RESOLVED_HEADER)));
+        }
     }
 
     private static HostsFile read(ResolverFile file) {
@@ -129,7 +145,7 @@ public final class ResolverFiles implements AutoCloseable {
         write(Kind.HOSTS, hostsFile, HostsFile.EMPTY.text());
     }
 
-    private void refresh(InetSocketAddress server) {
+    private void refresh(Optional<InetSocketAddress> server) {
         List<Object> version = SystemResolver.version();
         if (version.equals(systemVersion)) {
             hosts.tick();

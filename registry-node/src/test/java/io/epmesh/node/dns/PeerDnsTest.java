@@ -24,6 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PeerDnsTest {
+    /// A name that stays in the hosts file until the peer has joined, without a query to the
+    /// system.
+    private static final String KEPT = "h2.hosts.epmesh.internal";
+
     @Test
     void start_portIsTaken_failsOnlyIfTheOperatorChoseIt(@TempDir Path directory) throws Exception {
         try (DatagramSocket taken = new DatagramSocket(0, Addresses.LOOPBACK_V4)) {
@@ -32,11 +36,19 @@ class PeerDnsTest {
             assertThatThrownBy(() -> start(chosen))
                     .hasMessageContainingAll("dns: cannot listen on " + address, "dns = off");
 
+            Files.writeString(directory.resolve("hosts"), "10.0.0.2 " + KEPT);
             List<Setting> byDefault = List.of(new Setting("dns", address, "default"));
             try (PeerDns dns = start(withSettings(chosen, byDefault))) {
                 assertThat(dns.withBoundAddress(byDefault))
                         .extracting(Setting::value)
                         .containsExactly("off");
+                Path inetrc = directory.resolve("inetrc");
+                Await.until("the inetrc is written", () -> Files.exists(inetrc));
+                assertThat(inetrc)
+                        .content()
+                        .contains("hosts_file")
+                        .doesNotContain("nameserver", "resolv_conf");
+                assertThat(directory.resolve("hosts")).content().contains("10.0.0.2 " + KEPT);
             }
         }
     }
@@ -59,15 +71,18 @@ class PeerDnsTest {
     void fileThatIsDeletedOrClosed_isRestored(@TempDir Path directory) throws Exception {
         Path inetrc = directory.resolve("inetrc");
         Path hosts = directory.resolve("hosts");
+        Path answers = Files.writeString(directory.resolve("hosts.system"), "10.0.0.9 db");
         try (PeerDns _ = start(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0"))) {
             Await.until("both are written", () -> Files.exists(inetrc) && Files.exists(hosts));
             Files.delete(inetrc);
+            Files.delete(answers);
             Files.setPosixFilePermissions(hosts, PosixFilePermissions.fromString("rw-------"));
 
             Await.until(
-                    "both are back",
+                    "all are back",
                     () ->
-                            Files.exists(inetrc)
+                            Files.exists(answers)
+                                    && Files.exists(inetrc)
                                     && Files.getPosixFilePermissions(hosts).contains(OTHERS_READ));
         }
     }
@@ -78,7 +93,9 @@ class PeerDnsTest {
     }
 
     private static PeerDns start(Configuration configuration) throws Exception {
-        PeerDns dns = new PeerDns(configuration, new FakeView(), new HostAliases(), _ -> {});
+        FakeView view = new FakeView();
+        view.isJoined = false;
+        PeerDns dns = new PeerDns(configuration, view, new HostAliases(), _ -> {});
         dns.start(1);
         return dns;
     }

@@ -94,7 +94,7 @@ class InetrcTest {
 
     private static Inetrc inetrc(String... resolvConf) {
         return new Inetrc(
-                PEER,
+                Optional.of(PEER),
                 Path.of("/my \"data\\"),
                 new SystemResolver(ResolvConf.parse(List.of(resolvConf)), "h1", Optional.empty()));
     }
