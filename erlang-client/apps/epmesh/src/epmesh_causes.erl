@@ -42,11 +42,19 @@ with_text(#{cause := Cause, node := Node} = Facts) ->
 
 text(not_distributed, _Node, _) ->
     {"This VM is not a node. Start it with -sname or -name.", []};
-text(name_kind, Node, #{own := Own} = Facts) ->
-    [Other] = [short, long] -- [Own],
+text(name_kind, Node, #{own := short} = Facts) ->
     {
-        "~ts has a ~s name, and this node a ~s one. Start both with -sname, or both with -name.",
-        [maps:get(found, Facts, Node), Other, Own]
+        "~ts has a long name, and this node a short one. Start both with -sname, or both with"
+        " -name.",
+        [maps:get(found, Facts, Node)]
+    };
+%% The other node may run with -name too: Erlang accepts any host in a node's own name.
+text(name_kind, Node, #{own := long} = Facts) ->
+    {
+        "The host of ~ts has no dot, so this node, which runs with -name, cannot connect to it."
+        " Start both with -sname, or both with -name and a host that has a dot, such as an IP"
+        " address.",
+        [maps:get(found, Facts, Node)]
     };
 text(unresolved_host, Node, #{reason := Reason, in_mesh := true}) ->
     {

@@ -21,6 +21,7 @@ all() ->
         anotherProgram,
         anotherNode,
         shortAgainstLongNames,
+        longNamesWithoutADot,
         ipv4AgainstIpv6,
         tlsAgainstClearText,
         cookie,
@@ -142,7 +143,11 @@ shortAgainstLongNames(Config) ->
     Long = start(Config, long, #{longnames => true, host => "127.0.0.1"}),
     pang(Short, 'long@127.0.0.1', name_kind, "has a long name, and this node a short one"),
     pang(Short, long@localhost, name_kind, "long@127.0.0.1 has a long name"),
-    pang(Long, plain@localhost, name_kind, "has a short name, and this node a long one").
+    pang(Long, plain@localhost, name_kind, "The host of plain@localhost has no dot").
+
+longNamesWithoutADot(Config) ->
+    [A, _] = [start(Config, Name, #{longnames => true}) || Name <- [dotless1, dotless2]],
+    pang(A, dotless2@localhost, name_kind, "The host of dotless2@localhost has no dot").
 
 ipv4AgainstIpv6(Config) ->
     case gen_tcp:listen(0, [inet6, {ip, {0, 0, 0, 0, 0, 0, 0, 1}}]) of

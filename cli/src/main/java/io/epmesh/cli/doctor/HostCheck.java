@@ -33,8 +33,11 @@ final class HostCheck {
         names(occupant);
         files.run();
         peerCheck.seeds();
-        epmdPort(occupant);
-        gossipPort();
+        if (!reportsPeerElsewhere(occupant)) {
+            epmdPort(occupant);
+            gossipPort();
+        }
+        new DotlessHosts(inspector, results).checkHost();
         if (occupant instanceof PortOccupant.Peer peer) {
             exposure(peer);
             results.attempt("node-tls", new TlsCheck(configuration, inspector, results)::run);
@@ -74,6 +77,30 @@ final class HostCheck {
         return occupant instanceof PortOccupant.Peer peer
                 ? peer.peers().stream().filter(PeerEntry::self).findFirst().map(PeerEntry::id)
                 : Optional.empty();
+    }
+
+    /// Reports a peer that runs at another EPMD port, since a second one would conflict with it.
+    private boolean reportsPeerElsewhere(PortOccupant occupant) {
+        if (!(occupant instanceof PortOccupant.Nothing || occupant instanceof PortOccupant.Epmd)) {
+            return false;
+        }
+        Optional<Integer> other =
+                inspector.portOfPeer(configuration.dataDir(), configuration.gossip().port());
+        other.ifPresent(port ->
+                wrong(
+                        "epmd port",
+                        "%s answers on port %d, but a peer runs on port %d"
+                                .formatted(
+                                        occupant instanceof PortOccupant.Epmd
+                                                ? "an epmd"
+                                                : "nothing",
+                                        configuration.epmd().port(),
+                                        port),
+                        "check it with 'epmesh doctor --epmd-port %d', and give its nodes"
+                                        .formatted(port)
+                                + " ERL_EPMD_PORT=%d;".formatted(port)
+                                + " a second peer needs its own ports and data-dir"));
+        return other.isPresent();
     }
 
     private void epmdPort(PortOccupant occupant) {

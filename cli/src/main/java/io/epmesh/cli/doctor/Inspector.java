@@ -82,6 +82,12 @@ interface Inspector {
     /// Whether [#identify] has a certificate for nodes with TLS.
     boolean hasNodeCertificate();
 
+    /// The names that this host's nodes were given with `-name`, as far as this user can see them.
+    List<String> longNames();
+
+    /// The EPMD port of a running peer that uses this data directory or this gossip port.
+    Optional<Integer> portOfPeer(Path dataDir, int gossipPort);
+
     /// The Erlang nodes of this host that are in another network namespace.
     List<Namespaces.Node> nodesElsewhere();
 

@@ -34,6 +34,16 @@ record Namespaces(Path proc) {
                         && network(process).filter(it -> !it.equals(own.get())).isPresent());
     }
 
+    /// The names that nodes in the network of this process were given with `-name`, sorted.
+    List<String> longNames() {
+        Optional<Path> own = network(proc.resolve("self"));
+        List<Node> nodes =
+                nodes(process ->
+                        network(process).equals(own)
+                                && words(process.resolve("cmdline")).contains("-name"));
+        return nodes.stream().map(Node::name).sorted().toList();
+    }
+
     /// The nodes whose `ERL_INETRC` is in a data directory that they see at another path than the
     /// peer, sorted by process id.
     List<Node> nodesWithoutHostsFile() {

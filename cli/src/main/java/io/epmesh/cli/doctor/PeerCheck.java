@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// Checks whether this host's peer can join, reach and agree with the others. Not thread-safe.
 final class PeerCheck {
@@ -109,6 +110,7 @@ final class PeerCheck {
                         .filter(each -> !each.self() && each.state() != PeerEntry.State.LEFT)
                         .toList();
         joinProblems(peer.status());
+        List<InetSocketAddress> own = ownAddresses(peer);
         // All at once, since each peer behind a firewall takes seconds.
         List<CompletableFuture<Optional<String>>> failures =
                 others.stream()
@@ -116,7 +118,7 @@ final class PeerCheck {
                                 CompletableFuture.supplyAsync(
                                         () ->
                                                 HostPort.parseAddress(it.gossipAddress())
-                                                        .flatMap(inspector::connect),
+                                                        .flatMap(to -> connect(to, own)),
                                         Thread::startVirtualThread))
                         .toList();
         for (int i = 0; i < others.size(); i++) {
@@ -128,11 +130,33 @@ final class PeerCheck {
                 .forEach(self ->
                         checkAdvertised(self, others.stream().anyMatch(PeerCheck::isRemote)));
         if (others.isEmpty()) {
-            alone();
+            alone(own);
         } else {
             convergence(peer.status());
             clocks(peer.status());
         }
+    }
+
+    /// Where this peer gossips, and the address that it advertises for that. They differ behind
+    /// NAT.
+    private List<InetSocketAddress> ownAddresses(PortOccupant.Peer peer) {
+        Configuration.Gossip gossip = configuration.gossip();
+        Stream<InetSocketAddress> advertised =
+                peer.peers().stream()
+                        .filter(PeerEntry::self)
+                        .flatMap(it -> HostPort.parseAddress(it.gossipAddress()).stream());
+        return Stream.concat(
+                        Stream.of(new InetSocketAddress(gossip.address(), gossip.port())),
+                        advertised)
+                .toList();
+    }
+
+    /// Returns why another peer cannot be reached. Containers on different hosts often have the
+    /// same address, and a connection to it says nothing about the other one.
+    private Optional<String> connect(InetSocketAddress other, List<InetSocketAddress> own) {
+        return own.contains(other)
+                ? Optional.of("that address leads to this peer itself")
+                : inspector.connect(other);
     }
 
     /// Adds the problems that the peer reports, except for targets that failed in [#seeds].
@@ -226,13 +250,15 @@ final class PeerCheck {
                                 + " reached from inside"));
     }
 
-    private void alone() {
+    private void alone(List<InetSocketAddress> own) {
         boolean hasSeeds =
                 configuration.gossip().join().stream()
                         .anyMatch(target ->
                                 switch (target) {
-                                    case JoinTarget.Peer(String host, int _) -> isRemote(host);
-                                    case JoinTarget.DnsName(String name, int _) -> isRemote(name);
+                                    case JoinTarget.Peer(String host, int port) ->
+                                            isRemote(host, port, own);
+                                    case JoinTarget.DnsName(String name, int port) ->
+                                            isRemote(name, port, own);
                                     case JoinTarget.Service _,
                                             JoinTarget.Directory _,
                                             JoinTarget.Database _,
@@ -251,8 +277,10 @@ final class PeerCheck {
         }
     }
 
-    private boolean isRemote(String host) {
-        return inspector.resolve(host).stream().noneMatch(inspector::isOwn);
+    private boolean isRemote(String host, int port, List<InetSocketAddress> own) {
+        return inspector.resolve(host).stream()
+                .noneMatch(
+                        it -> inspector.isOwn(it) || own.contains(new InetSocketAddress(it, port)));
     }
 
     private static boolean isRemote(PeerEntry peer) {

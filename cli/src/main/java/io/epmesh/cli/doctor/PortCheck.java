@@ -159,6 +159,7 @@ final class PortCheck {
     void checkRequirements(List<NodeEntry> localNodes) {
         answer.ifPresent(it -> {
             checkNameKind(localNodes);
+            new DotlessHosts(inspector, results).checkCallers(node, localNodes);
             checkFamily();
             checkTls(it.identity());
         });

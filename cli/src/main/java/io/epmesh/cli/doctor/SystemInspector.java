@@ -131,6 +131,18 @@ final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
+    public List<String> longNames() {
+        return new Namespaces(Path.of("/proc")).longNames();
+    }
+
+    @Override
+    public Optional<Integer> portOfPeer(Path dataDir, int gossipPort) {
+        return ServedPorts.find(dataDir, gossipPort).stream()
+                .filter(it -> atPort(it) instanceof PortOccupant.Peer)
+                .findFirst();
+    }
+
+    @Override
     public List<Namespaces.Node> nodesElsewhere() {
         return new Namespaces(Path.of("/proc")).nodesElsewhere();
     }

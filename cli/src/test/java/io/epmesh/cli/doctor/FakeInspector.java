@@ -66,6 +66,16 @@ final class FakeInspector implements Inspector {
     }
 
     @Override
+    public List<String> longNames() {
+        return List.of();
+    }
+
+    @Override
+    public Optional<Integer> portOfPeer(Path dataDir, int gossipPort) {
+        return Optional.empty();
+    }
+
+    @Override
     public List<Namespaces.Node> nodesElsewhere() {
         return elsewhere;
     }

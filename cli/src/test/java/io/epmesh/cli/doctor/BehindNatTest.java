@@ -1,0 +1,73 @@
+package io.epmesh.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.names.PeerEntry;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.Sources;
+import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.Status;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Docker gives the first container of each host the same address, and none has its host's address.
+final class BehindNatTest {
+    private static final String INNER = "172.17.0.2";
+    private static final String OUTER = "192.0.2.1";
+
+    @Test
+    void otherPeer_advertisesTheAddressOfThisOne_isNotCalledReachable() throws Exception {
+        for (String own : List.of(INNER, OUTER)) {
+            assertThat(result("peer h2", entry("h1", own), entry("h2", INNER)).text())
+                    .contains("leads to this peer itself");
+        }
+    }
+
+    @Test
+    void join_namesTheOuterAddressOfThisPeer_missesNoOtherPeer() throws Exception {
+        assertThat(result("peers", entry("h1", OUTER)).isOk()).isTrue();
+        assertThat(result("peers", entry("h1", INNER)).isOk()).isFalse();
+    }
+
+    private static CheckResult result(String step, PeerEntry... peers) throws Exception {
+        FakeInspector inspector = new FakeInspector();
+        inspector.own.add(InetAddress.ofLiteral(INNER));
+        inspector.hosts.put(OUTER, InetAddress.ofLiteral(OUTER));
+        inspector.open.addAll(
+                List.of(FakeInspector.at(INNER, 4370), FakeInspector.at(OUTER, 4370)));
+        Map<ConfigurationKey, String> flags =
+                Map.of(
+                        ConfigurationKey.JOIN, OUTER,
+                        ConfigurationKey.GOSSIP_ADDRESS, INNER,
+                        ConfigurationKey.INSECURE_GOSSIP, "true");
+        Configuration configuration =
+                Configuration.of(
+                        Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
+        Status status = new Status("00", true, List.of(), List.of(), DivergenceTimes.Summary.NONE);
+        CheckResults results = new CheckResults();
+        new PeerCheck(configuration, inspector, results)
+                .run(new PortOccupant.Peer(List.of(), List.of(peers), status));
+        return results.all().stream().filter(it -> it.step().equals(step)).findAny().orElseThrow();
+    }
+
+    private static PeerEntry entry(String host, String address) {
+        return new PeerEntry(
+                "0".repeat(31) + host.substring(1),
+                List.of(host),
+                PeerEntry.State.UP,
+                List.of(address),
+                4369,
+                address + ":4370",
+                "1",
+                1,
+                0,
+                Optional.of(Duration.ZERO),
+                host.equals("h1"));
+    }
+}
