@@ -41,7 +41,7 @@ packages_tests() {
     packages_try sameBytesTwice packages_repeat
     packages_try docker "$root/packaging/test/docker" "$packages"
     deb=$(compgen -G "$packages/*.deb")
-    for name in deb units dependents cluster tls contents; do
+    for name in deb releases units dependents cluster tls contents; do
         if [[ $deb ]]; then
             packages_try "$name" "$root/packaging/test/$name" "$deb"
         else

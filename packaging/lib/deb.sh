@@ -32,7 +32,7 @@ deb_make() {
     rm -rf "$stage/usr/lib/epmesh/share"
     ln -s ../lib/epmesh/bin/epmesh "$stage/usr/bin/epmesh"
     ln -s ../lib/epmesh/bin/epmd "$stage/usr/bin/epmd"
-    install -m 755 "$root/packaging/debian/"{divert,restrict} "$stage/usr/lib/epmesh/"
+    install -m 755 "$root/packaging/debian/"{reclaim,restrict} "$stage/usr/lib/epmesh/"
     install -m 755 "$root/packaging/debian/init" "$stage/etc/init.d/epmesh"
     install -m 644 "$root/packaging/debian/epmesh.conf" "$stage/etc/epmesh.conf"
     cp -R "$root/packaging/systemd/." "$units/"
@@ -40,7 +40,7 @@ deb_make() {
     install -D -m 644 "$root/packaging/lintian-overrides" "$stage/usr/share/lintian/overrides/epmesh"
     (cd "$stage" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
     install -m 755 "$root/packaging/debian/"{preinst,postinst,prerm,postrm} "$stage/DEBIAN/"
-    install -m 644 "$root/packaging/debian/"{conffiles,triggers} "$stage/DEBIAN/"
+    install -m 644 "$root/packaging/debian/conffiles" "$stage/DEBIAN/"
     sed -e "s/@VERSION@/$version/" -e "s/@ARCH@/$(dpkg --print-architecture)/" \
         -e "s/@SIZE@/$(du -sk --apparent-size --exclude=DEBIAN "$stage" | cut -f 1)/" \
         "$root/packaging/debian/control" >"$stage/DEBIAN/control"

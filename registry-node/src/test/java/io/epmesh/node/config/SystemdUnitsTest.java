@@ -31,9 +31,37 @@ class SystemdUnitsTest {
         write(
                 "etc/systemd/system/epmd.socket.d/a b.conf",
                 "[Socket]\nListenStream=\n ListenStream = 127.0.0.1:4369\n#ListenStream=1");
-        assertThat(dropIn()).endsWith("ListenStream=", "ListenStream=127.0.0.1:4369");
+        assertThat(dropIn())
+                .endsWith("ListenStream=", "BindIPv6Only=both", "ListenStream=127.0.0.1:4369");
         write("run/systemd/system/epmd.socket.d/z.conf", "[Socket]\nIPAddressDeny=any");
         assertThat(dropIn()).endsWith("ListenStream=127.0.0.1:4369", "IPAddressDeny=any");
+    }
+
+    @Tag("integration")
+    @Test
+    void restrict_enabledInstances_copiesTheAddressOfEach() throws Exception {
+        write("lib/systemd/system/epmd.socket", "[Socket]\nListenStream=4369");
+        write("lib/systemd/system/epmd@.socket", "[Socket]\nListenStream=%I:4369");
+        assertThat(dropIn()).isEmpty();
+        enable("epmd@127.0.0.1.socket");
+        enable("epmd@\\x5b::1\\x5d.socket");
+        enable("epmd@lan.socket");
+        write(
+                "etc/systemd/system/epmd@lan.socket.d/a.conf",
+                "[Socket]\nListenStream=\nListenStream=10.0.0.1:4369");
+        assertThat(dropIn())
+                .endsWith(
+                        "ListenStream=",
+                        "ListenStream=127.0.0.1:4369",
+                        "ListenStream=[::1]:4369",
+                        "ListenStream=10.0.0.1:4369");
+    }
+
+    private void enable(String instance) throws IOException {
+        Path wants =
+                Files.createDirectories(root.resolve("etc/systemd/system/sockets.target.wants"));
+        Files.createSymbolicLink(
+                wants.resolve(instance), root.resolve("lib/systemd/system/epmd@.socket"));
     }
 
     private void write(String name, String text) throws IOException {
