@@ -11,6 +11,7 @@ import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.cables.TunnelKey;
 import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.disk.UnwrittenFile;
@@ -19,6 +20,7 @@ import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.http.HttpPorts;
 import io.epmesh.node.http.Monitoring;
 import io.epmesh.node.local.AccessRules;
+import io.epmesh.node.local.DefaultHostNames;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameLearner;
@@ -60,6 +62,9 @@ public final class Daemon {
 
     /// Time for a leaving peer's last messages to reach the others.
     private static final long LEAVE_GRACE_MILLIS = 300;
+
+    /// How often the system's host name is read.
+    private static final long HOST_NAME_SECONDS = 2;
 
     static {
         // otherwise Netty tries three other libraries first
@@ -151,7 +156,11 @@ public final class Daemon {
         certificates =
                 configuration.nodeTls()
                         ? Optional.of(
-                                new CertificateKeeper(configuration, meshKey.orElseThrow(), onBug))
+                                new CertificateKeeper(
+                                        configuration.dataDir(),
+                                        this::effective,
+                                        meshKey.orElseThrow(),
+                                        onBug))
                         : Optional.empty();
         handshake =
                 new DistributionHandshake(
@@ -181,7 +190,7 @@ public final class Daemon {
         HostAliases aliases = new HostAliases();
         Resolver resolver =
                 new Resolver(
-                        configuration.host().names().getFirst(),
+                        () -> nodes.hosts().getFirst(),
                         configuration.staticPorts(),
                         configuration.relay(),
                         ThisHost.of(
@@ -308,6 +317,7 @@ public final class Daemon {
 
         replication.start();
         adoption.start(epmd, scheduler);
+        followHostName();
         new OrphanVerification(
                         handshake,
                         scheduler,
@@ -327,6 +337,20 @@ public final class Daemon {
                 replication.identity().peer());
         up.accept(new Ports(epmd.port(), http.address()));
         return lifetime.await(() -> close(List.of(http, epmd)));
+    }
+
+    private Configuration effective() {
+        return network.effective();
+    }
+
+    private void followHostName() {
+        if (configuration.isDefault(ConfigurationKey.HOST_NAME)) {
+            DefaultHostNames names =
+                    new DefaultHostNames(nodes, replication::table, network::renamed);
+            var _ =
+                    scheduler.scheduleWithFixedDelay(
+                            names::check, HOST_NAME_SECONDS, HOST_NAME_SECONDS, TimeUnit.SECONDS);
+        }
     }
 
     private Monitoring monitoring(EpmdServer epmd) {

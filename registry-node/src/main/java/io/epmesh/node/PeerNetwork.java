@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /// Creates the gossip network of each identity of this peer, and follows this host's address as it
@@ -42,15 +43,15 @@ final class PeerNetwork {
     private final ReachableAddress reachable;
     private final List<Consumer<InetAddress>> listeners = new CopyOnWriteArrayList<>();
 
-    /// The configuration, with defaults that follow this host's addresses.
-    private volatile Configuration effective;
+    /// The configuration, with defaults that follow this host's names and addresses.
+    private final AtomicReference<Configuration> effective;
 
     /// The network of the current identity; empty before the first.
     private volatile Optional<JGroupsNetwork> network = Optional.empty();
 
     PeerNetwork(Configuration configuration, LocalNodes nodes, Consumer<MeshKey> onNewKey) {
         this.configuration = configuration;
-        this.effective = configuration;
+        this.effective = new AtomicReference<>(configuration);
         this.nodes = nodes;
         this.onNewKey = onNewKey;
         this.reachable =
@@ -73,7 +74,22 @@ final class PeerNetwork {
     }
 
     List<Setting> settings() {
-        return effective.settings();
+        return effective().settings();
+    }
+
+    Configuration effective() {
+        return effective.get();
+    }
+
+    /// Publishes new names of this host.
+    void renamed(List<String> names) {
+        effective.updateAndGet(it -> it.renamed(names));
+        nodes.describe(this::withEffectiveHost);
+    }
+
+    private PeerDescription withEffectiveHost(PeerDescription description) {
+        Configuration now = effective();
+        return description.withHost(now.host().names(), advertised(now));
     }
 
     Network create(Identity identity) {
@@ -108,17 +124,15 @@ final class PeerNetwork {
     private void gossipBound(InetSocketAddress listens) {
         Configuration.Gossip gossip = configuration.gossip();
         InetAddress address = gossip.follows() ? reachable.current() : gossip.address();
-        if (!address.equals(effective.gossip().address())) {
+        if (!address.equals(effective().gossip().address())) {
             LOG.log(
                     Level.INFO,
                     "other hosts reach this one at {0}, not at {1}",
                     Addresses.text(address),
-                    Addresses.text(effective.gossip().address()));
+                    Addresses.text(effective().gossip().address()));
         }
-        effective = effective.movedTo(address, OwnAddresses.nonLoopback());
-        nodes.describe(it ->
-                it.withGossipAddress(Addresses.text(listens))
-                        .withHost(effective.host().names(), advertised(effective)));
+        effective.updateAndGet(it -> it.movedTo(address, OwnAddresses.nonLoopback()));
+        nodes.describe(it -> withEffectiveHost(it.withGossipAddress(Addresses.text(listens))));
         listeners.forEach(listener -> listener.accept(address));
     }
 

@@ -240,7 +240,8 @@ public final class PeerRelay implements AutoCloseable {
     }
 
     private String unknownSource() {
-        return "unknown@" + configuration.host().names().getFirst();
+        List<String> names = table.get().hostsHere(); // none before the first table
+        return "unknown@" + (names.isEmpty() ? configuration.host().names() : names).getFirst();
     }
 
     private synchronized Relay running() throws IOException {

@@ -178,11 +178,30 @@ public record Configuration(
         if (isDefault(ConfigurationKey.GOSSIP_ADDRESS)) {
             newValues.put(ConfigurationKey.GOSSIP_ADDRESS.key(), text(address));
         }
+        return with(newHost, gossip.withAddress(address), newValues);
+    }
+
+    /// A copy for after the host was renamed. Its addresses stay in `host-name`.
+    public Configuration renamed(List<String> hostNames) {
+        List<String> names =
+                Stream.concat(
+                                hostNames.stream(),
+                                host.names().stream().filter(Configuration::isLiteral))
+                        .distinct()
+                        .toList();
+        return with(
+                new Host(names, host.advertise()),
+                gossip,
+                Map.of(ConfigurationKey.HOST_NAME.key(), String.join(",", names)));
+    }
+
+    /// @param newValues the changed settings, by key
+    private Configuration with(Host newHost, Gossip newGossip, Map<String, String> newValues) {
         return new Configuration(
                 epmd,
                 takeover,
                 newHost,
-                gossip.withAddress(address),
+                newGossip,
                 nodeTls,
                 leavesOnStop,
                 operatorFile,

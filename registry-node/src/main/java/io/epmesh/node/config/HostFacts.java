@@ -59,6 +59,20 @@ public record HostFacts(
                         environment));
     }
 
+    /// {@return the current [#names]}
+    public static List<String> readNames() {
+        return names(HostName.read(), HostsLine.read(HostsLine.SYSTEM_FILE), ResolvConf.read());
+    }
+
+    /// {@return a fingerprint of the sources of [#names]} It is cheaper than they are, because
+    /// `/etc/hosts` may be long.
+    public static List<Object> namesVersion() {
+        return List.of(
+                HostName.read(),
+                ResolvConf.FILE.toFile().lastModified(),
+                HostsLine.SYSTEM_FILE.toFile().lastModified());
+    }
+
     /// The host parts that nodes may use here. Erlang builds a long one from the host name and the
     /// resolver's domain, and the hosts file may list other fully qualified names.
     static List<String> names(String host, List<HostsLine> hostsFile, ResolvConf resolver) {

@@ -25,7 +25,6 @@ import org.pcollections.PMap;
 
 /// This host's nodes as this peer publishes them. One reference to an immutable state. Thread-safe.
 public final class LocalNodes {
-    private final String host;
     private final AtomicReference<State> state;
 
     private volatile Listener listener = Listener.NONE;
@@ -96,7 +95,6 @@ public final class LocalNodes {
     }
 
     public LocalNodes(PeerDescription description) {
-        this.host = description.hosts().getFirst();
         this.state =
                 new AtomicReference<>(
                         new State(
@@ -306,7 +304,8 @@ public final class LocalNodes {
     private Optional<NodeRegistration> asRegistered(Registration registration) {
         String name = name(registration);
         Optional<FullName> full =
-                FullName.read(registration.name().isFull() ? name : name + "@" + host);
+                FullName.read(
+                        registration.name().isFull() ? name : name + "@" + hosts().getFirst());
         if (full.isEmpty()) {
             return Optional.empty();
         }

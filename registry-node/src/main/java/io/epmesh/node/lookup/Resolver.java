@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /// Decides where the lookup of a node leads. A result depends only on the question, the name table,
 /// [ThisHost] and the configuration. The resolver changes nothing, so callers open the relay's
@@ -30,7 +31,7 @@ import java.util.OptionalLong;
 public final class Resolver {
     private static final Resolution UNKNOWN = new Resolution.Unknown();
 
-    private final String hostName;
+    private final Supplier<String> hostName;
     private final List<StaticPort> staticPorts;
     private final RelayMode relayMode;
     private final List<String> meshHosts;
@@ -41,9 +42,9 @@ public final class Resolver {
     /// @param node the name that the client uses, which may differ from the entry's assumed one
     private record Target(FullName node, NodeEntry entry) {}
 
-    /// @param hostName canonical name of this host
+    /// @param hostName gives the canonical name of this host
     public Resolver(
-            String hostName,
+            Supplier<String> hostName,
             List<StaticPort> staticPorts,
             Configuration.Relay relay,
             ThisHost host) {
@@ -291,7 +292,7 @@ public final class Resolver {
     }
 
     private Optional<FullName> withHostName(String name) {
-        return FullName.read(name + "@" + hostName);
+        return FullName.read(name + "@" + hostName.get());
     }
 
     /// {@return an entry as an EPMD answer, whose Extra field carries the address as text}

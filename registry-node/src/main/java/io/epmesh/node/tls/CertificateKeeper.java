@@ -38,8 +38,13 @@ public final class CertificateKeeper implements AutoCloseable {
 
     private record Issued(MeshKey key, CertifiedHosts hosts, NodeCertificate certificate) {}
 
-    public CertificateKeeper(Configuration configuration, MeshKey key, Consumer<Throwable> onBug) {
-        this(new TlsFiles(configuration.dataDir()), key, () -> hostsNow(configuration), onBug);
+    /// @param configuration gives the one with this host's current names, from [#start] on
+    public CertificateKeeper(
+            Path dataDir,
+            Supplier<Configuration> configuration,
+            MeshKey key,
+            Consumer<Throwable> onBug) {
+        this(new TlsFiles(dataDir), key, () -> hostsNow(configuration.get()), onBug);
     }
 
     CertificateKeeper(

@@ -228,7 +228,7 @@ class ResolverTest {
     private Resolver resolver(RelayMode mode) {
         MeshHost meshHost = new MeshHost(List.of("mesh"), Map.of("mesh", List.of(address("mesh"))));
         return new Resolver(
-                "h1",
+                () -> "h1",
                 List.of(new StaticPort(Glob.parse("db*"), 8100)),
                 new Configuration.Relay(mode, Optional.of(meshHost), 0, PortRange.ANY),
                 new ThisHost(

@@ -18,7 +18,7 @@ public final class Resolvers {
     /// {@return the resolver of h1, without a relay}
     public static Resolver withoutRelay(List<StaticPort> rules, ThisHost host) {
         return new Resolver(
-                "h1",
+                () -> "h1",
                 rules,
                 new Configuration.Relay(RelayMode.OFF, Optional.empty(), 0, PortRange.ANY),
                 host);
@@ -26,7 +26,7 @@ public final class Resolvers {
 
     public static Resolver of(Configuration configuration, ThisHost host) {
         return new Resolver(
-                configuration.host().names().getFirst(),
+                () -> configuration.host().names().getFirst(),
                 configuration.staticPorts(),
                 configuration.relay(),
                 host);
