@@ -1,17 +1,18 @@
 # shellcheck shell=bash
 # A host without systemd, for tests of the packages: a directory with a Debian, in its own
-# namespaces (mounts, processes, network, host name). Sourced after checks.sh; bash. Expects $here,
-# the directory of the test.
+# namespaces (mounts, processes, network, host name). Sourced after checks.sh and debian.sh; bash.
+# Expects $here, the directory of the test.
 
 : "${here:?}"
+
+# Programs of this machine that the Debian gets too.
+chroot_programs=()
 
 # Runs the script $0 again in new namespaces, as "$0 --enter WORK". The Debian has the packages to
 # test in /root: epmesh.deb, next.deb with a higher version, and older.deb if OLDER_DEB is set.
 #   chroot_begin DEFAULT_BASE PACKAGES DEB [BASE.tar]
 chroot_begin() {
     local root deb base code=0
-    # shellcheck source=packaging/test/lib/debian.sh
-    . "$here/lib/debian.sh"
     root=$(cd "$here/../.." && pwd -P)
     deb=$(readlink -e "$3") || { echo "$(basename "$0"): $3 (expected: a .deb)" >&2 && exit 2; }
     base=${4:-$root/target/debian/$1}
@@ -25,6 +26,7 @@ chroot_begin() {
     cp "$deb" "$work/root/epmesh.deb"
     debian_next "$deb" "$work/root/next.deb"
     [[ ! ${OLDER_DEB:-} ]] || cp "$OLDER_DEB" "$work/root/older.deb"
+    ((${#chroot_programs[@]} == 0)) || cp "${chroot_programs[@]}" "$work/usr/bin/"
     cp "$0" "$work/root/test"
     cp -R "$here/lib" "$work/root/lib"
     # All processes end with the namespace, and its mounts with them.

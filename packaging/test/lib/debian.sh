@@ -3,6 +3,11 @@
 
 suite=bookworm
 
+# What builds releases. rebar3 is copied from this machine, because its package needs a desktop's
+# libraries, which debootstrap cannot configure.
+# shellcheck disable=SC2034 # for the tests
+debian_builder=erlang-base,erlang-syntax-tools,elixir,iproute2,procps,adduser
+
 # debian_base FILE PACKAGES: makes the archive of a Debian with these packages, unless it exists.
 # Expects $work, a directory for temporary files.
 debian_base() {
