@@ -7,11 +7,12 @@ FROM $BASE
 # Unpacking keeps the times of the files, which the class archives need.
 ADD epmesh-*-linux-*.tar.gz /opt/
 
-# The user has a fixed id, which a cluster's manifests can name, and owns the volume.
+# The user has a fixed id, which a cluster's manifests can name, and owns the volume. Nodes of any
+# user may mount that to read the files inetrc and hosts; the peer keeps its other files closed.
 RUN groupadd --gid 4369 epmesh && \
     useradd --uid 4369 --gid 4369 --no-create-home --home-dir /var/lib/epmesh \
         --shell /usr/sbin/nologin epmesh && \
-    install -d -m 750 -o epmesh -g epmesh /var/lib/epmesh && \
+    install -d -m 751 -o epmesh -g epmesh /var/lib/epmesh && \
     ln -s /opt/epmesh-*/bin/epmesh /opt/epmesh-*/bin/epmd /usr/local/bin/ && \
     epmesh version
 
