@@ -21,8 +21,9 @@
 -define(MAX_FRAME, 1048576).
 -define(ANSWER, 128).
 
-%% A feature in the welcome.
+%% Features in the welcome.
 -define(ASK_FOR_ROUTES, 1).
+-define(CONNECT_THROUGH_PEER, 2).
 
 %% EPMD's NodeType of Erlang nodes, including hidden ones.
 -define(NORMAL, 77).
@@ -130,7 +131,8 @@
         peer := binary(),
         mesh := binary(),
         software := binary(),
-        ask_for_routes := boolean()
+        ask_for_routes := boolean(),
+        through_peer := boolean()
     }}
     | {answer, Request :: non_neg_integer(), answer()}
     | {error, Request :: non_neg_integer(), Code :: atom() | integer(), Text :: binary()}
@@ -253,7 +255,8 @@ message(?ANSWER, 0, Body) ->
         peer => Peer,
         mesh => Mesh,
         software => Software,
-        ask_for_routes => Features band ?ASK_FOR_ROUTES =/= 0
+        ask_for_routes => Features band ?ASK_FOR_ROUTES =/= 0,
+        through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0
     }};
 message(255, Number, Body) ->
     {Code, B1} = u16(Body),

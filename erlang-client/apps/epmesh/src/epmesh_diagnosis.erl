@@ -8,8 +8,6 @@
 
 -define(ASK_MS, 5000).
 -define(CONNECT_MS, 3000).
-%% More than the 5 s in which a peer tries to reach a node.
--define(VIA_MS, 6500).
 
 %% unknown: no cause was found, but not everything could be checked.
 -type result() :: ok | {pang | unknown, epmesh_causes:finding()}.
@@ -64,7 +62,7 @@ check_connecting(Node) ->
     check_via(Node),
     case epmesh_handshake:check(Node, Endpoint, Transport) of
         accepted -> check_auto_connect(Node);
-        %% With EPMESH_VIA an endpoint serves only one connection, so this needs a new one.
+        %% Through the peer an endpoint serves only one connection, so this needs a new one.
         no_answer when Transport =/= tcp -> try_clear_text(Node, find(Node, Name, Host, Family));
         Failure -> explain(Failure, Node, Endpoint)
     end.
@@ -221,13 +219,16 @@ connect({Address, Port}) ->
         {error, _} = Error -> Error
     end.
 
-%% With EPMESH_VIA only the peer knows why it cannot reach a node.
+%% If the peer carries the connection, only it knows why it cannot reach a node.
 check_via(Node) ->
-    case epmesh_via:is_set() andalso epmesh_exchange:connect(Node, ?VIA_MS) of
+    case is_carried(Node) andalso epmesh_via:check(Node) of
         false -> ok;
-        {ok, Socket, _Early} -> ok = gen_tcp:close(Socket);
+        ok -> ok;
         {error, Reason} -> pang(via, #{reason => Reason})
     end.
+
+is_carried(Node) ->
+    epmesh_via:is_set() orelse (epmesh_via:is_offered() andalso epmesh_via:carries(entry(Node))).
 
 %% No node has the empty name, so this stops before the cookie.
 -spec try_clear_text(binary(), epmesh_handshake:endpoint()) -> no_return().
@@ -242,7 +243,7 @@ try_clear_text(Node, {Address, Port} = Endpoint) ->
 %% This host's relay accepts a connection before it has reached the node.
 -spec explain_silence(binary(), map()) -> no_return().
 explain_silence(Node, #{address := Address, port := Port} = At) ->
-    case is_loopback(Address) andalso not epmesh_via:is_set() andalso entry(Node) of
+    case is_loopback(Address) andalso not is_carried(Node) andalso entry(Node) of
         #{address := Far, port := Own} when Own =/= Port, is_tuple(Far) ->
             case connect({Far, Own}) of
                 {error, Reason} when Reason =/= econnrefused ->

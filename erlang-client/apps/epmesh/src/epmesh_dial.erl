@@ -67,7 +67,13 @@ address(Node) ->
         _ -> undefined
     end.
 
-is_open(#{address := Address, port := Port}) ->
+is_open(#{node := Node} = Entry) ->
+    case epmesh_via:carries(Entry) of
+        true -> epmesh_via:check(Node) =:= ok;
+        false -> accepts(Entry)
+    end.
+
+accepts(#{address := Address, port := Port}) ->
     case gen_tcp:connect(Address, Port, [], ?REFUSAL_MS) of
         {ok, Socket} -> gen_tcp:close(Socket) =:= ok;
         {error, _} -> false

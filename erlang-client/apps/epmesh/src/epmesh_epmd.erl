@@ -5,7 +5,8 @@
 %% itself never waits for a lookup: it only gets what the table has. At start it waits two seconds
 %% at most.
 %%
-%% With EPMESH_VIA the node registers nothing, and epmesh_via carries all its connections.
+%% With EPMESH_VIA the node registers nothing, and epmesh_via carries all its connections. It also
+%% carries those of a container whose peer has a relay.
 -module(epmesh_epmd).
 
 -export([start_link/0, start/0, stop/0, open/0, open/1, open/2]).
@@ -147,14 +148,61 @@ address_please(Name, Host, Family) ->
         {{ok, Node}, true} ->
             via(Node, Family);
         {{ok, Node}, false} ->
-            Direct =
-                case epmesh_names:endpoint(Node) of
-                    undefined -> unknown(Node, Host, Family);
-                    Endpoint -> reach(Endpoint, Family)
-                end,
-            led(Node, Family, Direct);
+            case epmesh_names:endpoint(Node) of
+                undefined -> unknown(Node, Host, Family);
+                Endpoint -> known(Node, Endpoint, Family)
+            end;
         {error, _} ->
             resolve(Host, Family)
+    end.
+
+%% The peer knows whether a node such as x@localhost shares this node's loopback.
+known(Node, {_, Port, Version} = Endpoint, Family) ->
+    case loopback_host(Node) of
+        {ok, Host} ->
+            ByName = reach({Host, Port, Version}, Family),
+            case is_mapped(Node) orelse led(Node, Family, ByName) of
+                {ok, {127, _, _, _}, _, _} = Own -> Own;
+                {ok, {0, 0, 0, 0, 0, 0, 0, 1}, _, _} = Own -> Own;
+                _ -> listed(Node, Endpoint, Family)
+            end;
+        error ->
+            listed(Node, Endpoint, Family)
+    end.
+
+is_mapped(Node) ->
+    case epmesh_names:info(Node) of
+        #{source := mapping} -> true;
+        _ -> false
+    end.
+
+loopback_host(Node) ->
+    case host_part(Node) of
+        <<"localhost">> -> {ok, {127, 0, 0, 1}};
+        <<"::1">> -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
+        <<"127.", _/binary>> = Host -> {ok, binary_to_list(Host)};
+        _ -> error
+    end.
+
+host_part(<<$@, Host/binary>>) -> Host;
+host_part(<<_, Rest/binary>>) -> host_part(Rest).
+
+listed(Node, Endpoint, Family) ->
+    case asks_for_routes() of
+        true ->
+            case epmesh_via:is_offered() andalso is_carried(Node) of
+                true -> via(Node, Family);
+                false -> led(Node, Family, reach(Endpoint, Family))
+            end;
+        false ->
+            reach(Endpoint, Family)
+    end.
+
+%% net_kernel must not wait for a lookup. If in doubt, a container does not dial by itself.
+is_carried(Node) ->
+    case self() =/= whereis(net_kernel) andalso epmesh:lookup(Node) of
+        {ok, Entry} -> epmesh_via:carries(Entry);
+        _ -> true
     end.
 
 %% net_kernel does not connect, see unknown/3.
@@ -168,10 +216,10 @@ via(Node, Family) ->
 version({_Address, _Port, Version}) -> Version;
 version(undefined) -> 6.
 
-%% If the peer routes connections through its relay, asks it for the route. If it does not answer,
-%% the node is reached directly, since the relay is gone too.
+%% Asks the peer for the route. If it does not answer, the node is reached directly, since the relay
+%% is gone too.
 led(Node, Family, {ok, _, _, Version} = Direct) ->
-    case self() =/= whereis(net_kernel) andalso asks_for_routes() of
+    case self() =/= whereis(net_kernel) of
         true ->
             case epmesh_session:request({route, Node, Family}, ?ASK_MS) of
                 {ok, {route, {Address, Port}}} -> reach({Address, Port, Version}, Family);
@@ -195,7 +243,7 @@ unknown(Node, Host, Family) ->
             {ok, any(Family)};
         false ->
             case epmesh_session:request({lookup, Node}, ?ASK_MS) of
-                {ok, {_, Endpoint, _}} -> reach(Endpoint, Family);
+                {ok, {_, Endpoint, _}} -> known(Node, Endpoint, Family);
                 _ -> resolve(Host, Family)
             end
     end.

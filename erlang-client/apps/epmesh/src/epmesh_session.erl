@@ -262,6 +262,7 @@ plain(_, State) ->
 welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
     ok = epmesh_names:set(ask_for_routes, maps:get(ask_for_routes, Welcome)),
+    ok = epmesh_names:set(through_peer, maps:get(through_peer, Welcome)),
     Up = State#state{
         link = {up, Socket},
         welcome = Welcome,

@@ -1,11 +1,12 @@
-%% Leads this node's connections through the peer at EPMESH_VIA, usually a forwarded port.
+%% Leads this node's connections through its peer: the one at EPMESH_VIA, usually a forwarded port,
+%% or that of a container, if it has a relay.
 %%
 %% An epmd module can only tell distribution an address and a port, and the peer must first be told
 %% which node is meant. So each connection gets a listener on loopback, and two processes that copy
 %% its bytes. They never look at these bytes, so any protocol over TCP works, including TLS.
 -module(epmesh_via).
 
--export([is_set/0, listen/2, explain/2]).
+-export([is_set/0, is_offered/0, carries/1, listen/2, check/1, explain/2]).
 
 %% Distribution connects at once, unless it only wanted to know whether there is an address.
 -define(ACCEPT_MS, 10000).
@@ -16,6 +17,28 @@
 -spec is_set() -> boolean().
 is_set() ->
     os:getenv("EPMESH_VIA", "") =/= "".
+
+%% Whether the peer has told this node to connect through it. That also holds while the peer is
+%% down: a direct connection would be in clear text, and might reach another container.
+-spec is_offered() -> boolean().
+is_offered() ->
+    whereis(epmesh_sup) =/= undefined andalso epmesh_names:get(through_peer, false).
+
+%% Whether the connection to an entry of the mesh goes through the peer. A container dials by itself
+%% where only a static-port rule or its own resolver knows the way.
+-spec carries(epmesh:entry() | undefined) -> boolean().
+carries(#{source := Source, address := Address}) when Source =/= static, is_tuple(Address) ->
+    is_set() orelse is_offered();
+carries(_) ->
+    is_set().
+
+%% Whether the peer reaches a node's port.
+-spec check(Node :: binary()) -> ok | {error, epmesh_session:failure()}.
+check(Node) ->
+    case epmesh_exchange:connect(Node, ?JOIN_MS) of
+        {ok, Socket, _Early} -> gen_tcp:close(Socket);
+        {error, _} = Error -> Error
+    end.
 
 %% Opens a port that leads one connection to a node. The peer is not asked before that connection.
 -spec listen(Node :: binary(), inet | inet6) ->
@@ -76,16 +99,32 @@ copy(Data, From, To) ->
     end.
 
 %% Distribution gives no reason. This is not logged: a remote shell that cannot connect halts the
-%% VM before the logger has written anything.
+%% VM before the logger has written anything. A container stays as silent as any node, since it may
+%% try again for days; epmesh:diagnose/1 has the reason.
 report(Node, Reason) ->
-    io:put_chars(standard_error, [explain(Node, Reason), $\n]).
+    case is_set() of
+        true -> io:put_chars(standard_error, [explain(Node, Reason), $\n]);
+        false -> ok
+    end.
 
 %% One sentence that says why a node was not reached, and what to do.
 -spec explain(Node :: binary(), epmesh_session:failure() | {listen, term()}) -> unicode:chardata().
 explain(Node, Reason) ->
-    io_lib:format("epmesh: cannot reach ~ts through EPMESH_VIA=~ts: ~ts", [
-        Node, os:getenv("EPMESH_VIA", ""), reason(Reason)
+    {Variable, Text} =
+        case is_set() of
+            true -> {"EPMESH_VIA", reason(Reason)};
+            false -> {"EPMESH_PEER", container_reason(Reason)}
+        end,
+    io_lib:format("epmesh: cannot reach ~ts through ~s=~ts: ~ts", [
+        Node, Variable, os:getenv(Variable, ""), Text
     ]).
+
+container_reason(Reason) when Reason =:= no_peer; Reason =:= plain_epmd ->
+    "no peer answers there. Start it: its relay carries this node's connections.";
+container_reason(Reason) when Reason =:= timeout; Reason =:= closed ->
+    "the peer has not connected the node. Look for a cut with 'epmesh cables'.";
+container_reason(Reason) ->
+    reason(Reason).
 
 reason({bad_peer, _}) ->
     "that is not an address (expected: HOST:PORT, an IPv6 address in brackets).";

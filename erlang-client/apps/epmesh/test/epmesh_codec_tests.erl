@@ -80,7 +80,8 @@ welcome_isRead_test() ->
             peer => ?ID_1,
             mesh => <<"epmesh">>,
             software => <<"0.1.0">>,
-            ask_for_routes => false
+            ask_for_routes => false,
+            through_peer => false
         }},
         decoded("welcome")
     ).

@@ -216,6 +216,22 @@ public final class NameTable {
                 .filter(node -> description(peer).filter(node::mayAsk).isPresent());
     }
 
+    /// {@return the registration from which an entry was made; empty for a mapping}
+    public Optional<NodeRegistration> registration(NodeEntry entry) {
+        return entry.peer()
+                .map(PeerId::parse)
+                .flatMap(peer ->
+                        registration(peer, entry.node().toString())
+                                .or(() -> registration(peer, entry.node().name())));
+    }
+
+    private Optional<NodeRegistration> registration(PeerId peer, String name) {
+        Key key = NodeRegistration.key(name);
+        return Optional.ofNullable(snapshot().owners().get(peer))
+                .map(owner -> owner.entries().get(key))
+                .flatMap(value -> NodeRegistration.decode(key, value));
+    }
+
     /// The entry for a short name on this host: its own node, whatever other peers have, otherwise
     /// a mapping for one of its names.
     public Optional<NodeEntry> lookupHere(String name) {

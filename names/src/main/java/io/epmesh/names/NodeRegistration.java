@@ -3,9 +3,11 @@ package io.epmesh.names;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
+import io.epmesh.base.network.Addresses;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NodeEntry.HostIs;
+import java.net.InetAddress;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -188,6 +190,19 @@ public record NodeRegistration(
         return nodeType == 'M' && owner.asksNodes();
     }
 
+    /// The address in the node's own name, unless that means the caller's host. Ordinary nodes dial
+    /// it, so it decides which network a connection takes. A node can put any address there.
+    public Optional<InetAddress> namedAddress() {
+        return Addresses.parseRemote(host)
+                .filter(_ -> hostIs == HostIs.VERIFIED)
+                .filter(it -> !it.isLoopbackAddress() && !it.isAnyLocalAddress());
+    }
+
+    /// {@return where its peer has seen the node, whatever its name says}
+    public String registeredAddress(PeerDescription owner) {
+        return address.orElse(owner.advertise().getFirst());
+    }
+
     /// The entry for this registration.
     ///
     /// @param owner its peer
@@ -201,7 +216,9 @@ public record NodeRegistration(
                     new NodeEntry(
                             new FullName(shortName(), host),
                             hostIs,
-                            address.orElse(description.advertise().getFirst()),
+                            namedAddress()
+                                    .map(InetAddress::getHostAddress)
+                                    .orElseGet(() -> registeredAddress(description)),
                             port,
                             nodeType == 'M' ? NodeEntry.Type.NORMAL : NodeEntry.Type.HIDDEN,
                             adopted ? NodeEntry.Source.ADOPTED : NodeEntry.Source.LIVE,

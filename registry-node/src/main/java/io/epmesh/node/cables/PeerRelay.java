@@ -1,5 +1,6 @@
 package io.epmesh.node.cables;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.RegistrationHolder.Connection;
@@ -7,6 +8,7 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.RelayMode;
 import io.epmesh.node.lookup.Question;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
@@ -105,6 +107,18 @@ public final class PeerRelay implements AutoCloseable {
 
     public boolean isOn() {
         return configuration.relay().isOn();
+    }
+
+    /// {@return whether nodes with `epmesh_epmd` make all their connections through this relay}
+    public boolean carriesClients() {
+        return configuration.relay().mode() != RelayMode.OFF;
+    }
+
+    /// {@return where a client reaches a node on its own loopback} See [Resolver#onLoopbackOf].
+    public Optional<Endpoint> onLoopbackOf(InetAddress client, FullName node) {
+        String address =
+                Addresses.parse(node.host()).orElse(Addresses.LOOPBACK_V4).getHostAddress();
+        return resolver.onLoopbackOf(client, node).map(it -> new Endpoint(address, it.port()));
     }
 
     /// {@return where the tunnel listens; empty if the relay is configured off}
@@ -225,10 +239,15 @@ public final class PeerRelay implements AutoCloseable {
 
     private void adopt(Handover handover) {
         try {
+            boolean isForwardedPort =
+                    handover.channel().remoteAddress() instanceof InetSocketAddress client
+                            && client.getAddress().isLoopbackAddress();
             running().adopt(handover);
-            forwarded.log(
-                    "remote-access: connecting %s to %s"
-                            .formatted(handover.source(), handover.target()));
+            if (isForwardedPort) {
+                forwarded.log(
+                        "remote-access: connecting %s to %s"
+                                .formatted(handover.source(), handover.target()));
+            }
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,

@@ -163,6 +163,7 @@ final class Responder {
     private List<InetAddress> addresses(HostRoute route) {
         return switch (route) {
             case HostRoute.Direct(List<InetAddress> addresses) -> addresses;
+            case HostRoute.Relayed(String host) -> List.of(mapped.alias(host));
             case HostRoute.Mapped host -> List.of(mapped.address(host));
         };
     }

@@ -269,6 +269,7 @@ public final class HostsSelection {
         List<InetAddress> ofMesh =
                 switch (route) {
                     case HostRoute.Direct(List<InetAddress> all) -> all;
+                    case HostRoute.Relayed _ -> List.of();
                     case HostRoute.Mapped(List<NodeEntry> nodes) ->
                             Addresses.parseRemote(nodes.getFirst().address()).stream().toList();
                 };
@@ -313,6 +314,7 @@ public final class HostsSelection {
     private List<InetAddress> addresses(String key, HostRoute route) {
         return switch (route) {
             case HostRoute.Direct(List<InetAddress> addresses) -> addresses;
+            case HostRoute.Relayed(String host) -> List.of(mapped.alias(host));
             case HostRoute.Mapped host -> {
                 Optional<Boolean> hasEpmd = check(new ResolverCheck.HasEpmd(mapped, host));
                 if (hasEpmd.isEmpty()) {
@@ -347,7 +349,7 @@ public final class HostsSelection {
 
     /// Whether a name is known only as the host part of registered nodes.
     private boolean isClaim(String key, HostRoute route) {
-        return route instanceof HostRoute.Direct && !isOfPeer(key);
+        return !(route instanceof HostRoute.Mapped) && !isOfPeer(key);
     }
 
     private boolean isOfPeer(String key) {

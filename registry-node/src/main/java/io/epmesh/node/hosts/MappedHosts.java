@@ -52,8 +52,10 @@ public final class MappedHosts {
                 .orElseGet(() -> alias(first.node().host()));
     }
 
+    /// {@return the loopback address that stands for a host}
+    ///
     /// @param host as in the names of its nodes
-    InetAddress alias(String host) {
+    public InetAddress alias(String host) {
         return aliases.of(host);
     }
 

@@ -26,6 +26,11 @@ public final class HostLocator {
                 nodes.registered().stream()
                         .filter(it -> nodes.mayClaim(it.owner(), peers))
                         .toList();
+        if (peers.isEmpty()
+                && !places.isEmpty()
+                && places.stream().allMatch(it -> isBehindRelay(it, table))) {
+            return Optional.of(new HostRoute.Relayed(places.getFirst().host()));
+        }
         List<PeerId> owners = places.stream().map(HostNodes.Location::owner).toList();
         Optional<PeerDescription> peer =
                 preferredPeer(
@@ -43,6 +48,12 @@ public final class HostLocator {
         return nodes.mapped().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new HostRoute.Mapped(nodes.mapped()));
+    }
+
+    private static boolean isBehindRelay(HostNodes.Location place, NameTable table) {
+        return table.description(place.owner())
+                .filter(owner -> TargetLocator.isBehindRelay(place.address(), owner))
+                .isPresent();
     }
 
     /// If a node is bound to another address of the host, that comes first: nodes that are not

@@ -17,7 +17,7 @@ public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
     public static final HostNodes NONE = new HostNodes(List.of(), List.of());
 
     /// Where a registered node runs.
-    public record Location(PeerId owner, String address) {}
+    public record Location(PeerId owner, String host, String address) {}
 
     /// The nodes with exactly this host part. A mapping counts even if a registration has its name.
     public static HostNodes of(NameTable table, String host) {
@@ -36,7 +36,11 @@ public record HostNodes(List<Location> registered, List<NodeEntry> mapped) {
                 nodes.stream()
                         .flatMap(node ->
                                 node.peer().stream()
-                                        .map(id -> new Location(PeerId.parse(id), node.address())))
+                                        .map(id ->
+                                                new Location(
+                                                        PeerId.parse(id),
+                                                        node.node().host(),
+                                                        node.address())))
                         .distinct()
                         .toList(),
                 nodes.stream().filter(node -> node.peer().isEmpty()).toList());

@@ -11,6 +11,11 @@ public sealed interface HostRoute {
     /// @param addresses at least one; Erlang dials the first
     record Direct(List<InetAddress> addresses) implements HostRoute {}
 
+    /// A container that only the relay of its peer is sure to reach. It gets an alias.
+    ///
+    /// @param host as in the names of its nodes
+    record Relayed(String host) implements HostRoute {}
+
     /// A host with mappings and no peer. Its address only helps if an epmd there knows its nodes.
     ///
     /// @param nodes at least one

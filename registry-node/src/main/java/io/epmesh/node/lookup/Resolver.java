@@ -11,6 +11,7 @@ import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.MeshHost;
 import io.epmesh.node.config.RelayMode;
 import io.epmesh.node.config.StaticPort;
+import io.epmesh.node.local.LocalNode;
 import io.epmesh.node.lookup.Resolution.Direct;
 import io.epmesh.node.lookup.Resolution.SameHost;
 import io.epmesh.node.lookup.Resolution.ViaRelay;
@@ -96,6 +97,18 @@ public final class Resolver {
         return locator.here(node, table);
     }
 
+    /// Finds a node such as `x@localhost` that runs in the client's own network. The client dials
+    /// it by its name, as ordinary nodes do, since it may listen only on loopback.
+    public Optional<LocalNode> onLoopbackOf(InetAddress client, FullName node) {
+        return Optional.of(node)
+                .filter(FullName::hasLoopbackHost)
+                .flatMap(locator::registered)
+                .filter(it ->
+                        it.address()
+                                .map(client.getHostAddress()::equals)
+                                .orElseGet(() -> host.isOwn().test(client)));
+    }
+
     private Resolution shortName(Question.Epmd question, NameTable table) {
         String name = question.name().value();
         InetAddress local = question.local();
@@ -103,7 +116,7 @@ public final class Resolver {
         if (aliased.isPresent()) {
             return FullName.read(name + "@" + aliased.get())
                     .flatMap(table::lookup)
-                    .flatMap(Resolver::withoutEpmd)
+                    .flatMap(entry -> withoutEpmd(entry, table))
                     .orElse(UNKNOWN);
         }
         if (question.registered().isPresent() && seesOverrides(question.remote(), table)) {
@@ -133,7 +146,8 @@ public final class Resolver {
         return relayed.isPresent()
                 ? new ViaRelay(
                         relayed.get(),
-                        TargetLocator.near(new InetSocketAddress(local, info.port())),
+                        locator.askedAt(
+                                name, new InetSocketAddress(local, info.port()), host.isOwn()),
                         info)
                 : new SameHost(info);
     }
@@ -151,9 +165,8 @@ public final class Resolver {
     }
 
     /// The client dials the alias of the node's host, so only the relay can lead it to the node.
-    private static Optional<Resolution> withoutEpmd(NodeEntry entry) {
-        return TargetLocator.address(entry.address(), entry.port())
-                .map(TargetLocator::near)
+    private Optional<Resolution> withoutEpmd(NodeEntry entry, NameTable table) {
+        return locator.of(entry, table)
                 .map(place ->
                         new ViaRelay(entry.node(), place, PortInfo.ofErlangNode(entry.port())));
     }

@@ -5,8 +5,10 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.local.LocalNode;
+import io.epmesh.node.local.PeerAddresses;
 import io.epmesh.relay.Place;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,9 +20,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Finds how a relay reaches a node: on this host at its own addresses, on another host through the
-/// relay there or, if there is none, at the address that all nodes use. Thread-safe.
+/// relay there. It dials the node itself if there is no such relay, or if the node's name asks for
+/// another network. Thread-safe.
 public final class TargetLocator {
 
     private final Function<String, Optional<LocalNode>> nodes;
@@ -46,25 +51,86 @@ public final class TargetLocator {
         if (now.isOwn(entry)) {
             return here(entry.node(), now).map(Place.class::cast);
         }
-        return peer(now, entry)
-                .flatMap(TargetLocator::tunnel)
+        if (entry.peer().isEmpty()) {
+            return address(entry.address(), entry.port()).map(TargetLocator::near);
+        }
+        PeerId owner = PeerId.parse(entry.peer().get());
+        return now.registration(entry)
+                .flatMap(node ->
+                        now.description(owner)
+                                .flatMap(peer -> elsewhere(node, peer, entry.state())));
+    }
+
+    private static Optional<Place> elsewhere(
+            NodeRegistration node, PeerDescription owner, NodeEntry.State state) {
+        // Also while its peer is down: here, a container's address may belong to another one.
+        boolean usesTunnel =
+                isBehindRelay(node.registeredAddress(owner), owner)
+                        || (state == NodeEntry.State.UP && !namesOtherNetwork(node, owner));
+        return tunnel(owner)
+                .filter(_ -> usesTunnel)
                 .<Place>map(Place.Far::new)
-                .or(() -> address(entry.address(), entry.port()).map(TargetLocator::near));
+                .or(() ->
+                        address(addressForPeers(node, owner), node.port())
+                                .map(TargetLocator::near));
+    }
+
+    /// Whether a node has registered from a container, at a peer whose relay leads there.
+    static boolean isBehindRelay(String registeredAddress, PeerDescription owner) {
+        return owner.relayPort() != 0
+                && Addresses.parse(registeredAddress)
+                        .filter(it -> !PeerAddresses.of(owner).contains(it))
+                        .isPresent();
+    }
+
+    /// Whether the node is named by an address of its host at which the tunnel does not listen.
+    private static boolean namesOtherNetwork(NodeRegistration node, PeerDescription owner) {
+        Optional<InetAddress> named = namedHostAddress(node, owner);
+        return named.isPresent() && !named.equals(Addresses.parse(owner.gossipHost()));
+    }
+
+    /// Where other peers dial a node. The address in its name counts only if its host has that
+    /// address, or any user could send the peers anywhere.
+    public static String addressForPeers(NodeRegistration node, PeerDescription owner) {
+        return namedHostAddress(node, owner)
+                .map(InetAddress::getHostAddress)
+                .orElseGet(() -> node.registeredAddress(owner));
+    }
+
+    private static Optional<InetAddress> namedHostAddress(
+            NodeRegistration node, PeerDescription owner) {
+        return node.namedAddress().filter(it -> PeerAddresses.of(owner).contains(it));
     }
 
     /// The place of a registered node of this host.
     ///
     /// @param node full name; any host part matches a node whose own is only assumed
     Optional<Place.Near> here(FullName node, NameTable now) {
-        return nodes.apply(node.toString())
-                .or(() -> nodes.apply(node.name()))
-                .filter(it -> it.assumed() || it.node().equals(node))
-                .filter(it -> it.port() > 0)
+        return registered(node)
                 .map(it ->
                         it.address()
                                 .flatMap(literal -> address(literal, it.port()))
                                 .map(TargetLocator::near)
                                 .orElseGet(() -> here(it.port(), now)));
+    }
+
+    /// A registered node of this host that takes connections.
+    Optional<LocalNode> registered(FullName node) {
+        return nodes.apply(node.toString())
+                .or(() -> nodes.apply(node.name()))
+                .filter(it -> it.assumed() || it.node().equals(node))
+                .filter(it -> it.port() > 0);
+    }
+
+    /// The place of a node that a client expects at an address of this host. A container's address
+    /// comes first, since it need not publish its port.
+    Place.Near askedAt(String name, InetSocketAddress asked, Predicate<InetAddress> isOwn) {
+        Optional<InetSocketAddress> own =
+                nodes.apply(name)
+                        .flatMap(LocalNode::address)
+                        .flatMap(it -> address(it, asked.getPort()))
+                        .filter(it -> !isOwn.test(it.getAddress()));
+        return new Place.Near(Stream.concat(own.stream(), Stream.of(asked)).distinct().toList());
     }
 
     private Place.Near here(int port, NameTable now) {
@@ -89,13 +155,6 @@ public final class TargetLocator {
                     }
                 });
         return tunnels;
-    }
-
-    /// The living peer that owns an entry.
-    private static Optional<PeerDescription> peer(NameTable now, NodeEntry entry) {
-        return entry.peer()
-                .filter(_ -> entry.state() == NodeEntry.State.UP)
-                .flatMap(id -> now.description(PeerId.parse(id)));
     }
 
     private static Optional<InetSocketAddress> tunnel(PeerDescription peer) {

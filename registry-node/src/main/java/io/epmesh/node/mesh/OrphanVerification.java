@@ -13,6 +13,7 @@ import io.epmesh.names.PeerDescription;
 import io.epmesh.names.Verifier;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.HandshakeResult;
+import io.epmesh.node.lookup.TargetLocator;
 import io.epmesh.node.mesh.OrphanFindings.Probe;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -194,12 +195,7 @@ public final class OrphanVerification {
 
     private CompletableFuture<Optional<Probe>> ask(OwnerView owner, NodeRegistration node) {
         Optional<String> address =
-                node.address()
-                        .or(() ->
-                                table.get()
-                                        .description(owner.id())
-                                        .map(PeerDescription::advertise)
-                                        .map(List::getFirst));
+                table.get().description(owner.id()).map(peer -> address(node, peer));
         if (node.port() == 0 || address.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.of(Probe.REFUSED));
         }
@@ -220,6 +216,14 @@ public final class OrphanVerification {
                             return probe(node, result);
                         })
                 .toCompletableFuture();
+    }
+
+    /// A node that listens on all addresses is asked at the advertised one, because this peer may
+    /// not be in the network of its name.
+    private static String address(NodeRegistration node, PeerDescription owner) {
+        return node.address().isPresent()
+                ? TargetLocator.addressForPeers(node, owner)
+                : owner.advertise().getFirst();
     }
 
     /// A node is proven if its name and creation match those that were verified earlier.

@@ -87,10 +87,7 @@ public final class MeshSessions {
             SessionAccess access) {
         this.mesh = mesh;
         this.cuts = cuts;
-        this.welcome =
-                relay.filter(PeerRelay::isOn).isPresent()
-                        ? () -> welcome.get().with(Welcome.ASK_FOR_ROUTES)
-                        : welcome;
+        this.welcome = welcome;
         this.settings = settings;
         this.access = access;
         this.relay = relay;
@@ -150,6 +147,9 @@ public final class MeshSessions {
         }
         Runnable release =
                 countOpen(channel, isLocal ? () -> localSessions-- : () -> shares.giveBack(source));
+        NodeAccess nodes =
+                new NodeAccess(
+                        mesh, relay, origin(isLocal, registrar), source, hello.node(), release);
         channel.pipeline()
                 .addLast(
                         new WriteStallTimeout(),
@@ -158,15 +158,21 @@ public final class MeshSessions {
                                 cuts,
                                 settings.get(),
                                 rights(isLocal, hello.token()),
-                                new NodeAccess(
-                                        mesh, relay.filter(_ -> isLocal), hello.node(), release),
+                                nodes,
                                 notifier,
                                 registrar,
                                 new SessionOutput(
                                         channel, isLocal ? localScheduler : remoteScheduler)));
-        channel.writeAndFlush(
-                        Unpooled.wrappedBuffer(MeshCodec.encodeWelcome(welcome.get()).encode()))
+        Frame answer = MeshCodec.encodeWelcome(nodes.withFeatures(welcome.get()));
+        channel.writeAndFlush(Unpooled.wrappedBuffer(answer.encode()))
                 .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+    }
+
+    private static NodeAccess.Origin origin(boolean isLocal, Registrar registrar) {
+        if (isLocal) {
+            return NodeAccess.Origin.THIS_HOST;
+        }
+        return registrar.mayRegister() ? NodeAccess.Origin.CONTAINER : NodeAccess.Origin.OTHER_HOST;
     }
 
     /// Ends the sessions of other hosts that may no longer read the mesh. Any thread may call this.
@@ -211,6 +217,7 @@ public final class MeshSessions {
         channel.closeFuture().addListener(onClose);
         return () -> {
             var _ = channel.closeFuture().removeListener(onClose);
+            remote.remove(channel);
             ended.run();
         };
     }

@@ -8,7 +8,6 @@ import io.epmesh.node.mesh.Mesh;
 import io.epmesh.relay.Handover;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,10 +15,38 @@ import java.util.concurrent.CompletionStage;
 /// How the client of one session reaches nodes: it learns where to connect, or its session's
 /// connection becomes a cable. Used on the session's event loop.
 ///
-/// @param relay empty for a client on another host, which cannot reach this host's loopback
+/// @param relay empty if this peer never makes cables
+/// @param remote the client's address
 /// @param client the name in its hello
 /// @param release stops counting the connection as a session
-record NodeAccess(Mesh mesh, Optional<PeerRelay> relay, String client, Runnable release) {
+record NodeAccess(
+        Mesh mesh,
+        Optional<PeerRelay> relay,
+        Origin origin,
+        InetAddress remote,
+        String client,
+        Runnable release) {
+    /// Where a client is. Only one on this host reaches the relay's listeners on loopback.
+    enum Origin {
+        THIS_HOST,
+        /// A source in `register-allow`.
+        CONTAINER,
+        OTHER_HOST
+    }
+
+    /// Adds what this client must know to reach nodes.
+    Welcome withFeatures(Welcome plain) {
+        Welcome welcome =
+                relay.filter(PeerRelay::isOn).isPresent()
+                        ? plain.with(Welcome.ASK_FOR_ROUTES)
+                        : plain;
+        return isRelayedContainer() ? welcome.with(Welcome.CONNECT_THROUGH_PEER) : welcome;
+    }
+
+    private boolean isRelayedContainer() {
+        return origin == Origin.CONTAINER && relay.filter(PeerRelay::carriesClients).isPresent();
+    }
+
     /// Finds where to connect.
     ///
     /// @param node a full name, or a short name of this host
@@ -27,7 +54,14 @@ record NodeAccess(Mesh mesh, Optional<PeerRelay> relay, String client, Runnable 
     /// @return empty if no such node exists or is reachable
     /// @throws IllegalArgumentException if `node` is not valid
     CompletionStage<Optional<Endpoint>> endpoint(String node, Request.Family family) {
-        return relay.filter(PeerRelay::isOn)
+        Optional<Endpoint> onLoopback =
+                relay.filter(it -> origin != Origin.THIS_HOST || !it.carriesClients())
+                        .flatMap(it ->
+                                FullName.read(node).flatMap(name -> it.onLoopbackOf(remote, name)));
+        if (onLoopback.isPresent()) {
+            return CompletableFuture.completedFuture(onLoopback);
+        }
+        return relay.filter(it -> origin == Origin.THIS_HOST && it.isOn())
                 .map(it -> it.endpoint(node, source(), loopback(family)))
                 .orElseGet(() ->
                         CompletableFuture.completedFuture(mesh.lookup(node).flatMap(Endpoint::of)));
@@ -39,26 +73,16 @@ record NodeAccess(Mesh mesh, Optional<PeerRelay> relay, String client, Runnable 
     /// @return the answer if the request is refused; the session continues then
     /// @throws IllegalArgumentException if `node` is not valid
     Optional<Answer> connect(Channel channel, Frame request, String node, Runnable leave) {
-        InetAddress remote = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        if (relay.isEmpty() || !remote.isLoopbackAddress()) {
-            return refusal(
-                    ErrorCode.NOT_ALLOWED,
-                    "not allowed from %s, only from loopback. Forward the port to localhost on the"
-                                    .formatted(remote.getHostAddress())
-                            + " peer's host.");
-        }
-        if (!relay.get().allowsRemoteAccess()) {
-            return refusal(
-                    ErrorCode.NOT_ALLOWED,
-                    "not allowed: this peer has remote-access = false. Set remote-access = true in its"
-                            + " configuration and restart it, or use another host.");
+        Optional<String> denial = denial();
+        if (denial.isPresent()) {
+            return refusal(ErrorCode.NOT_ALLOWED, denial.get());
         }
         Runnable detach =
                 () -> {
                     leave.run();
                     release.run();
                 };
-        return switch (relay.get()
+        return switch (relay.orElseThrow()
                 .forward(channel, source(), node, detach, it -> reply(request, node, it))) {
             case TAKEN -> Optional.empty();
             case NO_ADDRESS ->
@@ -71,6 +95,24 @@ record NodeAccess(Mesh mesh, Optional<PeerRelay> relay, String client, Runnable 
                             "the mesh has no such node. List its nodes with 'epmesh names' or"
                                     + " epmesh:names().");
         };
+    }
+
+    /// Why this client gets no cable; empty if it does.
+    private Optional<String> denial() {
+        if (isRelayedContainer()) {
+            return Optional.empty();
+        }
+        if (relay.isEmpty() || origin != Origin.THIS_HOST || !remote.isLoopbackAddress()) {
+            return Optional.of(
+                    "not allowed from %s, only from loopback. Forward the port to localhost on the"
+                                    .formatted(remote.getHostAddress())
+                            + " peer's host. A container needs register-allow and relay = module.");
+        }
+        return relay.get().allowsRemoteAccess()
+                ? Optional.empty()
+                : Optional.of(
+                        "not allowed: this peer has remote-access = false. Set remote-access = true in its"
+                                + " configuration and restart it, or use another host.");
     }
 
     private static byte[] reply(Frame request, String node, Handover.Outcome what) {

@@ -6,11 +6,14 @@ package io.epmesh.node.session;
 /// @param peer id of the peer, 32 hexadecimal digits
 /// @param mesh name of its mesh
 /// @param software its software version
-/// @param features bits: [#ASK_FOR_ROUTES], and no others in this version
+/// @param features bits: [#ASK_FOR_ROUTES] and [#CONNECT_THROUGH_PEER]
 public record Welcome(int version, String peer, String mesh, String software, long features) {
     /// Nodes on the peer's host must send [Request.Route] before they connect to another node,
     /// because the relay may apply.
     static final long ASK_FOR_ROUTES = 1;
+
+    /// This client is in a container, and makes its connections with [Request.Connect].
+    static final long CONNECT_THROUGH_PEER = 2;
 
     /// {@return the welcome of this protocol version, without features}
     public static Welcome of(String peer, String mesh, String software) {

@@ -264,6 +264,7 @@ class ResolverTest {
 
     private static String text(HostRoute route) {
         return switch (route) {
+            case HostRoute.Relayed(String container) -> "relayed " + container;
             case HostRoute.Direct(var addresses) ->
                     addresses.stream()
                             .map(InetAddress::getHostAddress)
