@@ -92,7 +92,7 @@ final class StalledCablesTest {
         }
     }
 
-    /// The peer must read what a closed sender has left in the kernel.
+    /// What a closed sender has left must stay in the kernel.
     @Test
     void cables_whoseSendersCloseWhileStalled_leaveRoomForOthers() throws Exception {
         for (RawCable cable : stalled) {
@@ -101,6 +101,9 @@ final class StalledCablesTest {
         }
 
         assertPeerServesOthers();
+        for (RawCable cable : stalled) {
+            assertThat(cable.target().getInputStream().readAllBytes().length).isEqualTo(SENT_BYTES);
+        }
     }
 
     private void assertPeerServesOthers() throws Exception {

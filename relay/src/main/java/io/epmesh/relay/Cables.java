@@ -30,6 +30,7 @@ final class Cables implements Cable.Owner {
     /// whether it was admitted.
     boolean admit(Channel source) {
         if (Math.max(sources, cables.size()) >= limit) {
+            keeper.exceeded(Gatekeeper.Limit.CABLES, "a new connection");
             Cable.abort(source);
             return false;
         }
@@ -70,7 +71,12 @@ final class Cables implements Cable.Owner {
     public void makeRoom() {
         cables.values().stream()
                 .max(Comparator.comparingLong(Cable::heldBytes))
-                .ifPresent(Cable::reset);
+                .ifPresent(cable -> {
+                    keeper.exceeded(
+                            Gatekeeper.Limit.MEMORY,
+                            "the cable from %s to %s".formatted(cable.source(), cable.target()));
+                    cable.reset();
+                });
     }
 
     @Override

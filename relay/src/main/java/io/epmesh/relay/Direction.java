@@ -1,6 +1,7 @@
 package io.epmesh.relay;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.base.threads.IoThread;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -44,6 +45,7 @@ final class Direction {
     private long lastDue = System.nanoTime();
     private @Nullable Future<?> timer;
     private boolean withheld = true;
+    private boolean writing;
     private boolean closed;
     private boolean lost;
     private boolean ended;
@@ -101,6 +103,7 @@ final class Direction {
     /// Starts to forward data to the receiver.
     void connect(Channel receiver) {
         to = receiver;
+        updateEnd();
         pump();
     }
 
@@ -108,7 +111,14 @@ final class Direction {
     void effect(Effect fresh) {
         effect = fresh;
         lastDue = System.nanoTime();
+        updateEnd();
         pump();
+    }
+
+    /// The data of a sender that has closed waits in the kernel. Only a stalled or unconnected
+    /// direction must learn of the end at once, and it never delivers that data.
+    private void updateEnd() {
+        IoThread.deferEndOfInput(from, to != null && !isStalled());
     }
 
     /// Accepts data from the sender.
@@ -123,9 +133,9 @@ final class Direction {
                 receiver.flush(); // if the kernel takes it all, reading need not be switched off
             }
             updateReading();
-        } else if (isStalled() && queuedBytes > MAX_HELD_BYTES) {
+        } else if (lost || (isStalled() && queuedBytes > MAX_HELD_BYTES)) {
             bytes.release();
-            lost = true;
+            lost();
         } else {
             hold(cost(bytes));
             queuedBytes += bytes.readableBytes();
@@ -153,8 +163,9 @@ final class Direction {
     void ended() {
         if (!ended) {
             ended = true;
-            lost = isStalled();
-            if (!lost) {
+            if (isStalled()) {
+                lost();
+            } else {
                 if (withheld) { // its first message stays incomplete, so only the end passes
                     dropQueue();
                     withheld = false;
@@ -164,9 +175,10 @@ final class Direction {
         }
     }
 
-    /// The sender is gone.
+    /// The sender is gone, and its queued data will never be delivered.
     void lost() {
         lost = true;
+        dropQueue();
     }
 
     private void enqueue(Optional<ByteBuf> bytes) {
@@ -187,6 +199,9 @@ final class Direction {
 
     /// Forwards the data that is due. Also called when the receiver can take more.
     void pump() {
+        if (writing) {
+            return;
+        }
         if (timer != null) {
             timer.cancel(false);
             timer = null;
@@ -222,10 +237,15 @@ final class Direction {
         }
     }
 
+    /// Netty reports a change of writability within a write, even between the header and the body
+    /// of a frame. No other data may be written then, so the caller goes on afterwards.
     private void pass(Channel receiver, ByteBuf bytes) {
         passedBytes += bytes.readableBytes();
         Sent sent = new Sent(cost(bytes));
-        receiver.write(bytes).addListener(sent);
+        writing = true;
+        ChannelFuture write = receiver.write(bytes);
+        writing = false;
+        write.addListener(sent);
     }
 
     /// Not a lambda: C1 allocates those by a slow call into the virtual machine.

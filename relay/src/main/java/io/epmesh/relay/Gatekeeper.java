@@ -16,6 +16,12 @@ public interface Gatekeeper {
         TLS_NOT_ALLOWED
     }
 
+    /// One of the [RelayLimits] at which connections are reset.
+    enum Limit {
+        CABLES,
+        MEMORY
+    }
+
     /// Whether TLS may pass to a port, where it hides whether a node listens.
     ///
     /// @param address to which this relay has connected for `target`
@@ -24,4 +30,9 @@ public interface Gatekeeper {
 
     /// A cable was reset because it may carry something other than Erlang's distribution.
     void refused(String source, String target, Refusal why);
+
+    /// A connection is about to be reset because the relay has reached a limit.
+    ///
+    /// @param connection describes it, such as "the cable from a@h1 to b@h2"
+    void exceeded(Limit limit, String connection);
 }

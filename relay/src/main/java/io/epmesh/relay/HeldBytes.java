@@ -7,8 +7,8 @@ package io.epmesh.relay;
 /// in [small reads][ReadSizes]. So no cable waits for another, and a receiver that stalls then
 /// costs only one small read.
 ///
-/// Not every read can be put off: Netty reads all that the kernel has when a sender closes, and TLS
-/// delivers whole records. So there is a second limit, twice as high, at which cables are reset.
+/// Not every read can be put off: TLS delivers whole records, and a sender that closes during a cut
+/// is read to its end. So there is a second limit, twice as high, at which cables are reset.
 final class HeldBytes {
     private final long limit;
     private long bytes;

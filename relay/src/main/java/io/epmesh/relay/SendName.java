@@ -12,8 +12,8 @@ import java.util.Optional;
 /// ```
 ///
 /// It is stricter than a node, because the message reaches a port before anything shows that a node
-/// listens there. The name has no control characters, and nothing follows it. The byte after the
-/// tag is zero, as in every release.
+/// listens there. The name has no control characters, and nothing follows it. The first of the
+/// eight bytes of flags is zero, as in every release. The version is ignored, as nodes ignore it.
 final class SendName {
     /// Longest message, with room to spare for the longest name.
     static final int MAX_BYTES = 2_048;
@@ -37,15 +37,13 @@ final class SendName {
     /// The bytes of the name; empty unless `in` is exactly one valid message.
     static Optional<ByteBuf> name(ByteBuf in) {
         int size = in.readableBytes();
-        if (size <= OLD_NAME_OFFSET
-                || size > MAX_BYTES
-                || size != 2 + in.getUnsignedShort(0)
-                || in.getByte(3) != 0) {
+        if (size <= OLD_NAME_OFFSET || size > MAX_BYTES || size != 2 + in.getUnsignedShort(0)) {
             return Optional.empty();
         }
         boolean isOld = in.getByte(2) == 'n';
         boolean isNew =
                 in.getByte(2) == 'N'
+                        && in.getByte(3) == 0
                         && size > NAME_OFFSET
                         && size == NAME_OFFSET + in.getUnsignedShort(NAME_OFFSET - 2);
         if (!isOld && !isNew) {

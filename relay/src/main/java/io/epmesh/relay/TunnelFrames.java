@@ -27,6 +27,7 @@ final class TunnelFrames extends ChannelDuplexHandler {
     private int nextLength; // complete once lengthBytes is 4
     private int lengthBytes;
     private int remaining; // of the current frame
+    private boolean hasEnded;
 
     /// Ends the data for a channel, after all that was written before: with a frame in a tunnel,
     /// otherwise with TCP's FIN.
@@ -103,6 +104,16 @@ final class TunnelFrames extends ChannelDuplexHandler {
         }
     }
 
+    /// A connection that ends before its last frame has lost data, so the cable must be reset.
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent && !hasEnded) {
+            Cable.abort(context.channel());
+        } else {
+            context.fireUserEventTriggered(event);
+        }
+    }
+
     private void readLength(ChannelHandlerContext context, ByteBuf in) {
         while (lengthBytes < Integer.BYTES) {
             if (!in.isReadable()) {
@@ -119,6 +130,7 @@ final class TunnelFrames extends ChannelDuplexHandler {
         }
         remaining = nextLength;
         if (remaining == 0) {
+            hasEnded = true;
             context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
         }
     }

@@ -3,7 +3,11 @@ package io.epmesh.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Effect;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -46,5 +50,27 @@ class DirectionTest {
         first.received(Unpooled.buffer().writeZero(1_000));
         first.close();
         assertThat(held.isFull()).isFalse();
+    }
+
+    @Test
+    void pump_whenAHeaderFillsTheTunnel_keepsFramesWhole() {
+        Direction direction = slow(one);
+        receiver.config().setWriteBufferWaterMark(new WriteBufferWaterMark(1, 2));
+        receiver.pipeline()
+                .addLast(
+                        new TunnelFrames(),
+                        new ChannelInboundHandlerAdapter() {
+                            @Override
+                            public void channelWritabilityChanged(ChannelHandlerContext context) {
+                                direction.pump();
+                            }
+                        });
+        direction.received(Unpooled.buffer().writeZero(5_000));
+        direction.received(Unpooled.buffer().writeZero(6_000));
+        direction.effect(Effect.open());
+        assertThat(receiver.outboundMessages())
+                .map(it -> ((ByteBuf) it).readableBytes())
+                .containsExactly(4, 5_000, 4, 6_000);
+        receiver.finishAndReleaseAll();
     }
 }

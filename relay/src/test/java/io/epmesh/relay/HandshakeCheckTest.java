@@ -21,6 +21,7 @@ class HandshakeCheckTest {
     @CsvSource({
         "version 5, " + NAME + ", NAME",
         "version 6, 0012 4e 0000000407df7fbd 00000001 0003 614068, NAME",
+        "other version bytes, 000a 6e 0605 00000004 614068, NAME",
         "only a host, 0010 4e 0000000200000004 00000000 0001 68, NAME",
         "a name in Latin-1, 000a 6e 0005 00000004 e44068, NAME",
         "TLS, " + HELLO + ", CLIENT_HELLO",

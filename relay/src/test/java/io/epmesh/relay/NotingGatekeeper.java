@@ -7,10 +7,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Gives one answer about TLS, and notes what it is asked and told.
 record NotingGatekeeper(
-        CompletionStage<Boolean> answer, List<InetSocketAddress> asked, List<Refusal> refusals)
+        CompletionStage<Boolean> answer,
+        List<InetSocketAddress> asked,
+        List<Refusal> refusals,
+        List<Limit> limits)
         implements Gatekeeper {
     NotingGatekeeper(CompletionStage<Boolean> answer) {
-        this(answer, new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
+        this(
+                answer,
+                new CopyOnWriteArrayList<>(),
+                new CopyOnWriteArrayList<>(),
+                new CopyOnWriteArrayList<>());
     }
 
     @Override
@@ -22,5 +29,10 @@ record NotingGatekeeper(
     @Override
     public void refused(String source, String target, Refusal why) {
         refusals.add(why);
+    }
+
+    @Override
+    public void exceeded(Limit limit, String connection) {
+        limits.add(limit);
     }
 }

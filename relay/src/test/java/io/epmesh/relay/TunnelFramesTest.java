@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,12 @@ class TunnelFramesTest {
         ByteBuf data = tunnel.readInbound();
         assertThat(data.capacity()).isEqualTo(256 << 10);
         assertThat(data.release()).isTrue();
+    }
+
+    @Test
+    void connection_thatEndsWithoutTheLastFrame_isNoHalfClose() {
+        tunnel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        assertThat(tunnel.isOpen()).isFalse();
     }
 
     private static ByteBuf bytes(String text) {

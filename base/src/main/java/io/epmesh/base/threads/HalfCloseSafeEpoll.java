@@ -1,5 +1,6 @@
 package io.epmesh.base.threads;
 
+import io.netty.channel.Channel;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
@@ -8,6 +9,8 @@ import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
+import io.netty.channel.socket.DuplexChannelConfig;
+import io.netty.util.AttributeKey;
 
 /// Netty's epoll, with a workaround for a bug of 4.2.18. Owned by the event loop.
 ///
@@ -16,6 +19,9 @@ import io.netty.channel.epoll.EpollIoOps;
 /// lost. Here such a socket stays in epoll. It is edge-triggered meanwhile, because a hang-up would
 /// otherwise wake the loop without end.
 final class HalfCloseSafeEpoll implements IoHandler {
+    private static final AttributeKey<Registration> REGISTRATION =
+            AttributeKey.valueOf(HalfCloseSafeEpoll.class, "registration");
+
     private final IoHandler epoll;
 
     private HalfCloseSafeEpoll(IoHandler epoll) {
@@ -28,7 +34,24 @@ final class HalfCloseSafeEpoll implements IoHandler {
 
     @Override
     public IoRegistration register(IoHandle handle) throws Exception {
-        return new Registration(epoll.register(handle));
+        Registration registration = new Registration(epoll.register(handle));
+        if (handle instanceof Channel.Unsafe socket) {
+            Channel channel = socket.voidPromise().channel(); // a handle has no other way to it
+            if (channel.config() instanceof DuplexChannelConfig config
+                    && config.isAllowHalfClosure()) {
+                channel.attr(REGISTRATION).set(registration);
+            }
+        }
+        return registration;
+    }
+
+    /// See [IoThread#deferEndOfInput].
+    static void deferEndOfInput(Channel channel, boolean isDeferred) {
+        Registration registration = channel.attr(REGISTRATION).get();
+        if (registration != null && registration.defersEnd != isDeferred) {
+            registration.defersEnd = isDeferred;
+            registration.submit(registration.wanted);
+        }
     }
 
     @Override
@@ -61,10 +84,20 @@ final class HalfCloseSafeEpoll implements IoHandler {
         epoll.destroy();
     }
 
-    private record Registration(IoRegistration socket) implements IoRegistration {
+    private static final class Registration implements IoRegistration {
+        private final IoRegistration socket;
+        private EpollIoOps wanted = EpollIoOps.NONE;
+        private boolean defersEnd;
+
+        Registration(IoRegistration socket) {
+            this.socket = socket;
+        }
+
         @Override
         public long submit(IoOps ops) {
-            return socket.submit(ops.equals(EpollIoOps.NONE) ? EpollIoOps.EPOLLET : ops);
+            wanted = (EpollIoOps) ops;
+            EpollIoOps events = defersEnd ? wanted.without(EpollIoOps.EPOLLRDHUP) : wanted;
+            return socket.submit(events.equals(EpollIoOps.NONE) ? EpollIoOps.EPOLLET : events);
         }
 
         @Override

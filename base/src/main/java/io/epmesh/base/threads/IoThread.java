@@ -2,6 +2,7 @@ package io.epmesh.base.threads;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
@@ -50,6 +51,14 @@ public final class IoThread extends MultiThreadIoEventLoopGroup {
     /// Whether the sockets accept the options of epoll.
     public boolean isEpoll() {
         return isEpoll;
+    }
+
+    /// Chooses when a socket that allows half-closure learns that the other side has closed. By
+    /// default, epoll then reads all that the kernel holds, even if reading is switched off. A
+    /// deferred end is found by ordinary reads, as it always is with NIO. Call it on the socket's
+    /// loop.
+    public static void deferEndOfInput(Channel socket, boolean isDeferred) {
+        HalfCloseSafeEpoll.deferEndOfInput(socket, isDeferred);
     }
 
     public ServerBootstrap tcpServer() {

@@ -14,9 +14,11 @@ import io.epmesh.relay.Gatekeeper;
 import io.epmesh.relay.RelayLimits;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -37,6 +39,9 @@ final class CableGatekeeper implements Gatekeeper, AutoCloseable {
     private final Supplier<NameTable> table;
     private final LimitedLog refusals =
             new LimitedLog(System.getLogger(CableGatekeeper.class.getName()), Level.WARNING);
+    private final LimitedLog overloads =
+            new LimitedLog(System.getLogger(CableGatekeeper.class.getName()), Level.WARNING);
+    private final Map<Limit, Long> resets = new ConcurrentHashMap<>();
     private final ThreadPoolExecutor executor =
             new ThreadPoolExecutor(
                     0,
@@ -114,6 +119,26 @@ final class CableGatekeeper implements Gatekeeper, AutoCloseable {
                                     + " add-node'";
                 };
         refusals.log("relay: refused a cable from %s to %s: %s".formatted(source, target, reason));
+    }
+
+    @Override
+    public void exceeded(Limit limit, String connection) {
+        resets.merge(limit, 1L, Long::sum);
+        String reason =
+                switch (limit) {
+                    case CABLES ->
+                            "the limit of %d cables is reached. 'epmesh cables' lists them"
+                                    .formatted(RelayLimits.DEFAULTS.cables());
+                    case MEMORY ->
+                            "the memory for cables is used up, and this one held the most."
+                                    + " Raise -Xmx in EPMESH_JAVA_OPTIONS";
+                };
+        overloads.log("relay: reset %s: %s".formatted(connection, reason));
+    }
+
+    /// How many connections were reset at a limit.
+    long resets(Limit limit) {
+        return resets.getOrDefault(limit, 0L);
     }
 
     @Override

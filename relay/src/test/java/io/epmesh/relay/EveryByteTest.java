@@ -1,0 +1,106 @@
+package io.epmesh.relay;
+
+import static io.epmesh.relay.Nodes.await;
+import static io.epmesh.relay.Nodes.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.epmesh.base.network.Effect;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What arrives is a prefix of what was sent, and all of it unless the cable was reset. A seed
+/// determines the data, sizes, pauses, orders and half-closes, but not how the threads interleave.
+@Tag("integration")
+class EveryByteTest {
+    private static final int SEEDS = Integer.getInteger("epmesh.relay.seeds", 12);
+
+    @Test
+    void streams_throughOneRelay_arrive() throws Exception {
+        runSeeds(Policy.Span.WHOLE, Optional.empty());
+    }
+
+    @Test
+    void streams_throughATunnelWithoutAKey_arrive() throws Exception {
+        runSeeds(Policy.Span.HALF, Optional.empty());
+    }
+
+    @Test
+    void streams_throughATunnelWithAKey_arrive(@TempDir Path directory) throws Exception {
+        runSeeds(Policy.Span.HALF, Optional.of(TunnelKeys.make(directory, "mesh")));
+    }
+
+    private static void runSeeds(Policy.Span span, Optional<TunnelSettings.Tls> key)
+            throws Exception {
+        try (Relays relays = new Relays(key, RelayLimits.DEFAULTS, Nodes.ANY_TLS)) {
+            for (int seed = 1; seed <= SEEDS; seed++) {
+                SplittableRandom random = new SplittableRandom(seed);
+                assertThatCode(() -> run(relays, span, random))
+                        .as("seed %d", seed)
+                        .doesNotThrowAnyException();
+            }
+        }
+    }
+
+    /// A half-close during a cut resets the cable. So most seeds have either no cuts or no early
+    /// half-closes, and tolerate no reset.
+    private static void run(Relays relays, Policy.Span span, SplittableRandom random)
+            throws Exception {
+        boolean hasCuts = random.nextBoolean();
+        boolean mayReset = hasCuts && random.nextBoolean();
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        if (!hasCuts || mayReset) {
+            mayEnd.complete(null);
+        }
+        Relay last = span == Policy.Span.WHOLE ? relays.here : relays.there;
+        Relays.Ends ends = relays.join(span);
+        SeededStream forth =
+                new SeededStream(ends.source(), relays.here, ends.target(), random.split(), mayEnd);
+        SeededStream back =
+                new SeededStream(ends.target(), last, ends.source(), random.split(), mayEnd);
+        for (int orders = random.nextInt(2, 12); orders > 0; orders--) {
+            Treatment treatment =
+                    mayReset && random.nextInt(20) == 0
+                            ? Treatment.RESET
+                            : new Treatment(effect(random, hasCuts), effect(random, hasCuts));
+            govern(random.nextBoolean() ? relays.here : last, treatment);
+            LockSupport.parkNanos(random.nextInt(20_000_000));
+        }
+        govern(relays.here, new Treatment(effect(random, false), effect(random, false)));
+        govern(relays.there, new Treatment(effect(random, false), effect(random, false)));
+        mayEnd.complete(null);
+
+        boolean isWholeForth = forth.arrivedWhole();
+        boolean isWholeBack = back.arrivedWhole();
+        if (forth.wasReset() || back.wasReset()) {
+            assertThat(mayReset).as("an order explains the reset").isTrue();
+        } else {
+            assertThat(isWholeForth && isWholeBack).as("all data arrives").isTrue();
+        }
+        await(
+                "no cable",
+                () -> get(relays.here.cables()).isEmpty() && get(relays.there.cables()).isEmpty());
+    }
+
+    private static Effect effect(SplittableRandom random, boolean mayCut) {
+        return switch (random.nextInt(mayCut ? 6 : 4)) {
+            case 0 -> Effect.open();
+            case 1, 2, 3 ->
+                    new Effect.Slow(
+                            Duration.ofMillis(random.nextInt(1, 15)),
+                            Duration.ofMillis(random.nextInt(60)));
+            default -> Effect.stall();
+        };
+    }
+
+    private static void govern(Relay relay, Treatment treatment) throws Exception {
+        get(relay.govern((_, _, _) -> treatment));
+    }
+}
