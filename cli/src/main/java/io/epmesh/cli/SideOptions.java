@@ -20,7 +20,10 @@ final class SideOptions {
                         "A[,B...]",
                         "one side: full names, patterns such as *@h1, or hosts",
                         text -> left = side(text))
-                .operand("C[,D...]", "the other side", text -> right = side(text))
+                .operand(
+                        "C[,D...]",
+                        "the other side; * is all other nodes",
+                        text -> right = side(text))
                 .flag(
                         List.of("--one-way"),
                         "only what A and B send to C and D",

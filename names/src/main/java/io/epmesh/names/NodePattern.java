@@ -9,6 +9,9 @@ import java.util.List;
 ///
 /// @param glob compared with full names
 public record NodePattern(Glob glob) implements Comparable<NodePattern> {
+    /// Matches every node. As a side of a cut it stands for all nodes that are not on the other.
+    public static final NodePattern ANY = parse("*");
+
     /// Parses a pattern.
     ///
     /// @param text a full name, a pattern with an `@`, or a host name: `h1` is `*@h1`
@@ -21,6 +24,11 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
     /// {@return the pattern with a node's full name as its text}
     public static NodePattern of(FullName node) {
         return new NodePattern(Glob.parse(node.toString()));
+    }
+
+    /// {@return whether it is [#ANY]}
+    public boolean isAny() {
+        return compareTo(ANY) == 0;
     }
 
     /// {@return whether it is a full name, without wildcards}

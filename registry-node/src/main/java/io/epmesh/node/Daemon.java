@@ -4,8 +4,10 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.epmd.EpmdServer;
+import io.epmesh.gossip.survey.Reach;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.adoption.RestartRecovery;
+import io.epmesh.node.cables.ConfirmedCuts;
 import io.epmesh.node.cables.ConnectionSources;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.cables.PeerRelay;
@@ -85,6 +87,7 @@ public final class Daemon {
     private final ConnectionSources sources;
     private final PeerRelay relay;
     private final MeshCuts cuts;
+    private final ConfirmedCuts orders;
     private final PeerDns dns;
     private final ReplicatedMesh mesh;
     private final MeshSessions sessions;
@@ -216,6 +219,11 @@ public final class Daemon {
                         onBug);
 
         // What clients talk to.
+        orders =
+                new ConfirmedCuts(
+                        cuts,
+                        replication::table,
+                        () -> replication.running().standings(Reach.MESH));
         dns = new PeerDns(configuration, replication, aliases, onBug);
         mesh =
                 new ReplicatedMesh(
@@ -234,7 +242,7 @@ public final class Daemon {
         sessions =
                 new MeshSessions(
                         mesh,
-                        cuts,
+                        orders,
                         Optional.of(relay),
                         () ->
                                 Welcome.of(
@@ -307,7 +315,7 @@ public final class Daemon {
         HttpPorts http;
         try {
             dns.start(epmd.port());
-            http = HttpPorts.start(configuration, mesh, cuts, operator, monitoring(epmd));
+            http = HttpPorts.start(configuration, mesh, orders, operator, monitoring(epmd));
         } catch (IOException e) {
             return failed(e, List.of(epmd));
         }

@@ -4,6 +4,7 @@ import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.network.Effect;
+import io.epmesh.gossip.PeerId;
 import io.epmesh.names.Ranges;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.Optional;
 ///
 /// ```
 /// | effect from low to high | from high to low | lasts 64, in ms; 0: no end | writer |
+/// | 1 | id 64 | optional holder |     the origin, if there is one
 /// ```
 ///
 /// [Effect] has its own layout. Text is a 16-bit length and UTF-8.
@@ -21,9 +23,25 @@ import java.util.Optional;
 /// @param highToLow effect on what the nodes of the high side send
 /// @param lasts how long it applies, above 0; empty: until the next order
 /// @param writer host of the peer that accepted the order
+/// @param origin empty for fixes, and for orders of older peers
 public record CableOrder(
-        Effect lowToHigh, Effect highToLow, Optional<Duration> lasts, String writer) {
+        Effect lowToHigh,
+        Effect highToLow,
+        Optional<Duration> lasts,
+        String writer,
+        Optional<Origin> origin) {
     private static final long LONGEST_MILLIS = Duration.ofDays(36_500).toMillis();
+
+    /// The request that an order came from.
+    ///
+    /// @param id random, and the same for all pairs of the request
+    /// @param holder the peer that ends the order when the session that gave it closes
+    public record Origin(long id, Optional<PeerId> holder) {}
+
+    /// An order without an origin.
+    public CableOrder(Effect lowToHigh, Effect highToLow, Optional<Duration> lasts, String writer) {
+        this(lowToHigh, highToLow, lasts, writer, Optional.empty());
+    }
 
     public CableOrder {
         lasts.ifPresent(time -> Ranges.check("lasts in ms", time.toMillis(), 1, LONGEST_MILLIS));
@@ -44,12 +62,14 @@ public record CableOrder(
     }
 
     public Bytes encode() {
-        return new FieldWriter()
-                .put(lowToHigh)
-                .put(highToLow)
-                .i64(lasts.map(Duration::toMillis).orElse(0L))
-                .string(writer)
-                .toBytes();
+        FieldWriter out =
+                new FieldWriter()
+                        .put(lowToHigh)
+                        .put(highToLow)
+                        .i64(lasts.map(Duration::toMillis).orElse(0L))
+                        .string(writer);
+        origin.ifPresent(it -> out.bool(true).i64(it.id()).optional(it.holder(), FieldWriter::put));
+        return out.toBytes();
     }
 
     /// {@return the order, if it is one that this version can read}
@@ -63,6 +83,12 @@ public record CableOrder(
                                 Optional.of(in.i64("duration"))
                                         .filter(millis -> millis != 0)
                                         .map(Duration::ofMillis),
-                                in.string("writer")));
+                                in.string("writer"),
+                                in.hasMore() && in.bool("origin")
+                                        ? Optional.of(
+                                                new Origin(
+                                                        in.i64("id"),
+                                                        in.optional("holder", PeerId::read)))
+                                        : Optional.empty()));
     }
 }

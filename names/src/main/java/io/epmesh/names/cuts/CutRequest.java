@@ -83,6 +83,11 @@ public record CutRequest(CutSides sides, Effect effect, boolean oneWay, Optional
     ///
     /// @param writer canonical host of the peer that writes
     public List<MappingChange> changes(String writer) {
+        return changes(writer, Optional.empty());
+    }
+
+    /// {@return the same changes, marked as those of one request}
+    public List<MappingChange> changes(String writer, Optional<CableOrder.Origin> origin) {
         Effect back = oneWay ? Effect.open() : effect;
         return sides.left().stream()
                 .flatMap(from ->
@@ -95,7 +100,8 @@ public record CutRequest(CutSides sides, Effect effect, boolean oneWay, Optional
                                                     isLowToHigh ? effect : back,
                                                     isLowToHigh ? back : effect,
                                                     lasts,
-                                                    writer);
+                                                    writer,
+                                                    origin);
                                     return MappingChange.put(pair.key(), order.encode());
                                 }))
                 .toList();

@@ -7,7 +7,8 @@ import java.util.List;
 /// Two groups of nodes. They stand for all cables between a node on the left and one on the right.
 ///
 /// @param left patterns, at least one
-/// @param right patterns, at least one; no node can be on both sides
+/// @param right patterns, at least one; no node can be on both sides, but a side that is just
+///   [NodePattern#ANY] stands for all other nodes
 public record CutSides(List<NodePattern> left, List<NodePattern> right) {
     /// The most pairs in one command.
     public static final int LIMIT = 1_000;
@@ -26,7 +27,9 @@ public record CutSides(List<NodePattern> left, List<NodePattern> right) {
         }
         for (NodePattern one : left) {
             for (NodePattern other : right) {
-                if (one.overlaps(other)) {
+                boolean isRest =
+                        one.isAny() != other.isAny() && (one.isAny() ? left : right).size() == 1;
+                if (!isRest && one.overlaps(other)) {
                     throw new IllegalArgumentException(
                             ("islands overlap: a node could match both %s and %s (expected: no node"
                                             + " in both)")

@@ -25,8 +25,17 @@ public final class EffectiveCuts {
     /// The distinct patterns that more than one node may match.
     private final List<NodePattern> globs;
 
+    /// The id of the request, for each pattern that is cut from all other nodes. Patterns with the
+    /// same id are one group, whose nodes still reach each other.
+    private final Map<NodePattern, Long> groups;
+
     /// @param entries at most one for each pair
     public EffectiveCuts(List<CutEntry> entries) {
+        this(entries, Map.of());
+    }
+
+    EffectiveCuts(List<CutEntry> entries, Map<NodePattern, Long> groups) {
+        this.groups = Map.copyOf(groups);
         this.entries = entries.stream().sorted((a, b) -> a.pair().compareTo(b.pair())).toList();
         this.entries.forEach(entry -> byPair.put(entry.pair(), entry));
         this.globs =
@@ -68,12 +77,21 @@ public final class EffectiveCuts {
         for (NodePattern sender : senders) {
             for (NodePattern receiver : receivers) {
                 CutEntry entry = byPair.get(NodePair.of(sender, receiver));
-                if (entry != null) {
+                if (entry != null
+                        && !(receiver.isAny() && isInGroup(sender, receivers))
+                        && !(sender.isAny() && isInGroup(receiver, senders))) {
                     effect = effect.or(of(entry, sender, receiver));
                 }
             }
         }
         return effect;
+    }
+
+    /// Whether a node, given by its patterns, is on the same side as an isolated pattern.
+    private boolean isInGroup(NodePattern isolated, List<NodePattern> node) {
+        Long group = groups.get(isolated);
+        return node.contains(isolated)
+                || (group != null && node.stream().anyMatch(it -> group.equals(groups.get(it))));
     }
 
     private static Effect of(CutEntry entry, NodePattern sender, NodePattern receiver) {
@@ -89,7 +107,7 @@ public final class EffectiveCuts {
 
     /// Whether another table treats all cables the same way. The remaining times may differ.
     public boolean hasSameEffects(EffectiveCuts other) {
-        return rules().equals(other.rules());
+        return rules().equals(other.rules()) && groups.equals(other.groups);
     }
 
     private List<List<Object>> rules() {

@@ -5,7 +5,9 @@ import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.Mapping.Candidate;
 import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
+import io.epmesh.names.NodePattern;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -93,7 +95,45 @@ public final class KnownCuts {
                         NodePair.of(mapping.key())
                                 .flatMap(pair -> entry(pair, mapping, now))
                                 .ifPresent(entries::add));
-        return new EffectiveCuts(entries);
+        Map<NodePattern, Long> groups = new HashMap<>();
+        for (CutEntry entry : entries) {
+            entry.pair()
+                    .isolated()
+                    .ifPresent(side ->
+                            origin(entry.pair()).ifPresent(it -> groups.put(side, it.id())));
+        }
+        return new EffectiveCuts(entries, groups);
+    }
+
+    private Optional<CableOrder.Origin> origin(NodePair pair) {
+        return Optional.ofNullable(byKey.get(pair.key())).flatMap(it -> origin(it.winner()));
+    }
+
+    private static Optional<CableOrder.Origin> origin(Candidate candidate) {
+        return CableOrder.decode(candidate.value()).flatMap(CableOrder::origin);
+    }
+
+    /// {@return the changes that remove a peer's held orders whose sessions have ended}
+    ///
+    /// @param holding the ids of the requests whose sessions are still open
+    public List<MappingChange> released(PeerId self, Set<Long> holding) {
+        List<MappingChange> released = new ArrayList<>();
+        for (Mapping mapping : byKey.values()) {
+            Set<Dot> ended =
+                    mapping.candidates().stream()
+                            .filter(it ->
+                                    origin(it)
+                                            .filter(by ->
+                                                    by.holder().equals(Optional.of(self))
+                                                            && !holding.contains(by.id()))
+                                            .isPresent())
+                            .map(Candidate::dot)
+                            .collect(Collectors.toSet());
+            if (!ended.isEmpty()) {
+                released.add(MappingChange.end(mapping.key(), ended));
+            }
+        }
+        return released;
     }
 
     /// {@return the fix of a pair, if it is recent}

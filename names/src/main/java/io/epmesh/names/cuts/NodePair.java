@@ -44,14 +44,26 @@ public record NodePair(NodePattern low, NodePattern high) implements Comparable<
         return key(low, high);
     }
 
+    /// {@return the side that this pair separates from all other nodes, if it is such a pair}
+    Optional<NodePattern> isolated() {
+        if (low.isAny()) {
+            return Optional.of(high);
+        }
+        return high.isAny() ? Optional.of(low) : Optional.empty();
+    }
+
     /// Whether all cables of another pair belong to this one; false if that is unclear.
     public boolean covers(NodePair other) {
         return (low.covers(other.low) && high.covers(other.high))
                 || (low.covers(other.high) && high.covers(other.low));
     }
 
-    /// Whether a cable may belong to both pairs.
+    /// Whether a cable may belong to both pairs. Two isolated groups do not count as overlapping,
+    /// so that each can be fixed alone.
     public boolean overlaps(NodePair other) {
+        if (isolated().isPresent() && other.isolated().isPresent()) {
+            return isolated().get().overlaps(other.isolated().get());
+        }
         return (low.overlaps(other.low) && high.overlaps(other.high))
                 || (low.overlaps(other.high) && high.overlaps(other.low));
     }

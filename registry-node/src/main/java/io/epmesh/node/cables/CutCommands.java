@@ -2,6 +2,7 @@ package io.epmesh.node.cables;
 
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.names.NameTable;
+import io.epmesh.names.cuts.CableOrder;
 import io.epmesh.names.cuts.CutEntry;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult.Remark;
@@ -43,13 +44,15 @@ record CutCommands(
         record Write(List<MappingChange> changes, List<Remark> remarks) implements Decision {}
     }
 
-    Decision cut(CutRequest request) {
+    Decision cut(CutRequest request, CableOrder.Origin origin) {
         CutRemarks report = report(request.sides());
         return relayOff()
                 .or(() -> report.unknown(table))
                 .or(() -> tooMany(request.sides().pairs()))
                 .<Decision>map(Decision.Refused::new)
-                .orElseGet(() -> new Decision.Write(request.changes(writer()), report.remarks()));
+                .orElseGet(() ->
+                        new Decision.Write(
+                                request.changes(writer(), Optional.of(origin)), report.remarks()));
     }
 
     Decision fix(CutSides sides) {

@@ -111,7 +111,11 @@ record CutRemarks(CutSides sides, NameTable names, List<CableEntry> cables, List
         return nodes(cable)
                 .flatMap(node -> {
                     List<String> hostNames = names.hostNamesOf(node);
-                    return side.stream().filter(pattern -> pattern.matches(node, hostNames));
+                    boolean isNamed =
+                            sides.patterns().stream()
+                                    .anyMatch(it -> !it.isAny() && it.matches(node, hostNames));
+                    return side.stream()
+                            .filter(it -> it.isAny() ? !isNamed : it.matches(node, hostNames));
                 })
                 .toList();
     }

@@ -17,6 +17,9 @@ public interface Cuts {
     /// @param request which nodes, and how
     CompletionStage<CutResult> cut(CutRequest request);
 
+    /// Like [#cut], but the order also ends when `released` completes, or this peer restarts.
+    CompletionStage<CutResult> hold(CutRequest request, CompletionStage<Void> released);
+
     /// Opens the cables between two groups of nodes.
     ///
     /// @param sides the groups, which must cover whole cuts; empty: all that is cut or slowed

@@ -13,6 +13,7 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Verifier;
+import io.epmesh.names.cuts.CableOrder.Origin;
 import io.epmesh.names.cuts.CutEntry;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -73,6 +75,12 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     private KnownCuts knownCuts = new KnownCuts();
     private Optional<PeerId> self = Optional.empty();
     private int ticks;
+
+    /// The ids of the held orders whose sessions are open.
+    private final Set<Long> holding = new HashSet<>();
+
+    /// Completes when the relay follows `table`.
+    private volatile CompletionStage<Void> governed = CompletableFuture.completedFuture(null);
 
     /// Whether [#tick] will run.
     private boolean ticking;
@@ -202,7 +210,34 @@ public final class MeshCuts implements Cuts, AutoCloseable {
 
     @Override
     public CompletionStage<CutResult> cut(CutRequest request) {
-        return order(this::meshCables, commands -> commands.cut(request));
+        Origin origin = new Origin(ThreadLocalRandom.current().nextLong(), Optional.empty());
+        return order(this::meshCables, commands -> commands.cut(request, origin));
+    }
+
+    @Override
+    public CompletionStage<CutResult> hold(CutRequest request, CompletionStage<Void> released) {
+        Origin origin =
+                new Origin(
+                        ThreadLocalRandom.current().nextLong(),
+                        Optional.of(names.get().snapshot().self()));
+        run(() -> holding.add(origin.id()));
+        Runnable release =
+                () -> {
+                    holding.remove(origin.id());
+                    removeReleased();
+                };
+        return order(this::meshCables, commands -> commands.cut(request, origin))
+                .whenComplete((_, _) -> released.thenRunAsync(release, this::run));
+    }
+
+    /// Each tick repeats this, for writes that failed and for the orders of an earlier run.
+    private void removeReleased() {
+        List<MappingChange> released =
+                self.map(it -> knownCuts.released(it, holding)).orElse(List.of());
+        if (!released.isEmpty()) {
+            writeFrom(0, released)
+                    .thenAccept(it -> LOG.log(Level.DEBUG, "cables: released: {0}", it));
+        }
     }
 
     @Override
@@ -276,8 +311,10 @@ public final class MeshCuts implements Cuts, AutoCloseable {
                     CompletableFuture.completedFuture(CutResult.done(remarks));
             case Decision.Write(List<MappingChange> changes, List<Remark> remarks) ->
                     writeFrom(0, changes)
-                            .thenApplyAsync(
-                                    outcome -> new CutResult(outcome, remarks),
+                            .thenComposeAsync(
+                                    outcome ->
+                                            governed.thenApply(
+                                                    _ -> new CutResult(outcome, remarks)),
                                     this::runEvenIfStopped);
         };
     }
@@ -334,6 +371,7 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     private void tick() {
         ticking = false;
         refresh();
+        removeReleased();
         if (++ticks % SWEEP_TICKS == 0) {
             sweep();
         }
@@ -350,7 +388,7 @@ public final class MeshCuts implements Cuts, AutoCloseable {
         table = after;
         events.accept(CutEvents.between(before, after, knownCuts));
         if (!after.hasSameEffects(before)) {
-            control.ifPresent(relay -> relay.govern(policy()));
+            control.ifPresent(relay -> governed = relay.govern(policy()));
         }
     }
 
@@ -376,7 +414,7 @@ public final class MeshCuts implements Cuts, AutoCloseable {
         }
     }
 
-    private CutPolicy policy() {
+    CutPolicy policy() {
         return new CutPolicy(table, this::isSlowedElsewhere, node -> names.get().hostNamesOf(node));
     }
 

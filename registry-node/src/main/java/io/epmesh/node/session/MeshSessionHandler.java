@@ -58,6 +58,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     private final Registrar registrar;
     private final SessionOutput output;
     private final Watches watches;
+    private final SessionOrders orders;
 
     /// The client's registration, granted or pending.
     private @Nullable SessionRegistration registration;
@@ -82,6 +83,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             SessionOutput output) {
         this.mesh = mesh;
         this.cuts = cuts;
+        this.orders = new SessionOrders(cuts);
         this.settings = settings;
         this.rights = rights;
         this.nodes = nodes;
@@ -207,10 +209,9 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             ctx, frame, mesh.status(), status -> one(new Answer.StatusIs(status)));
             case Request.GetReadiness(var host) ->
                     output.write(frame, new Answer.ReadinessIs(mesh.readiness(host)));
-            case Request.Cut cut -> order(ctx, frame, cuts.cut(CutRequests.of(cut)));
-            case Request.Slow slow -> order(ctx, frame, cuts.cut(CutRequests.of(slow)));
-            case Request.Fix(var sides) ->
-                    order(ctx, frame, cuts.fix(sides.map(CutRequests::sides)));
+            case Request.Cut cut -> order(ctx, frame, orders.cut(cut));
+            case Request.Slow slow -> order(ctx, frame, orders.slow(slow));
+            case Request.Fix fix -> order(ctx, frame, orders.fix(fix));
             case Request.Cables _ ->
                     awaitRetained(
                             ctx,
@@ -479,6 +480,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         ended = true;
         output.end();
         watches.close();
+        orders.end();
         if (registration != null) {
             registration.end();
         }

@@ -164,6 +164,11 @@ public final class FakeMesh implements Mesh, Cuts {
     }
 
     @Override
+    public CompletionStage<CutResult> hold(CutRequest request, CompletionStage<Void> released) {
+        return cut(request);
+    }
+
+    @Override
     public CompletionStage<CutResult> cut(CutRequest request) {
         writes.add(
                 "%s %s %s %s"
