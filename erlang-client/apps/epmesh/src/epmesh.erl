@@ -6,9 +6,10 @@
 
 -export([add_node/2, add_node/3, remove_node/1, list_nodes/0]).
 -export([names/0, lookup/1, subscribe/0, unsubscribe/1, info/0, diagnose/1]).
--export([cut_cables/2, cut_cables/3, fix_cables/2, fix_cables/0, cables/0]).
+-export([cut_cables/2, cut_cables/3, slow_cables/3, fix_cables/2, fix_cables/0, cables/0]).
 
--export_type([name/0, entry/0, mapping/0, event/0, reason/0, side/0, cut_options/0]).
+-export_type([name/0, entry/0, mapping/0, event/0, reason/0]).
+-export_type([side/0, cut_options/0, slow_options/0]).
 
 -define(ASK_MS, 5000).
 
@@ -19,13 +20,16 @@
 -type event() :: {epmesh, Subscription :: reference(), {up | down | changed, entry()}}.
 
 %% A side of a cut: a full name, a pattern such as '*@h1', a host name, or a list of these.
+%% "*" alone is all nodes that are not on the other side.
 -type side() :: atom() | binary() | [name()].
--type cut_options() :: #{
-    one_way => boolean(),
-    treatment => stall | reset,
-    %% In milliseconds; the default is 10 minutes.
-    for => pos_integer() | ever
-}.
+-type cut_options() ::
+    #{one_way => boolean(), treatment => stall | reset, for => duration()} | proplists:proplist().
+%% Latency and jitter are in milliseconds.
+-type slow_options() ::
+    #{latency => 0..60000, jitter => 0..60000, one_way => boolean(), for => duration()}
+    | proplists:proplist().
+%% Milliseconds, 10 minutes by default; or until the calling process ends.
+-type duration() :: pos_integer() | ever | caller.
 
 -type reason() ::
     {bad_name, term()}
@@ -130,43 +134,77 @@ cut_cables(Left, Right) ->
 -spec cut_cables(side(), side(), cut_options()) ->
     {ok, [epmesh_codec:remark()]} | {error, reason()}.
 cut_cables(Left, Right, Options) ->
-    Known = #{one_way => false, treatment => stall, for => 600000},
-    case maps:merge(Known, Options) of
-        #{one_way := OneWay, treatment := Treatment, for := For} = All when
-            map_size(All) =:= map_size(Known),
-            is_boolean(OneWay),
-            Treatment =:= stall orelse Treatment =:= reset,
-            For =:= ever orelse (is_integer(For) andalso For > 0)
-        ->
-            Millis =
-                case For of
-                    ever -> undefined;
-                    _ -> For
-                end,
+    with_options(Options, #{treatment => stall}, fun(All) ->
+        #{one_way := OneWay, treatment := Treatment, for := For} = All,
+        with_sides(Left, Right, fun(Sides) ->
+            order(Sides, For, {cut, Sides, OneWay, Treatment, millis(For)})
+        end)
+    end).
+
+%% @doc Delays what the nodes of two sides send to each other, in each direction.
+-spec slow_cables(side(), side(), slow_options()) ->
+    {ok, [epmesh_codec:remark()]} | {error, reason()}.
+slow_cables(Left, Right, Options) ->
+    with_options(Options, #{latency => 0, jitter => 0}, fun
+        (#{latency := 0, jitter := 0}) ->
+            {error, {bad_option, Options}};
+        (#{one_way := OneWay, latency := Latency, jitter := Jitter, for := For}) ->
             with_sides(Left, Right, fun(Sides) ->
-                order({cut, Sides, OneWay, Treatment, Millis})
-            end);
-        _ ->
-            {error, {bad_option, Options}}
+                order(Sides, For, {cut, Sides, OneWay, {slow, Latency, Jitter}, millis(For)})
+            end)
+    end).
+
+with_options(Options, Defaults, Do) ->
+    case options(Options, Defaults#{one_way => false, for => 600000}) of
+        {ok, All} -> Do(All);
+        error -> {error, {bad_option, Options}}
     end.
+
+%% The first of two values counts, as usual in keyword lists.
+options(Options, Defaults) when is_map(Options) ->
+    options(maps:to_list(Options), Defaults);
+options([], Defaults) ->
+    {ok, Defaults};
+options([Flag | Rest], Defaults) when is_atom(Flag) ->
+    options([{Flag, true} | Rest], Defaults);
+options([{Key, Value} | Rest], Defaults) when is_map_key(Key, Defaults) ->
+    case is_valid(Key, Value) andalso options(Rest, Defaults) of
+        {ok, All} -> {ok, All#{Key := Value}};
+        _ -> error
+    end;
+options(_Other, _Defaults) ->
+    error.
+
+is_valid(one_way, Value) -> is_boolean(Value);
+is_valid(treatment, Value) -> Value =:= stall orelse Value =:= reset;
+is_valid(for, Value) when is_integer(Value) -> Value > 0 andalso Value < 1 bsl 63;
+is_valid(for, Value) -> Value =:= ever orelse Value =:= caller;
+is_valid(_Delay, Value) -> is_integer(Value) andalso Value >= 0 andalso Value =< 60000.
+
+millis(ever) -> undefined;
+millis(caller) -> 0;
+millis(Millis) -> Millis.
 
 %% @doc Fixes what was cut or slowed between two sides. It cannot fix a part of a larger cut.
 -spec fix_cables(side(), side()) -> ok | {error, reason()}.
 fix_cables(Left, Right) ->
-    with_sides(Left, Right, fun(Sides) -> fixed(order({fix, Sides})) end).
+    with_sides(Left, Right, fun(Sides) -> fix(Sides) end).
 
 %% @doc Fixes everything that was cut or slowed.
 -spec fix_cables() -> ok | {error, reason()}.
 fix_cables() ->
-    fixed(order({fix, undefined})).
+    fix(undefined).
 
 %% @doc Lists what is cut or slowed, and the cables of the mesh.
 -spec cables() -> [epmesh_codec:row()] | {error, reason()}.
 cables() ->
     ask_list(cables).
 
-fixed({ok, _}) -> ok;
-fixed({error, _} = Error) -> Error.
+fix(Sides) ->
+    case order({fix, Sides}) of
+        {ok, _} -> epmesh_held:release(Sides);
+        {error, _} = Error -> Error
+    end.
 
 with_sides(Left, Right, Do) ->
     case {side(Left), side(Right)} of
@@ -189,6 +227,9 @@ side([Name | Names], Texts) ->
     end;
 side(Other, _Texts) ->
     {error, {bad_name, Other}}.
+
+order(Sides, caller, Request) -> outcome(epmesh_held:order(Sides, Request, ?ASK_MS));
+order(_Sides, _For, Request) -> order(Request).
 
 order(Request) -> outcome(epmesh_operator:write(Request, ?ASK_MS)).
 

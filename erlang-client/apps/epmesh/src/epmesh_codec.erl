@@ -42,7 +42,7 @@
     | {connect, Node :: binary()}
     | {register, registration()}
     | cables
-    | {cut, sides(), OneWay :: boolean(), stall | reset, Millis :: pos_integer() | undefined}
+    | {cut, sides(), OneWay :: boolean(), effect(), Millis :: non_neg_integer() | undefined}
     %% undefined: all.
     | {fix, sides() | undefined}.
 
@@ -173,13 +173,14 @@ body({remove_mapping, Node}) ->
     {6, string(Node)};
 body(ping) ->
     {11, <<>>};
-body({cut, Sides, OneWay, Treatment, Millis}) ->
-    {48, <<
-        (sides(Sides))/binary,
-        (bit(OneWay)):8,
-        (bit(Treatment =:= reset)):8,
-        (optional(Millis, fun(Ms) -> <<Ms:64>> end))/binary
-    >>};
+body({cut, Sides, OneWay, Effect, Millis}) ->
+    {Type, Treatment} =
+        case Effect of
+            {slow, Latency, Jitter} -> {50, <<Latency:32, Jitter:32>>};
+            _ -> {48, <<(bit(Effect =:= reset)):8>>}
+        end,
+    Lasts = optional(Millis, fun(Ms) -> <<Ms:64>> end),
+    {Type, <<(sides(Sides))/binary, (bit(OneWay)):8, Treatment/binary, Lasts/binary>>};
 body({fix, Sides}) ->
     {49, optional(Sides, fun sides/1)};
 body(cables) ->

@@ -3,7 +3,7 @@
 %% nodes, or not yet.
 -module(epmesh_exchange).
 
--export([ask/3, connect/2]).
+-export([ask/3, hold/3, connect/2]).
 
 -spec ask(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, epmesh_session:failure()}.
@@ -14,6 +14,15 @@ ask(Token, Request, Timeout) ->
             {ok, Answer};
         Error ->
             Error
+    end.
+
+%% Like ask/3, but the connection stays open, and belongs to the caller.
+-spec hold(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
+    {ok, gen_tcp:socket(), term()} | {error, epmesh_session:failure()}.
+hold(Token, Request, Timeout) ->
+    case exchange(<<>>, Token, Request, Timeout) of
+        {ok, Socket, Answer, _Rest} -> {ok, Socket, Answer};
+        Error -> Error
     end.
 
 %% Has the peer connect to a node. The caller gets a socket that leads there, and the bytes that

@@ -5,7 +5,7 @@
 %% the node's session, with its registration, stays. Runs in the caller's process.
 -module(epmesh_operator).
 
--export([write/2]).
+-export([write/2, hold/2]).
 
 -export_type([failure/0]).
 
@@ -22,10 +22,22 @@ write(Request, Timeout) ->
         none ->
             epmesh_session:request(Request, Timeout);
         {ok, File} ->
-            case token(File) of
-                {ok, Token} -> epmesh_exchange:ask(Token, Request, Timeout);
-                {error, Reason} -> {error, {operator_file, File, Reason}}
-            end
+            with_token(File, fun(Token) -> epmesh_exchange:ask(Token, Request, Timeout) end)
+    end.
+
+%% Like write/2, but the session stays open, and belongs to the caller.
+-spec hold(epmesh_codec:request(), pos_integer()) ->
+    {ok, gen_tcp:socket(), term()} | {error, epmesh_session:failure() | failure()}.
+hold(Request, Timeout) ->
+    case file() of
+        none -> epmesh_exchange:hold(<<>>, Request, Timeout);
+        {ok, File} -> with_token(File, fun(It) -> epmesh_exchange:hold(It, Request, Timeout) end)
+    end.
+
+with_token(File, Do) ->
+    case token(File) of
+        {ok, Token} -> Do(Token);
+        {error, Reason} -> {error, {operator_file, File, Reason}}
     end.
 
 file() ->

@@ -14,6 +14,12 @@ cut_optionsThatAreNone_areRefused_test_() ->
      || Bad <- [#{for => -1}, #{for => 0}, #{one_way => yes}, #{treatment => slow}, #{untl => 1}]
     ].
 
+slow_invalidOptions_areRefused_test_() ->
+    [
+        ?_assertEqual({error, {bad_option, Bad}}, epmesh:slow_cables(a@h1, "*", Bad))
+     || Bad <- [#{}, 50, [50], [{latency, -1}], [{jitter, 60001}], [{latency, 1}, {treatment, reset}]]
+    ].
+
 orders_withoutAPeer_sayThat_test() ->
     ?assertEqual({error, no_peer}, epmesh:cut_cables("a@h1", <<"b@h2">>)),
     ?assertEqual({error, no_peer}, epmesh:cut_cables([a@h1, "b@h1"], ['*@h2'], #{for => ever})),
