@@ -3,8 +3,11 @@ package io.epmesh.chaos;
 import static io.epmesh.chaos.Mesh.SETTLED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// Hosts with several networks, and with networks that come late or change. Peers are not given
 /// their own address unless a test says so.
@@ -48,6 +51,81 @@ final class ChangingNetworkTest {
             assertThat(hosts.host(1).api("peers").having("id"))
                     .extracting(peer -> peer.text("gossipAddress"))
                     .containsExactlyInAnyOrder("10.213.77.1:4370", "10.213.77.2:4370");
+        }
+    }
+
+    private static void awaitAddress(Host observer, String address) {
+        Await.within(
+                SETTLED,
+                () ->
+                        assertThat(observer.api("peers").having("id"))
+                                .filteredOn(peer -> peer.text("state").equals("up"))
+                                .extracting(peer -> peer.text("gossipAddress"))
+                                .contains(address + ":4370"));
+    }
+
+    @Test
+    void seedKnowsItsNameAsLoopback_takesTheAddressThatOthersUse() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host seed = hosts.host(1);
+            addNetwork(seed, "public0", "192.0.2.7/24");
+            addNetwork(seed, "public1", "198.51.100.7/24");
+            seed.run("ip", "route", "add", "default", "dev", "public0").orFail();
+            Path names = Files.writeString(seed.directory().resolve("names"), "127.0.1.1 h1\n");
+            Peer peer = Peer.joining(seed, seed);
+            peer.kill();
+            peer.restartWith(names, Path.of("/etc/hosts"));
+            peer.awaitHttp();
+            awaitAddress(seed, "192.0.2.7");
+            Await.within(
+                    SETTLED,
+                    () ->
+                            assertThat(seed.run("ss", "-ltn").out())
+                                    .as("without a key, only private addresses are added")
+                                    .contains(seed.address())
+                                    .doesNotContain("198.51.100.7"));
+            assertThat(seed.epmesh("doctor").out()).doesNotContainPattern("WRONG +join");
+
+            Peer.joining(hosts.host(2), seed).awaitHttp();
+
+            awaitAddress(hosts.host(2), seed.address());
+            assertThat(peer.log()).doesNotContain("cannot connect to");
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(
+            named = "epmesh.join.long",
+            matches = "true",
+            disabledReason = "slow: bin/verify --long runs it")
+    void interfaceAndNetwork_areAwaitedAndFollowed() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host moving = hosts.host(1);
+            Host other = hosts.host(2);
+            moving.run("ip", "address", "flush", "dev", "eth0").orFail();
+            Peer peer =
+                    Peer.start(moving, JOIN + "\ngossip-address = eth0\nadvertise = 10.9.0.0/16");
+            Peer.start(other, JOIN + "\ngossip-address = 10.213.0.0/16").awaitHttp();
+            peer.awaitHttp();
+            Await.within(
+                    SETTLED, () -> assertThat(peer.log()).containsOnlyOnce("no address in eth0"));
+            assertThat(moving.epmesh("doctor").out()).contains("no address in 10.9.0.0/16");
+
+            moving.run("ip", "address", "add", "10.9.0.5/32", "dev", "lo").orFail();
+            move(moving, moving.address());
+            awaitAddress(other, moving.address());
+
+            // The address in use stays, although the new ones are lower.
+            moving.run("ip", "address", "add", "10.9.0.3/32", "dev", "lo").orFail();
+            moving.run("ip", "address", "add", "10.9.0.4/32", "dev", "lo").orFail();
+            move(moving, "10.213.77.101");
+            awaitAddress(other, "10.213.77.101");
+            assertThat(other.get("/api/v1/peers")).contains("[\"10.9.0.5\"]");
+
+            moving.run("ip", "address", "del", "10.9.0.5/32", "dev", "lo").orFail();
+            Await.within(
+                    SETTLED,
+                    () -> assertThat(other.get("/api/v1/peers")).contains("[\"10.9.0.3\"]"));
         }
     }
 

@@ -8,6 +8,7 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.PortBase;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.handshake.Cookie;
@@ -123,7 +124,7 @@ final class DoctorCommand implements Command {
         Optional<Sources> ofPeer = peer.sourcesOfPeer();
         HostFacts facts = HostFacts.read(peer.terminal().environment());
         if (ofPeer.isEmpty()) {
-            Configuration next = Configuration.of(own, facts);
+            Configuration next = Configuration.of(PortBase.withSaved(own, facts), facts);
             return Doctor.host(next, next.settings());
         }
         Configuration running = Configuration.of(ofPeer.get(), facts);

@@ -6,6 +6,7 @@ import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.DirectoryTrust;
 import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.PortBase;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.hosts.Inetrc;
@@ -76,7 +77,10 @@ final class EnvCommand implements Command {
             // A node may start before its peer. Then the configuration says where the peer will be.
             HostFacts host = HostFacts.read(environment());
             Optional<Sources> ofPeer = peer.sourcesOfPeer();
-            Sources sources = ofPeer.isPresent() ? asSeenHere(ofPeer.get(), host) : peer.sources();
+            Sources sources =
+                    ofPeer.isPresent()
+                            ? asSeenHere(ofPeer.get(), host)
+                            : PortBase.withSaved(peer.sources(), host);
             return print(Configuration.of(sources, host), host);
         } catch (ConfigurationException e) {
             peer.terminal().error(String.valueOf(e.getMessage()));

@@ -6,6 +6,7 @@ import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.PortBase;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.log.DaemonLog;
@@ -102,9 +103,11 @@ final class StartCommand implements Command {
         Daemon.load();
         Configuration configuration;
         try {
-            configuration = configuration();
-            DaemonLog.setUp(
-                    configuration.logLevel(), configuration.logFormat(), configuration.logFile());
+            HostFacts facts = HostFacts.read(terminal.environment());
+            Sources sources = PortBase.withSaved(sources(facts), facts);
+            Configuration given = Configuration.of(sources, facts);
+            DaemonLog.setUp(given.logLevel(), given.logFormat(), given.logFile());
+            configuration = PortBase.giveWay(given, sources, facts);
         } catch (ConfigurationException | IOException e) {
             terminal.error(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
@@ -118,14 +121,13 @@ final class StartCommand implements Command {
 
     /// A peer listens on the same addresses as the epmd that it replaces, unless the operator sets
     /// others.
-    private Configuration configuration() throws ConfigurationException {
+    private Sources sources(HostFacts facts) throws ConfigurationException {
         Sources sources = Sources.read(flags, Optional.ofNullable(config), terminal.environment());
-        HostFacts facts = HostFacts.read(terminal.environment());
         Configuration given = Configuration.of(sources, facts);
         SavedPort savedPort = new SavedPort(given);
         Optional<Setting> running =
                 imports || given.takeover() ? savedPort.addressesOfRunningEpmd() : Optional.empty();
         Optional<Setting> addresses = running.isPresent() ? running : savedPort.savedAddresses();
-        return addresses.isEmpty() ? given : Configuration.of(sources.with(addresses.get()), facts);
+        return addresses.map(sources::with).orElse(sources);
     }
 }

@@ -3,7 +3,6 @@ package io.epmesh.node;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.base.system.ReachableAddress;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Network;
@@ -17,6 +16,7 @@ import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.local.LocalNodes;
@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Creates the gossip network of each identity of this peer, and follows this host's address as it
 /// changes. Thread-safe.
@@ -40,11 +41,16 @@ final class PeerNetwork {
     private final Configuration configuration;
     private final LocalNodes nodes;
     private final Consumer<MeshKey> onNewKey;
-    private final ReachableAddress reachable;
+    private final DefaultGossipAddress byDefault;
+    private final SelectedAddresses forGossip;
+    private final SelectedAddresses forNodes;
     private final List<Consumer<InetAddress>> listeners = new CopyOnWriteArrayList<>();
 
     /// The configuration, with defaults that follow this host's names and addresses.
     private final AtomicReference<Configuration> effective;
+
+    /// The address of the last [#place].
+    private volatile InetAddress chosen;
 
     /// The network of the current identity; empty before the first.
     private volatile Optional<JGroupsNetwork> network = Optional.empty();
@@ -54,10 +60,10 @@ final class PeerNetwork {
         this.effective = new AtomicReference<>(configuration);
         this.nodes = nodes;
         this.onNewKey = onNewKey;
-        this.reachable =
-                new ReachableAddress(
-                        configuration.gossip().address(),
-                        () -> network.map(JGroupsNetwork::namedHosts).orElse(List.of()));
+        this.chosen = configuration.gossip().address();
+        this.byDefault = new DefaultGossipAddress(chosen);
+        this.forGossip = new SelectedAddresses(configuration, ConfigurationKey.GOSSIP_ADDRESS);
+        this.forNodes = new SelectedAddresses(configuration, ConfigurationKey.ADVERTISE);
     }
 
     /// Calls `listener` with this host's address whenever the gossip port is bound.
@@ -70,7 +76,11 @@ final class PeerNetwork {
     }
 
     List<JoinProblem> joinProblems() {
-        return network.map(JGroupsNetwork::problems).orElse(List.of());
+        List<JoinProblem> missing =
+                Stream.of(forGossip, forNodes).flatMap(it -> it.problem().stream()).toList();
+        return missing.isEmpty()
+                ? network.map(JGroupsNetwork::problems).orElse(List.of())
+                : missing;
     }
 
     List<Setting> settings() {
@@ -113,18 +123,42 @@ final class PeerNetwork {
 
     private NetworkSettings.Place place() {
         Configuration.Gossip gossip = configuration.gossip();
-        return new NetworkSettings.Place(
-                gossip.follows() ? reachable.find() : gossip.address(),
-                gossip.port(),
-                gossip.advertised());
+        forGossip.follow();
+        forNodes.follow();
+        forNodes.current().ifPresent(this::advertise);
+        chosen = chooseAddress();
+        return new NetworkSettings.Place(chosen, gossip.port(), gossip.advertised());
+    }
+
+    /// A peer that waits for an address stays on loopback, so that no other host learns a wrong
+    /// one.
+    private InetAddress chooseAddress() {
+        if (forGossip.awaitsFirstMatch() || forNodes.awaitsFirstMatch()) {
+            return OwnAddresses.loopback();
+        }
+        return configuration.gossip().follows()
+                ? byDefault.follow(effective(), network.orElseThrow())
+                : forGossip.current().map(List::getFirst).orElse(configuration.gossip().address());
+    }
+
+    private void advertise(List<InetAddress> addresses) {
+        if (!addresses.equals(effective().host().advertise())) {
+            List<InetAddress> own = OwnAddresses.nonLoopback();
+            effective.updateAndGet(
+                    it -> it.movedTo(it.gossip().address(), own).advertising(addresses));
+            nodes.describe(this::withEffectiveHost);
+            LOG.log(
+                    Level.INFO,
+                    "advertise: other hosts now reach the nodes at {0}",
+                    String.join(", ", advertised(effective())));
+        }
     }
 
     /// Publishes the bound address. The port may have been chosen by the system, and the address
     /// may have changed since the start.
     private void gossipBound(InetSocketAddress listens) {
-        Configuration.Gossip gossip = configuration.gossip();
-        InetAddress address = gossip.follows() ? reachable.current() : gossip.address();
-        if (!address.equals(effective().gossip().address())) {
+        InetAddress address = chosen;
+        if (!address.isLoopbackAddress() && !address.equals(effective().gossip().address())) {
             LOG.log(
                     Level.INFO,
                     "other hosts reach this one at {0}, not at {1}",

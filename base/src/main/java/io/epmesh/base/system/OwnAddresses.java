@@ -13,6 +13,7 @@ import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The addresses of this host.
@@ -103,6 +104,31 @@ public final class OwnAddresses {
             // the system lists no interfaces
         }
         return List.copyOf(addresses);
+    }
+
+    /// The addresses of the interfaces that are up and have one of some names, without link-local
+    /// ones.
+    public static List<InetAddress> ofInterfaces(Predicate<String> name) {
+        List<InetAddress> addresses = new ArrayList<>();
+        try {
+            for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
+                if (name.test(each.getName()) && each.isUp()) {
+                    each.inetAddresses()
+                            .filter(it -> !it.isLinkLocalAddress())
+                            .map(OwnAddresses::withoutZone)
+                            .forEach(addresses::add);
+                }
+            }
+        } catch (SocketException e) {
+            return List.of(); // there are no interfaces, or one has just been removed
+        }
+        return addresses;
+    }
+
+    /// Java adds the interface to each IPv6 address that it lists, which means nothing to other
+    /// hosts.
+    private static InetAddress withoutZone(InetAddress address) {
+        return InetAddress.ofLiteral(address.getHostAddress().replaceFirst("%.*", ""));
     }
 
     /// An interface with very many addresses holds service addresses, as with IPVS. Only the oldest

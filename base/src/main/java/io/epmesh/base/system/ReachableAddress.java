@@ -14,8 +14,7 @@ import java.util.stream.Collectors;
 ///
 /// If a seed is itself an address of this host on that route's interface, it is preferred, because
 /// the other peers connect to it. A VPN that takes over the default route changes nothing, and
-/// neither does a new temporary IPv6 address. One thread at a time may call [#find]; any thread may
-/// call [#current()].
+/// neither does a new temporary IPv6 address. One thread at a time may call [#find].
 public final class ReachableAddress {
     /// The kernel's interfaces and routes, which tests replace.
     interface Routes {
@@ -50,7 +49,7 @@ public final class ReachableAddress {
 
     private final Supplier<List<InetAddress>> seeds;
     private final Routes routes;
-    private volatile InetAddress current;
+    private InetAddress current;
 
     /// @param initial the address until [#find] is called
     /// @param seeds the currently known addresses of the hosts to join; may include this host's
@@ -62,11 +61,6 @@ public final class ReachableAddress {
         this.current = initial;
         this.seeds = seeds;
         this.routes = routes;
-    }
-
-    /// The result of the last [#find].
-    public InetAddress current() {
-        return current;
     }
 
     /// Finds the current address. Keeps the last one while no other host can be reached.

@@ -40,6 +40,7 @@ final class HostCheck {
         new DotlessHosts(inspector, results).checkHost();
         if (occupant instanceof PortOccupant.Peer peer) {
             exposure(peer);
+            results.attempt("port-base", new PortBaseCheck(configuration, inspector, results)::run);
             results.attempt("node-tls", new TlsCheck(configuration, inspector, results)::run);
             new CablePorts(configuration, inspector, results).run();
             results.attempt("relay", this::relay);
@@ -197,8 +198,8 @@ final class HostCheck {
                     "gossip-port",
                     "%s is using port %d, so this peer cannot join a mesh"
                             .formatted(other.get(), port),
-                    "stop it, or set another gossip-port; a second peer on one host also needs"
-                            + " another epmd-port, http and data-dir");
+                    "stop it, or set another gossip-port or port-base; a second peer on one host"
+                            + " also needs another epmd-port, http and data-dir");
         }
     }
 

@@ -4,6 +4,7 @@ import io.epmesh.epmd.EpmdResult;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.node.config.NodePorts;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.handshake.CookieResult;
 import io.epmesh.node.handshake.HandshakeResult;
@@ -84,6 +85,9 @@ interface Inspector {
 
     /// The names that this host's nodes were given with `-name`, as far as this user can see them.
     List<String> longNames();
+
+    /// The port ranges of this host's nodes, as far as this user can see them.
+    List<NodePorts> nodePorts();
 
     /// The EPMD port of a running peer that uses this data directory or this gossip port.
     Optional<Integer> portOfPeer(Path dataDir, int gossipPort);

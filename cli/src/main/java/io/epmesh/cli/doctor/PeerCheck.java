@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -40,8 +41,10 @@ final class PeerCheck {
         Optional<Path> key = configuration.gossip().keyFile().filter(Files::isReadable);
         for (JoinTarget target : configuration.gossip().join()) {
             switch (target) {
-                case JoinTarget.Peer(String host, int port) -> seed(host, port, key);
-                case JoinTarget.DnsName(String name, int port) -> seed(name, port, key);
+                case JoinTarget.Peer(String host, int port, var other) ->
+                        seed(host, port, other, key);
+                case JoinTarget.DnsName(String name, int port, var other) ->
+                        seed(name, port, other, key);
                 // Only the peer queries these targets; see joinProblems.
                 case JoinTarget.Service _,
                         JoinTarget.Directory _,
@@ -51,15 +54,62 @@ final class PeerCheck {
         }
     }
 
-    private void seed(String host, int port, Optional<Path> key) {
+    private void seed(String host, int port, OptionalInt otherPort, Optional<Path> key) {
         String step = "join " + host;
         List<InetAddress> addresses = inspector.resolve(host);
         if (addresses.isEmpty()) {
             wrong(step, "'%s' does not resolve".formatted(host), "correct join, or DNS");
             return;
         }
-        InetSocketAddress gossip = new InetSocketAddress(addresses.getFirst(), port);
+        Optional<InetAddress> remote =
+                addresses.stream().filter(it -> !isSelf(it, port)).findFirst();
+        if (remote.isEmpty()) {
+            ownSeed(step, addresses);
+            return;
+        }
+        InetSocketAddress gossip = new InetSocketAddress(remote.get(), port);
         KeyResult answer = inspector.checkKey(gossip, key);
+        // With a key, silence may come from a node that has this port.
+        if (otherPort.isPresent()
+                && (answer == KeyResult.UNREACHABLE
+                        || (answer == KeyResult.SILENT && key.isPresent()))) {
+            InetSocketAddress other = new InetSocketAddress(remote.get(), otherPort.getAsInt());
+            KeyResult second = inspector.checkKey(other, key);
+            if (second != KeyResult.UNREACHABLE) {
+                report(step, other, second, key);
+                return;
+            }
+        }
+        report(step, gossip, answer, key);
+    }
+
+    /// If this peer is bound to loopback, another one may have the same port at another address.
+    private boolean isSelf(InetAddress address, int port) {
+        Configuration.Gossip own = configuration.gossip();
+        return port == own.port()
+                && inspector.isOwn(address)
+                && (address.equals(own.address()) || !own.address().isLoopbackAddress());
+    }
+
+    private void ownSeed(String step, List<InetAddress> addresses) {
+        Configuration.Gossip own = configuration.gossip();
+        if (own.follows()
+                || addresses.contains(own.address())
+                || addresses.stream().allMatch(InetAddress::isLoopbackAddress)) {
+            ok(step, "is this host");
+        } else {
+            results.note(
+                    step,
+                    "is this host at %s, but its peer listens on %s"
+                            .formatted(
+                                    Addresses.text(addresses.getFirst()),
+                                    Addresses.text(own.address())),
+                    "if other hosts join by that name, set gossip-address to its address");
+        }
+    }
+
+    private void report(
+            String step, InetSocketAddress gossip, KeyResult answer, Optional<Path> key) {
         if (key.isEmpty() && answer != KeyResult.UNREACHABLE) {
             if (configuration.gossip().keyFile().isPresent()) {
                 results.skipped(
@@ -88,7 +138,8 @@ final class PeerCheck {
                     wrong(
                             step,
                             "port %d of %s accepts connections, but does not respond to this key"
-                                    .formatted(port, gossip.getAddress().getHostAddress()),
+                                    .formatted(
+                                            gossip.getPort(), gossip.getAddress().getHostAddress()),
                             "try again, since the peer there may be busy; if this persists, it has"
                                     + " no key-file or hangs: run 'epmesh doctor' there");
             case UNREACHABLE -> unreachable(step, gossip);
@@ -255,9 +306,9 @@ final class PeerCheck {
                 configuration.gossip().join().stream()
                         .anyMatch(target ->
                                 switch (target) {
-                                    case JoinTarget.Peer(String host, int port) ->
+                                    case JoinTarget.Peer(String host, int port, _) ->
                                             isRemote(host, port, own);
-                                    case JoinTarget.DnsName(String name, int port) ->
+                                    case JoinTarget.DnsName(String name, int port, _) ->
                                             isRemote(name, port, own);
                                     case JoinTarget.Service _,
                                             JoinTarget.Directory _,

@@ -9,6 +9,7 @@ import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.node.config.NodePorts;
 import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.handshake.CookieResult;
@@ -128,6 +129,11 @@ final class SystemInspector implements Inspector, AutoCloseable {
                                 ? client.lookup(name).isPresent()
                                 : client.names(Scope.MESH, Optional.empty()).stream()
                                         .anyMatch(entry -> entry.node().name().equals(name)));
+    }
+
+    @Override
+    public List<NodePorts> nodePorts() {
+        return NodePorts.read();
     }
 
     @Override

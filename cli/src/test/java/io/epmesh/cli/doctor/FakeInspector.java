@@ -5,6 +5,7 @@ import io.epmesh.epmd.NamedPort;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.node.config.NodePorts;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.handshake.CookieResult;
 import io.epmesh.node.handshake.HandshakeResult;
@@ -63,6 +64,11 @@ final class FakeInspector implements Inspector {
     @Override
     public Optional<Readiness> readiness(int port) {
         return readiness;
+    }
+
+    @Override
+    public List<NodePorts> nodePorts() {
+        return List.of();
     }
 
     @Override

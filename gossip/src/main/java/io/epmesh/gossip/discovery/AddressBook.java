@@ -54,11 +54,15 @@ public final class AddressBook {
 
     private static final int MAX_ATTEMPTS = 3;
 
+    /// A seed's less likely port is added to one in so many attempts. Taking turns instead would
+    /// double the time that a partition needs to heal.
+    private static final int ATTEMPTS_PER_ALTERNATIVE = 3;
+
     private static final class Vacancy {
         final InetSocketAddress address;
         final long since;
         long due;
-        boolean tried;
+        long attempts;
 
         Vacancy(InetSocketAddress address, long since, long due) {
             this.address = address;
@@ -89,6 +93,7 @@ public final class AddressBook {
     private final Map<String, List<InetSocketAddress>> sources = new LinkedHashMap<>();
     private final Set<InetSocketAddress> met = new LinkedHashSet<>(); // oldest first
     private Map<InetSocketAddress, Vacancy> vacancies = new HashMap<>();
+    private final Map<InetSocketAddress, InetSocketAddress> alternatives = new HashMap<>();
     private Set<PeerId> living = Set.of();
     private @Nullable InetSocketAddress own;
 
@@ -164,6 +169,15 @@ public final class AddressBook {
         sources.put(source, List.copyOf(addresses));
     }
 
+    /// Replaces the second addresses of seeds. A member at either address occupies both.
+    synchronized void alternatives(Map<InetSocketAddress, InetSocketAddress> bySeed) {
+        alternatives.clear();
+        bySeed.forEach((seed, other) -> {
+            alternatives.put(seed, other);
+            alternatives.put(other, seed);
+        });
+    }
+
     /// Adds addresses where peers were met in an earlier run.
     ///
     /// @param addresses from [#met]
@@ -187,14 +201,32 @@ public final class AddressBook {
             List<Vacancy> vacant =
                     source.stream()
                             .filter(it -> !occupied.contains(it))
+                            .filter(it -> !occupied.contains(alternatives.getOrDefault(it, it)))
                             .limit(MAX_PER_SOURCE)
+                            .map(this::likelier)
                             .map(it -> vacancy(it, before, now, leastPause(it) - LEAST_PAUSE))
                             .toList();
-            chosen.addAll(choose(vacant, MAX_ATTEMPTS, it -> seedPause(it, now), now));
+            for (InetSocketAddress seed :
+                    choose(vacant, MAX_ATTEMPTS, it -> seedPause(it, now), now)) {
+                chosen.add(seed);
+                dueAlternative(seed).ifPresent(chosen::add);
+            }
         }
         occupied.addAll(vacancies.keySet());
         chosen.addAll(formerMembers(occupied, before, now));
         return chosen;
+    }
+
+    private InetSocketAddress likelier(InetSocketAddress seed) {
+        InetSocketAddress other = alternatives.getOrDefault(seed, seed);
+        return met.contains(other) && !met.contains(seed) ? other : seed;
+    }
+
+    /// It is first due with the second attempt, since the first one usually succeeds.
+    private Optional<InetSocketAddress> dueAlternative(InetSocketAddress seed) {
+        return Optional.ofNullable(vacancies.get(seed))
+                .filter(it -> it.attempts % ATTEMPTS_PER_ALTERNATIVE == 2)
+                .map(_ -> alternatives.get(seed));
     }
 
     private long seedPause(Vacancy vacancy, long now) {
@@ -247,15 +279,15 @@ public final class AddressBook {
                         .distinct()
                         .sorted(
                                 Comparator.comparingLong(
-                                        it -> it.tried ? it.due - now : Long.MIN_VALUE))
+                                        it -> it.attempts > 0 ? it.due - now : Long.MIN_VALUE))
                         .toList();
-        long retries = due.stream().filter(it -> it.tried).count();
+        long retries = due.stream().filter(it -> it.attempts > 0).count();
         List<Vacancy> chosen =
                 due.stream().limit(Math.min(1 + retries / DUE_PER_ATTEMPT, most)).toList();
         for (Vacancy each : chosen) {
             long pause = longestPause.applyAsLong(each);
             each.due = now + random.nextLong(pause / 2, pause);
-            each.tried = true;
+            each.attempts++;
         }
         return chosen.stream().map(it -> it.address).toList();
     }

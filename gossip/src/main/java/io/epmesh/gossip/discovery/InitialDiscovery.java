@@ -70,6 +70,12 @@ public final class InitialDiscovery {
         port = new Listening(bound, advertised, nanoTime.getAsLong());
     }
 
+    /// Whether an address of `join` stands for this peer itself.
+    public boolean isSelf(InetSocketAddress address) {
+        Listening own = port;
+        return own != null && own.isAt(address);
+    }
+
     /// Once true, it stays true.
     public boolean isOver() {
         if (!isOver && hasEnded()) {

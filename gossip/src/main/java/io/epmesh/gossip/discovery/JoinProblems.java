@@ -78,6 +78,12 @@ public final class JoinProblems {
         dials.invalidate(address);
     }
 
+    /// Whether an address accepted the last connection, which then failed.
+    public boolean failedAfterConnecting(InetSocketAddress address) {
+        DialFailure failure = dials.getIfPresent(address);
+        return failure != null && failure.step() != DialFailure.Step.CONNECT;
+    }
+
     /// One more connection to a host has stalled on large packets.
     public void largePacketsLost(InetAddress host) {
         if (stalls.asMap().merge(host, 1, Integer::sum) == STALLS_OF_A_BAD_PATH) {

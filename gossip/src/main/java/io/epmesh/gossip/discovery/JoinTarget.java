@@ -2,6 +2,7 @@ package io.epmesh.gossip.discovery;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// Where a peer looks for others of its mesh, at its start and later.
 public sealed interface JoinTarget {
@@ -17,16 +18,33 @@ public sealed interface JoinTarget {
         };
     }
 
+    /// A second port at which the target's hosts are tried.
+    default OptionalInt otherPort() {
+        return OptionalInt.empty();
+    }
+
     /// One host.
     ///
     /// @param host name or address literal
     /// @param port gossip port, 1..65535
-    record Peer(String host, int port) implements JoinTarget {}
+    /// @param otherPort where its peer listens if it has another port base
+    record Peer(String host, int port, OptionalInt otherPort) implements JoinTarget {
+        /// A host that is tried at one port only.
+        public Peer(String host, int port) {
+            this(host, port, OptionalInt.empty());
+        }
+    }
 
     /// All addresses of a DNS name, resolved again each time.
     ///
     /// @param port gossip port of all of them, 1..65535
-    record DnsName(String name, int port) implements JoinTarget {}
+    /// @param otherPort where those with another port base listen
+    record DnsName(String name, int port, OptionalInt otherPort) implements JoinTarget {
+        /// A name whose addresses are tried at one port only.
+        public DnsName(String name, int port) {
+            this(name, port, OptionalInt.empty());
+        }
+    }
 
     /// The hosts and ports of a name's SRV records.
     ///

@@ -31,7 +31,7 @@ public final class JoinWarnings {
         if (SocketError.ADDRESS_IN_USE.isIn(reason)) {
             return ("gossip-port: %d is in use at %s, by another program or as this peer's"
                             + " epmd-port, so this peer cannot join its mesh. Set another"
-                            + " gossip-port, the same on all hosts")
+                            + " gossip-port, the same on all hosts, or another port-base")
                     .formatted(place.port(), address);
         }
         if (SocketError.ADDRESS_NOT_AVAILABLE.isIn(reason)) {

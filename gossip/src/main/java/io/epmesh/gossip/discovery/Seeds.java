@@ -1,12 +1,15 @@
 package io.epmesh.gossip.discovery;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.OwnAddresses;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -20,6 +23,7 @@ public final class Seeds implements AutoCloseable {
     private final AddressBook book;
     private final JoinProblems problems;
     private final Map<JoinTarget, List<InetSocketAddress>> found = new LinkedHashMap<>();
+    private Map<InetSocketAddress, InetSocketAddress> alternatives = Map.of();
     private final Set<JoinTarget> answered = new HashSet<>();
     private final List<Poller> resolvers = new ArrayList<>(); // owned by the thread gossip-join
 
@@ -32,9 +36,9 @@ public final class Seeds implements AutoCloseable {
     /// Starts to resolve host names, and waits a moment for the answers.
     public void resolve() throws InterruptedException {
         for (JoinTarget target : all().keySet()) {
-            if (target instanceof JoinTarget.Peer(String host, int port)) {
+            if (target instanceof JoinTarget.Peer(String host, int port, _)) {
                 resolve(target, host, port);
-            } else if (target instanceof JoinTarget.DnsName(String host, int port)) {
+            } else if (target instanceof JoinTarget.DnsName(String host, int port, _)) {
                 resolve(target, host, port);
             }
         }
@@ -59,13 +63,37 @@ public final class Seeds implements AutoCloseable {
     /// Replaces the addresses of a target. All single hosts count as one source, so that they share
     /// its rate of attempts.
     public synchronized void offer(JoinTarget target, List<InetSocketAddress> addresses) {
-        found.put(target, addresses);
+        if (!addresses.equals(found.put(target, addresses))) {
+            alternatives = findAlternatives();
+            book.alternatives(alternatives);
+        }
         answered.add(target);
         if (target instanceof JoinTarget.Peer) {
             book.offer("hosts", of(JoinTarget.Peer.class::isInstance));
         } else {
             book.offer(target.toString(), addresses);
         }
+    }
+
+    /// This host gets none, because its other port may belong to a node. Neither does a host whose
+    /// other port is listed too, because it has two peers.
+    private Map<InetSocketAddress, InetSocketAddress> findAlternatives() {
+        Set<InetSocketAddress> listed = Set.copyOf(of(_ -> true));
+        Map<InetSocketAddress, InetSocketAddress> all = new HashMap<>();
+        found.forEach((target, addresses) ->
+                target.otherPort()
+                        .ifPresent(port ->
+                                addresses.forEach(it ->
+                                        all.put(
+                                                it,
+                                                new InetSocketAddress(it.getAddress(), port)))));
+        all.values().removeIf(it -> listed.contains(it) || OwnAddresses.contains(it.getAddress()));
+        return all;
+    }
+
+    /// The same host at its target's [JoinTarget#otherPort], if it is tried there too.
+    public synchronized Optional<InetSocketAddress> alternativeTo(InetSocketAddress address) {
+        return Optional.ofNullable(alternatives.get(address));
     }
 
     public synchronized List<InetSocketAddress> of(Predicate<JoinTarget> which) {

@@ -32,6 +32,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,9 @@ public final class JGroupsNetwork implements Network {
 
     /// Transport of the last attempt to join.
     private volatile @Nullable NettyTransport transport;
+
+    private volatile List<InetAddress> extraAddresses = List.of();
+    private volatile List<InetAddress> rememberedHosts = List.of();
 
     private @Nullable KeyFile keyFile; // owned by the thread gossip-join
     private final JoinWarnings warnings = new JoinWarnings(); // owned by the thread gossip-join
@@ -157,6 +161,21 @@ public final class JGroupsNetwork implements Network {
                 .toList();
     }
 
+    /// The hosts where earlier runs met peers.
+    public List<InetAddress> rememberedHosts() {
+        return rememberedHosts;
+    }
+
+    /// Sets further addresses of this host at which peers may connect. It applies within seconds.
+    public void alsoListenOn(List<InetAddress> addresses) {
+        extraAddresses = List.copyOf(addresses);
+    }
+
+    /// The address of this host to which another peer connected first since the port was bound.
+    public Optional<InetAddress> firstCalledAt() {
+        return Optional.ofNullable(transport).flatMap(it -> it.port().firstCalledAt());
+    }
+
     /// The sources and paths that fail and, while this peer is alone, why it meets no other.
     public List<JoinProblem> problems() {
         List<JoinProblem> all = new ArrayList<>(problems.ofSources());
@@ -164,9 +183,23 @@ public final class JGroupsNetwork implements Network {
         if (book.living().isEmpty()) {
             seeds.all()
                     .forEach((target, addresses) ->
-                            all.addAll(problems.ofDials(target.label(), addresses)));
+                            all.addAll(problems.ofDials(target.label(), toReport(addresses))));
         }
         return all;
+    }
+
+    /// Leaves out this peer itself, and adds a seed's other port if something listens there.
+    private List<InetSocketAddress> toReport(List<InetSocketAddress> addresses) {
+        Stream<InetSocketAddress> others =
+                addresses.stream()
+                        .flatMap(it -> seeds.alternativeTo(it).stream())
+                        .filter(problems::failedAfterConnecting);
+        return Stream.concat(
+                        others,
+                        addresses.stream()
+                                .limit(AddressBook.MAX_PER_SOURCE)
+                                .filter(it -> !search.isSelf(it)))
+                .toList();
     }
 
     /// The number of addresses that the targets of `join` stand for.
@@ -240,6 +273,7 @@ public final class JGroupsNetwork implements Network {
         List<InetSocketAddress> known = memory.map(RememberedPeers::load).orElse(List.of());
         book.remember(known);
         search.remember(known);
+        rememberedHosts = known.stream().map(InetSocketAddress::getAddress).toList();
         try (seeds) {
             seeds.resolve();
             while (closing.getCount() > 0) {
@@ -359,12 +393,15 @@ public final class JGroupsNetwork implements Network {
                 }
                 LOG.log(Level.INFO, "gossip: the key file has changed; using the new key");
             }
+            port.alsoListenOn(extraAddresses);
             channel.refresh();
             if (!book.living().isEmpty()) {
                 lastPeerSeenAt = System.nanoTime();
                 problems.joined();
             } else if (System.nanoTime() - lastPeerSeenAt > ALONE_WARNING_NANOS) {
-                seeds.all().forEach((target, found) -> problems.logDials(target.label(), found));
+                seeds.all()
+                        .forEach((target, found) ->
+                                problems.logDials(target.label(), toReport(found)));
             }
             memory.ifPresent(it -> it.store(book.met()));
             round++;

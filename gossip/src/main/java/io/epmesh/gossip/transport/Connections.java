@@ -15,6 +15,7 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.Optional;
@@ -61,6 +62,9 @@ final class Connections implements Connection.Owner {
 
     private Optional<Tls> tls;
     private boolean closed;
+
+    /// Any thread may read it.
+    private volatile Optional<InetAddress> firstCalledAt = Optional.empty();
 
     Connections(
             Hello hello,
@@ -206,6 +210,10 @@ final class Connections implements Connection.Owner {
         var _ = channels.close();
     }
 
+    Optional<InetAddress> firstCalledAt() {
+        return firstCalledAt;
+    }
+
     private Link link(InetSocketAddress address) {
         return links.get(address, _ -> new Link());
     }
@@ -273,6 +281,10 @@ final class Connections implements Connection.Owner {
         routes.receivedOn(connection);
         if (connection.dialled != null) {
             listener.answered(connection.dialled);
+        } else if (firstCalledAt.isEmpty()
+                && connection.other().filter(it -> !it.peer().equals(hello.peer())).isPresent()
+                && connection.channel().localAddress() instanceof InetSocketAddress local) {
+            firstCalledAt = Optional.of(local.getAddress());
         }
         for (Connection sibling : routes.siblings(connection)) {
             if (isOutdated(sibling)) {

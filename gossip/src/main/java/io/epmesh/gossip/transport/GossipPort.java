@@ -1,17 +1,23 @@
 package io.epmesh.gossip.transport;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.threads.IoThread;
 import io.epmesh.gossip.PeerId;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,6 +37,8 @@ public final class GossipPort implements AutoCloseable {
     private static final int CONNECT_MILLIS = 2_500;
 
     private static final long SHUTDOWN_MILLIS = 1_000;
+
+    private static final System.Logger LOG = System.getLogger(GossipPort.class.getName());
 
     /// Receives frames and events on the event loop. Must not block.
     public interface Listener {
@@ -94,6 +102,9 @@ public final class GossipPort implements AutoCloseable {
     private final Backlog backlog;
     private final Connections connections;
     private final Channel server;
+
+    /// The outcome of each bind of [#alsoListenOn], whose caller owns this map.
+    private final Map<InetAddress, ChannelFuture> extraServers = new HashMap<>();
 
     /// Binds the port; callers wait until [#accept].
     ///
@@ -173,6 +184,50 @@ public final class GossipPort implements AutoCloseable {
         server.config().setAutoRead(true);
     }
 
+    /// Replaces the further addresses that accept connections at this port. An address that cannot
+    /// be bound is logged once, and tried again at each call. Only the thread that closes the port
+    /// may call this.
+    public void alsoListenOn(List<InetAddress> addresses) {
+        extraServers.forEach((old, bind) -> {
+            if (!addresses.contains(old)) {
+                closeServer(bind);
+            }
+        });
+        extraServers.keySet().retainAll(addresses);
+        addresses.stream().filter(it -> !it.equals(address().getAddress())).forEach(this::listenOn);
+    }
+
+    private void listenOn(InetAddress extra) {
+        ChannelFuture before = extraServers.get(extra);
+        if (before != null && before.isSuccess()) {
+            return;
+        }
+        ChannelFuture bind =
+                acceptor()
+                        .option(ChannelOption.AUTO_READ, true)
+                        .bind(extra, address().getPort())
+                        .awaitUninterruptibly();
+        extraServers.put(extra, bind);
+        if (before == null && !bind.isSuccess()) {
+            LOG.log(
+                    Level.INFO,
+                    "gossip: cannot also listen on {0} yet: {1}",
+                    Addresses.text(extra),
+                    bind.cause().getMessage());
+        }
+    }
+
+    private static void closeServer(ChannelFuture bind) {
+        if (bind.isSuccess()) {
+            bind.channel().close().awaitUninterruptibly(SHUTDOWN_MILLIS);
+        }
+    }
+
+    /// The address of this host to which another peer of the mesh connected first.
+    public Optional<InetAddress> firstCalledAt() {
+        return connections.firstCalledAt();
+    }
+
     /// Switches to another key. Connections are closed if their key is no longer trusted, and
     /// replaced without a gap if this peer now proves itself with another one.
     ///
@@ -220,6 +275,7 @@ public final class GossipPort implements AutoCloseable {
     public void close() {
         if (!loop.isShuttingDown()) {
             server.close().awaitUninterruptibly(SHUTDOWN_MILLIS);
+            extraServers.values().forEach(GossipPort::closeServer);
             loop.submit(connections::close).awaitUninterruptibly(SHUTDOWN_MILLIS);
             stopThreads();
         }

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -42,6 +43,25 @@ class AddressBookTest {
             all.addAll(book.dueAddresses());
         }
         return all;
+    }
+
+    @Test
+    void dueAddresses_seedWithAnAlternative_addsItToEveryThirdAttempt() {
+        book.offer("hosts", List.of(A));
+        book.alternatives(Map.of(A, B));
+        assertThat(tried(60)).startsWith(A, A, B, A, A, A, B);
+    }
+
+    @Test
+    void dueAddresses_memberAtTheAlternative_triesNothingUntilItIsLost() {
+        book.offer("hosts", List.of(A));
+        book.alternatives(Map.of(A, B));
+        book.learn(ONE, 1, B);
+        book.view(Set.of(ONE));
+        assertThat(tried(60)).isEmpty();
+
+        book.view(Set.of());
+        assertThat(tried(60)).startsWith(B, B, A, B, B, B, A);
     }
 
     @Test

@@ -49,13 +49,6 @@ public record Configuration(
     /// EPMD's registered port.
     public static final int EPMD_PORT = 4369;
 
-    static final int GOSSIP_PORT = 4370;
-
-    static final int HTTP_PORT = 4371;
-
-    static final int RELAY_PORT = 4372;
-    static final int DNS_PORT = 4373;
-
     /// The UDP port of multicast discovery. All peers share it, whatever their gossip ports.
     static final int BEACON_PORT = 4370;
 
@@ -179,6 +172,26 @@ public record Configuration(
             newValues.put(ConfigurationKey.GOSSIP_ADDRESS.key(), text(address));
         }
         return with(newHost, gossip.withAddress(address), newValues);
+    }
+
+    /// A copy for after the interface or network of `advertise` has got other addresses.
+    public Configuration advertising(List<InetAddress> addresses) {
+        return with(new Host(host.names(), addresses), gossip, Map.of());
+    }
+
+    /// The items of `gossip-address` or `advertise`; empty if the key names only fixed addresses.
+    public List<AddressSelector> selectors(ConfigurationKey key) {
+        List<AddressSelector> items = Syntax.ADVERTISED.read(value(key)).orElseThrow();
+        return items.stream().allMatch(AddressSelector.Fixed.class::isInstance) ? List.of() : items;
+    }
+
+    /// {@return the value of a key, as `config show` prints it}
+    public String value(ConfigurationKey key) {
+        return settings.stream()
+                .filter(it -> it.key().equals(key.key()))
+                .findAny()
+                .orElseThrow()
+                .value();
     }
 
     /// A copy for after the host was renamed. Its addresses stay in `host-name`.

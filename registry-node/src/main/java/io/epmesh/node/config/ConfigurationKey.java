@@ -27,9 +27,10 @@ public enum ConfigurationKey {
     ASK_NODES("BOOLEAN", null, "let peers connect to this host's Erlang nodes, to ask their names"),
     TAKEOVER("BOOLEAN", null, "replace an epmd that has the port, and keep its names"),
     HOST_NAME("LIST", null, "host parts of this host's node names, the main one first"),
-    ADVERTISE("LIST", null, "addresses where other hosts reach this host's nodes, one per family"),
+    ADVERTISE("LIST", null, "address, interface or network of this host's nodes, one per family"),
     MESH_NAME("NAME", null, "name of the mesh; peers with different names never meet"),
-    GOSSIP_ADDRESS("ADDRESS", null, "address for gossip between peers"),
+    PORT_BASE("PORT", null, "first of the four ports for gossip, HTTP, relay and DNS"),
+    GOSSIP_ADDRESS("ADDRESS", null, "address, interface or network for gossip between peers"),
     GOSSIP_PORT("PORT", null, "port for gossip between peers"),
     GOSSIP_ADVERTISE(
             "ADDRESS[:PORT]",
@@ -122,7 +123,13 @@ public enum ConfigurationKey {
                     INSECURE_GOSSIP,
                     LEAVE_ON_STOP ->
                     Group.MESH;
-            case HOST_NAME, ADVERTISE, GOSSIP_ADDRESS, GOSSIP_PORT, GOSSIP_ADVERTISE, DNS ->
+            case HOST_NAME,
+                    ADVERTISE,
+                    PORT_BASE,
+                    GOSSIP_ADDRESS,
+                    GOSSIP_PORT,
+                    GOSSIP_ADVERTISE,
+                    DNS ->
                     Group.ADDRESSES;
             case EPMD_PORT,
                     EPMD_ADDRESS,

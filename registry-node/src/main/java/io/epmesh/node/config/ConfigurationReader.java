@@ -54,8 +54,9 @@ final class ConfigurationReader {
                         value(ConfigurationKey.STOP_ON_KILL, "true", Syntax.BOOLEAN),
                         value(ConfigurationKey.ASK_NODES, "true", Syntax.BOOLEAN));
         List<String> names = hostNames();
-        Configuration.Gossip gossip = gossip();
-        List<InetAddress> advertise =
+        int base = value(ConfigurationKey.PORT_BASE, "" + PortBase.USUAL, Syntax.PORT_BASE);
+        Configuration.Gossip gossip = gossip(base);
+        List<AddressSelector> advertise =
                 value(
                         ConfigurationKey.ADVERTISE,
                         Configuration.text(gossip.address()),
@@ -63,16 +64,18 @@ final class ConfigurationReader {
         return new Configuration(
                 epmd,
                 value(ConfigurationKey.TAKEOVER, "false", Syntax.BOOLEAN),
-                new Configuration.Host(names, advertise),
+                new Configuration.Host(
+                        names,
+                        AddressSelector.selectAll(advertise, List.of()).orElse(List.of(loopback))),
                 gossip,
                 nodeTls(gossip),
                 value(ConfigurationKey.LEAVE_ON_STOP, "false", Syntax.BOOLEAN),
                 file(ConfigurationKey.OPERATOR_FILE),
                 directory(ConfigurationKey.DATA_DIR, facts.stateDir()),
-                loopbackPort(ConfigurationKey.HTTP, Configuration.HTTP_PORT),
+                loopbackPort(ConfigurationKey.HTTP, base + PortBase.HTTP),
                 value(ConfigurationKey.METRICS, Syntax.OFF, Syntax.METRICS).stream().findFirst(),
-                loopbackPort(ConfigurationKey.DNS, Configuration.DNS_PORT),
-                relay(names),
+                loopbackPort(ConfigurationKey.DNS, base + PortBase.DNS),
+                relay(names, base),
                 value(ConfigurationKey.STATIC_PORT, Syntax.NONE, Syntax.STATIC_PORTS),
                 value(ConfigurationKey.LOG_LEVEL, "info", Syntax.LEVEL),
                 file(ConfigurationKey.LOG_FILE),
@@ -91,15 +94,11 @@ final class ConfigurationReader {
         return on;
     }
 
-    private Configuration.Gossip gossip() throws ConfigurationException {
-        int port =
-                value(
-                        ConfigurationKey.GOSSIP_PORT,
-                        "" + Configuration.GOSSIP_PORT,
-                        Syntax.LISTEN_PORT);
+    private Configuration.Gossip gossip(int base) throws ConfigurationException {
+        int port = value(ConfigurationKey.GOSSIP_PORT, "" + base, Syntax.LISTEN_PORT);
         Optional<Path> password = file(ConfigurationKey.JOIN_PASSWORD_FILE);
         List<JoinTarget> join =
-                value(ConfigurationKey.JOIN, Syntax.NONE, Syntax.join(port, password));
+                value(ConfigurationKey.JOIN, Syntax.NONE, Syntax.join(port, base, password));
         Optional<Path> keyFile = file(ConfigurationKey.KEY_FILE);
         boolean insecure = value(ConfigurationKey.INSECURE_GOSSIP, "false", Syntax.BOOLEAN);
         boolean mayUseNetwork = insecure || keyFile.isPresent();
@@ -109,20 +108,27 @@ final class ConfigurationReader {
                         : join.stream().allMatch(ConfigurationReader::isLoopback);
         InetAddress byDefault =
                 loopbackOnly ? loopback : facts.addresses().stream().findFirst().orElse(loopback);
-        InetAddress address =
+        AddressSelector selector =
                 value(
                         ConfigurationKey.GOSSIP_ADDRESS,
                         Configuration.text(byDefault),
-                        Syntax.ADDRESS);
+                        Syntax.SELECTOR);
+        InetAddress address = selector.select(List.of()).orElse(loopback);
+        boolean staysOnLoopback =
+                selector instanceof AddressSelector.Fixed && address.isLoopbackAddress();
         boolean follows = !loopbackOnly && !sources.has(ConfigurationKey.GOSSIP_ADDRESS);
-        if (!mayUseNetwork && (follows || !address.isLoopbackAddress())) {
+        if (!mayUseNetwork && (follows || !staysOnLoopback)) {
             throw new ConfigurationException(
                     "%s: gossip beyond loopback is neither encrypted nor authenticated without a"
                                     .formatted(
                                             follows
                                                     ? "join"
                                                     : "gossip-address: "
-                                                            + Configuration.text(address))
+                                                            + sources.setting(
+                                                                            ConfigurationKey
+                                                                                    .GOSSIP_ADDRESS,
+                                                                            "")
+                                                                    .value())
                             + " key-file (expected: a key-file, made with 'epmesh keys new FILE',"
                             + " or insecure-gossip = true to allow this; from "
                             + sources.setting(
@@ -148,7 +154,7 @@ final class ConfigurationReader {
     /// Whether a target is loopback, as with several peers on one host. The host's own name does
     /// not count, because it may resolve to any address.
     private static boolean isLoopback(JoinTarget target) {
-        return target instanceof JoinTarget.Peer(String host, int _)
+        return target instanceof JoinTarget.Peer(String host, _, _)
                 && (host.equals("localhost")
                         || Syntax.ADDRESS
                                 .read(host)
@@ -156,13 +162,14 @@ final class ConfigurationReader {
                                 .isPresent());
     }
 
-    private Configuration.Relay relay(List<String> hostNames) throws ConfigurationException {
+    private Configuration.Relay relay(List<String> hostNames, int base)
+            throws ConfigurationException {
         RelayMode mode = value(ConfigurationKey.RELAY, Syntax.OFF, Syntax.RELAY_MODE);
         List<String> names = value(ConfigurationKey.MESH_HOST, Syntax.NONE, Syntax.MESH_HOST);
         int port =
                 value(
                         ConfigurationKey.RELAY_PORT,
-                        "" + Configuration.RELAY_PORT,
+                        "" + (base + PortBase.RELAY),
                         Syntax.LISTEN_PORT);
         Map<String, List<InetAddress>> addresses = new HashMap<>();
         for (String name : names) {

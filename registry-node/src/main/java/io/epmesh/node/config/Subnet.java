@@ -50,6 +50,14 @@ public record Subnet(InetAddress base, int prefix) {
                 && bitsEqual(base.getAddress(), bytes, 0, prefix);
     }
 
+    /// Whether the Internet does not route an address: RFC 1918, 4193, and 6598, which Tailscale
+    /// uses.
+    public static boolean isPrivate(InetAddress address) {
+        return address.isSiteLocalAddress()
+                || new Subnet(InetAddress.ofLiteral("fc00::"), 7).contains(address)
+                || new Subnet(InetAddress.ofLiteral("100.64.0.0"), 10).contains(address);
+    }
+
     /// Compares the bits from `from`, inclusive, to `to`, exclusive.
     private static boolean bitsEqual(byte[] expected, byte[] bytes, int from, int to) {
         for (int bit = from; bit < to; bit++) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,12 +64,22 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                             + " prefix), separated by commas",
                     text -> list(text, Optional::of).flatMap(l -> Allowed.parse(l, false)));
 
-    static final Syntax<List<InetAddress>> ADVERTISED =
+    static final Syntax<AddressSelector> SELECTOR =
             new Syntax<>(
-                    "at most one IPv4 and one IPv6 address, separated by a comma",
-                    text ->
-                            list(text, Syntax::bindable)
-                                    .filter(l -> distinctFamilies(l) == l.size()));
+                    "an IPv4 or IPv6 address of this host, an interface, or a network such as"
+                            + " 10.0.0.0/8",
+                    Syntax::selector);
+
+    static final Syntax<List<AddressSelector>> ADVERTISED =
+            new Syntax<>(
+                    "at most one IPv4 and one IPv6 address, interface or network, separated by a"
+                            + " comma",
+                    text -> list(text, Syntax::selector).filter(Syntax::isOnePerFamily));
+
+    static final Syntax<Integer> PORT_BASE =
+            new Syntax<>(
+                    "the first of four ports, 1..65532",
+                    text -> port(text, 1).filter(it -> it + PortBase.DNS <= 0xffff));
 
     static final Syntax<List<String>> HOST_NAMES =
             new Syntax<>(
@@ -180,12 +191,17 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                 : Optional.empty();
     }
 
-    static Syntax<List<JoinTarget>> join(int gossipPort, Optional<Path> passwordFile) {
-        int defaultPort = gossipPort == 0 ? Configuration.GOSSIP_PORT : gossipPort;
+    static Syntax<List<JoinTarget>> join(
+            int gossipPort, int portBase, Optional<Path> passwordFile) {
+        int defaultPort = gossipPort == 0 ? portBase : gossipPort;
+        OptionalInt otherPort =
+                defaultPort == portBase
+                        ? OptionalInt.of(PortBase.other(portBase))
+                        : OptionalInt.empty();
         Function<String, Optional<JoinTarget>> target =
                 item ->
                         discoveryTarget(item, passwordFile)
-                                .or(() -> addressTarget(item, defaultPort));
+                                .or(() -> addressTarget(item, defaultPort, otherPort));
         return new Syntax<>(
                 "none, or HOST[:PORT], dns:NAME[:PORT], srv:NAME, file:/DIRECTORY,"
                         + " jdbc:postgresql://HOST[:PORT]/DATABASE[?user=NAME] or"
@@ -227,8 +243,35 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
         return Optional.of(List.copyOf(items));
     }
 
-    private static long distinctFamilies(List<InetAddress> addresses) {
-        return addresses.stream().map(Object::getClass).distinct().count();
+    private static Optional<AddressSelector> selector(String text) {
+        if (text.contains("/")) {
+            return Subnet.parse(text).map(AddressSelector.Network::new);
+        }
+        // Host names and keywords are refused where possible, or the peer would wait for them
+        // forever.
+        boolean isInterface =
+                text.matches("(?=.{1,15}$)[A-Za-z][\\w-]*(\\.[0-9]+)*")
+                        && !List.of("localhost", ALL, ANY, NONE, OFF, GOSSIP_ADDRESS)
+                                .contains(text);
+        return isInterface
+                ? Optional.of(new AddressSelector.Interface(text))
+                : bindable(text).map(AddressSelector.Fixed::new);
+    }
+
+    /// The family of an interface is not known in advance.
+    private static boolean isOnePerFamily(List<AddressSelector> items) {
+        List<InetAddress> known =
+                items.stream()
+                        .<InetAddress>flatMap(item ->
+                                switch (item) {
+                                    case AddressSelector.Fixed it -> Stream.of(it.address());
+                                    case AddressSelector.Network it ->
+                                            Stream.of(it.subnet().base());
+                                    case AddressSelector.Interface _ -> Stream.empty();
+                                })
+                        .toList();
+        return items.size() <= 2
+                && known.stream().map(Object::getClass).distinct().count() == known.size();
     }
 
     private static boolean isMeshHost(List<String> names) {
@@ -302,25 +345,35 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                 : Optional.empty();
     }
 
-    private static Optional<JoinTarget> addressTarget(String text, int defaultPort) {
+    private static Optional<JoinTarget> addressTarget(
+            String text, int defaultPort, OptionalInt otherPort) {
         boolean isDns = text.startsWith("dns:");
         String target = isDns ? text.substring(4) : text;
+        OptionalInt other =
+                toDial(target).flatMap(HostPort::port).isPresent()
+                        ? OptionalInt.empty()
+                        : otherPort;
         if (target.startsWith("[")) {
             return toDial(target)
                     .filter(_ -> !isDns)
                     .flatMap(it -> it.address(defaultPort))
-                    .map(it -> new JoinTarget.Peer(it.getAddress().getHostAddress(), it.getPort()));
+                    .map(it ->
+                            new JoinTarget.Peer(
+                                    it.getAddress().getHostAddress(), it.getPort(), other));
         }
-        return toDial(target).map(it -> namedTarget(it, isDns, defaultPort));
+        return toDial(target).map(it -> namedTarget(it, isDns, defaultPort, other));
     }
 
-    private static JoinTarget namedTarget(HostPort target, boolean isDns, int defaultPort) {
+    private static JoinTarget namedTarget(
+            HostPort target, boolean isDns, int defaultPort, OptionalInt otherPort) {
         if (target.host().equals("multicast") && !isDns) { // reserved, never a host name
             return new JoinTarget.Multicast(target.port().orElse(Configuration.BEACON_PORT));
         }
         String name = hostPart(target.host()).orElseThrow();
         int port = target.port().orElse(defaultPort);
-        return isDns ? new JoinTarget.DnsName(name, port) : new JoinTarget.Peer(name, port);
+        return isDns
+                ? new JoinTarget.DnsName(name, port, otherPort)
+                : new JoinTarget.Peer(name, port, otherPort);
     }
 
     private static Optional<StaticPort> staticPort(String text) {

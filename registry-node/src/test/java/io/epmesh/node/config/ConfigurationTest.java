@@ -56,6 +56,7 @@ class ConfigurationTest {
         defaults.put(ConfigurationKey.MESH_NAME, "epmesh");
         defaults.put(ConfigurationKey.GOSSIP_ADDRESS, "127.0.0.1");
         defaults.put(ConfigurationKey.GOSSIP_PORT, "4370");
+        defaults.put(ConfigurationKey.PORT_BASE, "4370");
         defaults.put(ConfigurationKey.GOSSIP_ADVERTISE, "gossip-address");
         defaults.put(ConfigurationKey.JOIN, "none");
         defaults.put(ConfigurationKey.JOIN_PASSWORD_FILE, "none");
@@ -159,6 +160,7 @@ class ConfigurationTest {
                         advertise = 192.0.2.7,2001:db8::7
                         mesh-name = shop.test
                         gossip-address = 10.0.0.1
+                        port-base = 24370
                         gossip-port = 14370
                         gossip-advertise = 192.0.2.8:4000
                         join = h2, h3:99, [2001:db8::3]:98, dns:peers.test, multicast
@@ -362,12 +364,17 @@ class ConfigurationTest {
                 "relaxed-command-check | maybe | true or false",
                 "host-name | a@b | host names separated by commas, each as after the @ of a node"
                         + " name",
-                "advertise | 0.0.0.0 | at most one IPv4 and one IPv6 address, separated by a comma",
-                "advertise | 10.0.0.1,10.0.0.2 | at most one IPv4 and one IPv6 address, separated"
-                        + " by a comma",
+                "advertise | 0.0.0.0 | at most one IPv4 and one IPv6 address, interface or"
+                        + " network, separated by a comma",
+                "advertise | 10.0.0.1,10.0.0.2 | at most one IPv4 and one IPv6 address, interface"
+                        + " or network, separated by a comma",
+                "port-base | 65533 | the first of four ports, 1..65532",
+                "port-base | 0 | the first of four ports, 1..65532",
                 "mesh-name | my mesh | 1..64 characters of A-Z a-z 0-9 . _ -",
-                "gossip-address | 0.0.0.0 | an IPv4 or IPv6 address of this host",
-                "gossip-address | 224.0.0.1 | an IPv4 or IPv6 address of this host",
+                "gossip-address | 0.0.0.0 | an IPv4 or IPv6 address of this host, an interface,"
+                        + " or a network such as 10.0.0.0/8",
+                "gossip-address | 224.0.0.1 | an IPv4 or IPv6 address of this host, an interface,"
+                        + " or a network such as 10.0.0.0/8",
                 "gossip-advertise | 0.0.0.0:1 | gossip-address, or ADDRESS[:PORT] where other peers"
                         + " can connect",
                 "gossip-advertise | h2:1 | gossip-address, or ADDRESS[:PORT] where other peers can"

@@ -2,6 +2,7 @@ package io.epmesh.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -98,6 +99,23 @@ class GossipAddressTest {
                                 "192.0.2.7"),
                         consent);
         assertThat(given.movedTo(now.getFirst(), now).host()).isEqualTo(given.host());
+    }
+
+    @Test
+    void of_interfaceOrNetworkWithoutAKey_needsConsentEvenBeforeItExists() {
+        for (String value : List.of("absent0", "198.51.100.0/24")) {
+            assertThatThrownBy(() -> of(Map.of(ConfigurationKey.GOSSIP_ADDRESS, value), Map.of()))
+                    .hasMessageStartingWith(
+                            "gossip-address: " + value + ": gossip beyond loopback");
+        }
+    }
+
+    @Test
+    void of_neitherAddressNorInterfaceNorNetwork_isRefused() {
+        for (String value : List.of("localhost", "h1.example", "10.0.0.1/8", "10.0.0.256", "all")) {
+            assertThatThrownBy(() -> of(Map.of(ConfigurationKey.GOSSIP_ADDRESS, value), Map.of()))
+                    .hasMessageContaining("an interface, or a network");
+        }
     }
 
     private static Configuration of(

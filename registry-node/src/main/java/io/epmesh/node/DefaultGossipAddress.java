@@ -1,0 +1,60 @@
+package io.epmesh.node;
+
+import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.system.ReachableAddress;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.jgroups.JGroupsNetwork;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.Subnet;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+
+/// Finds the default of `gossip-address`, which is usually the address that leads to the hosts of
+/// `join`. One thread at a time may use it.
+///
+/// The host that all others join has no such route, and may know its own name only as loopback. It
+/// listens on its other addresses too, and takes the one to which the first peer connects.
+final class DefaultGossipAddress {
+    /// Each one costs a route lookup every few seconds.
+    private static final int MAX_REMEMBERED_HOSTS = 3;
+
+    private final ReachableAddress reachable;
+    private List<InetAddress> seeds = List.of();
+    private Optional<InetAddress> calledAt = Optional.empty();
+
+    DefaultGossipAddress(InetAddress initial) {
+        reachable = new ReachableAddress(initial, () -> seeds);
+    }
+
+    /// Returns the current address, and tells the network where else to listen.
+    InetAddress follow(Configuration configuration, JGroupsNetwork network) {
+        seeds = network.namedHosts();
+        if (waitsForCallers(configuration)) {
+            boolean hasKey = configuration.gossip().keyFile().isPresent();
+            List<InetAddress> own = OwnAddresses.nonLoopback();
+            network.alsoListenOn(
+                    own.stream().filter(it -> hasKey || Subnet.isPrivate(it)).toList());
+            calledAt =
+                    calledAt.filter(own::contains).or(network::firstCalledAt).filter(own::contains);
+            // After a restart, the route to former peers usually saves a move.
+            seeds =
+                    calledAt.map(List::of)
+                            .orElseGet(() ->
+                                    network.rememberedHosts().stream()
+                                            .limit(MAX_REMEMBERED_HOSTS)
+                                            .toList());
+        } else {
+            network.alsoListenOn(List.of());
+        }
+        return reachable.find();
+    }
+
+    private boolean waitsForCallers(Configuration configuration) {
+        List<JoinTarget> join = configuration.gossip().join();
+        if (!seeds.isEmpty()) {
+            return seeds.stream().allMatch(InetAddress::isLoopbackAddress);
+        }
+        return join.stream().allMatch(it -> configuration.host().names().contains(it.label()));
+    }
+}
