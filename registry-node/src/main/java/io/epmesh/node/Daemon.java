@@ -282,7 +282,13 @@ public final class Daemon {
     private void addListeners() {
         NodeInspection inspection =
                 new NodeInspection(scheduler, nodes, learner, configuration.nodeTls());
-        nodes.setListener(new LocalNodesListener(replication, learner, inspection, adoption));
+        nodes.setListener(
+                new LocalNodesListener(
+                        replication,
+                        learner,
+                        inspection,
+                        new PortWarning(configuration, scheduler),
+                        adoption));
         network.onBound(relay::moveTo);
         replication.onPublished(cuts::published);
         replication.onPublished((_, _) -> dns.changed());

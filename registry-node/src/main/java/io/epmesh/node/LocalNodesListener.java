@@ -13,6 +13,7 @@ record LocalNodesListener(
         Replication replication,
         NameLearner learner,
         NodeInspection inspection,
+        PortWarning ports,
         RestartRecovery adoption)
         implements LocalNodes.Listener {
     @Override
@@ -23,6 +24,7 @@ record LocalNodesListener(
     @Override
     public void appeared(Registration registration) {
         inspection.request(registration);
+        ports.appeared(registration);
     }
 
     @Override

@@ -1,0 +1,72 @@
+package io.epmesh.chaos;
+
+import static io.epmesh.chaos.Mesh.SETTLED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/// Peers next to nodes that use the ports from 4370 upwards.
+final class GivingWayTest {
+
+    @Test
+    void firstStart_nodeHasAPort_movesForGoodAndMeetsTheOthers() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host h1 = hosts.host(1);
+            Host h2 = hosts.host(2);
+            Peer moved;
+            try (ErlangNode node = ErlangNode.launch(h1, "a", 4370, "-erl_epmd_port", "4370")) {
+                node.awaitStart();
+                moved = Peer.joining(h1, h1);
+                moved.awaitEpmd();
+                assertThat(moved.log())
+                        .contains("node a uses the ports 4370 to 4370", "takes 14370");
+            }
+            moved.stop();
+            moved.restart();
+            Peer.joining(h2, h1).awaitEpmd();
+
+            h2.epmesh("wait", "--timeout", "60s").orFail();
+            assertThat(h2.api("peers").having("id"))
+                    .extracting(peer -> peer.text("gossipAddress"))
+                    .containsExactlyInAnyOrder(h1.address() + ":14370", h2.address() + ":4370");
+            assertThat(h2.epmesh("doctor").out()).containsPattern("ok +join h1");
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(
+            named = "epmesh.join.long",
+            matches = "true",
+            disabledReason = "slow: bin/verify --long runs it")
+    void nodeComesLater_isReportedAndThePeerKeepsItsPorts() throws Exception {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            Peer peer = Peer.first(host);
+            peer.awaitHttp();
+            String erl =
+                    "exec erl -sname a -noinput -start_epmd false -kernel"
+                            + " inet_dist_listen_min 4370 inet_dist_listen_max 4372";
+            Process node = host.process("sh", "-c", erl + " -setcookie chaos").start();
+            try {
+                Await.within(
+                        SETTLED,
+                        () ->
+                                assertThat(peer.log())
+                                        .contains(
+                                                "node a uses the ports 4370 to 4372",
+                                                "port-base = 14370"));
+                assertThat(host.epmesh("doctor").out()).containsPattern("WRONG +port-base");
+
+                peer.stop();
+                peer.restart();
+                peer.awaitHttp();
+                assertThat(host.api("peers").having("id"))
+                        .extracting(it -> it.text("gossipAddress"))
+                        .containsExactly(host.address() + ":4370");
+            } finally {
+                host.kill(node);
+            }
+        }
+    }
+}
