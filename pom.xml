@@ -29,6 +29,7 @@
     <module>cli</module>
     <module>simulator</module>
     <module>benchmarks</module>
+    <module>testkit</module>
     <module>chaos-tests</module>
   </modules>
 
@@ -356,6 +357,23 @@
     </pluginManagement>
 
     <plugins>
+      <!-- Installed POMs need a literal version, because other builds do not know "revision". -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>

@@ -21,6 +21,12 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.epmesh</groupId>
+      <artifactId>epmesh-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
       <scope>test</scope>

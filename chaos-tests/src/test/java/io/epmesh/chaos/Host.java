@@ -1,5 +1,7 @@
 package io.epmesh.chaos;
 
+import io.epmesh.testkit.Launcher;
+import io.epmesh.testkit.PeerHandle;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -60,6 +62,14 @@ record Host(Entry entry, String name, String address, Path directory) {
     /// Runs `bin/epmesh` with these arguments on this host.
     Finished epmesh(String... arguments) {
         return Commands.run(Peer.withApp(process(Peer.commandLine(arguments))));
+    }
+
+    /// The testkit's handle for the peer of this host.
+    PeerHandle handle() {
+        return new PeerHandle(arguments -> {
+            Finished finished = epmesh(arguments.toArray(String[]::new));
+            return new Launcher.Result(finished.exit(), finished.out(), finished.err());
+        });
     }
 
     /// The JSON with which the peer of this host answers GET `/api/v1/` + `path`.

@@ -4,6 +4,7 @@ import static io.epmesh.chaos.Mesh.SETTLED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.testkit.Cut;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,10 +147,10 @@ final class OrdinaryNodesCutTest {
             String call = "rpc:call('%s', erlang, whereis, [no_such_name], 1000).".formatted(other);
             assertThat(node.eval(call)).isEqualTo("undefined");
 
-            hosts.host(2).epmesh("cut", one, other, "--for", "1m").orFail();
-            assertThat(node.eval(call)).isEqualTo("{badrpc,timeout}");
-
-            hosts.host(2).epmesh("fix", one, other).orFail();
+            try (Cut cut = hosts.host(2).handle().cut(one, other)) {
+                assertThat(cut.remarks()).isEmpty();
+                assertThat(node.eval(call)).isEqualTo("{badrpc,timeout}");
+            }
             Await.within(SETTLED, () -> assertThat(node.eval(call)).isEqualTo("undefined"));
         }
     }

@@ -1,0 +1,53 @@
+package io.epmesh.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.epmesh.testkit.Cut;
+import io.epmesh.testkit.PeerHandle;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The handle of the testkit, with a real peer.
+final class PeerHandleTest {
+    @Test
+    void handle_changesTheMesh_andExplainsFailures() throws Exception {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            Peer.start(host, "relay = all").awaitEpmd();
+            PeerHandle handle = host.handle();
+
+            handle.addNode("a@h1", host.address(), 9001);
+            handle.addNode("b@h1", "fd00::1", 9002);
+            assertThat(handle.names()).containsExactly("a@h1", "b@h1");
+
+            try (Cut cut = handle.cut("a@h1", "b@h1", Cut.Option.ONE_WAY)) {
+                assertThat(cut.remarks()).singleElement().asString().contains("noCable");
+                assertThat(effects(host)).containsExactly("stall", "open");
+            }
+            assertThat(effects(host)).isEmpty();
+            handle.slow("a@h1", "b@h1", Duration.ofSeconds(1), Duration.ZERO);
+            assertThat(effects(host)).containsExactly("slow", "slow");
+            handle.fixAll();
+            assertThat(effects(host)).isEmpty();
+
+            handle.removeNode("b@h1");
+            assertThat(handle.mappings())
+                    .containsExactly(new PeerHandle.Mapping("a@h1", host.address(), 9001));
+
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> handle.cut("a@h1", "typo@h1"))
+                    .withMessageContaining("typo@h1");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> handle.addNode("a@h1", "h1", 70_000))
+                    .withMessageContaining("65535");
+            assertThatIllegalArgumentException().isThrownBy(() -> handle.removeNode("--help"));
+        }
+    }
+
+    private static List<String> effects(Host host) {
+        return host.api("cables").having("effect").stream().map(it -> it.text("effect")).toList();
+    }
+}
