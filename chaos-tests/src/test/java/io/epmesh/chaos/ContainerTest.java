@@ -4,6 +4,8 @@ import static io.epmesh.chaos.Mesh.SETTLED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -113,6 +115,41 @@ final class ContainerTest {
                 assertThat(peer.log()).contains("adopted late");
                 refuseEpmd("-D", container, h1);
                 Await.within(SETTLED, () -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
+            }
+        }
+    }
+
+    /// The relay once dialled the published port, and refused TLS because the process there had not
+    /// registered it. A container must not gain TLS to a port of its host either.
+    @Test
+    void tls_toAContainerWithAPublishedPort_reachesTheContainer() throws Exception {
+        byte[] hello = {22, 3, 1, 0, 2, 1, 0};
+        try (Hosts hosts = Hosts.start(2)) {
+            Host h1 = hosts.host(1);
+            Host container = hosts.host(2);
+            Peer _ = startPeer(h1, container, "relay = all\nregister-allow = 10.213.77.2/32");
+            try (ServerSocket _ = h1.call(() -> new ServerSocket(PORT));
+                    ServerSocket node = container.call(() -> new ServerSocket(PORT));
+                    Socket _ = container.call(() -> EpmdClient.register("c", PORT)).socket();
+                    Socket source =
+                            h1.call(() ->
+                                    RawCable.dial(
+                                            h1.address(),
+                                            EpmdClient.lookup(h1.address(), "c").port()))) {
+                source.getOutputStream().write(hello);
+                node.setSoTimeout(RawCable.TIMEOUT_MILLIS);
+                // The peer connects too, to ask for the node's name.
+                Await.within(
+                        LATE,
+                        () ->
+                                assertThat(
+                                                container.call(() -> {
+                                                    try (Socket accepted = node.accept()) {
+                                                        return accepted.getInputStream()
+                                                                .readNBytes(hello.length);
+                                                    }
+                                                }))
+                                        .isEqualTo(hello));
             }
         }
     }
