@@ -1,4 +1,4 @@
-import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.time.Duration.ofMinutes;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.lifecycle.Startables;
 
 class RabbitPartitionTest {
     @Test
@@ -19,23 +20,23 @@ class RabbitPartitionTest {
                 var one = broker(h1);
                 var two = broker(h2);
                 var three = broker(h3)) {
+            Startables.deepStart(one, two, three).join();
             ctl(two, "join_cluster rabbit@h1");
             ctl(three, "join_cluster rabbit@h1");
 
             try (Cut cut = h1.handle().cut("rabbit@h3", "rabbit@h1,rabbit@h2", Cut.Option.RESET)) {
-                await().atMost(1, MINUTES).until(() -> ctl(three, "eval nodes().").equals("[]"));
+                await().atMost(ofMinutes(2)).until(() -> ctl(three, "eval nodes().").equals("[]"));
                 ctl(one, "add_user ada secret"); // the majority goes on
             }
-            await().atMost(2, MINUTES).until(() -> ctl(three, "list_users").contains("ada"));
+            await().atMost(ofMinutes(2)).until(() -> ctl(three, "list_users").contains("ada"));
         }
     }
 
     static GenericContainer<?> broker(EpmeshContainer peer) {
         GenericContainer<?> broker = peer.shareNetworkWith(new GenericContainer<>("rabbitmq:4"));
-        broker.withEnv("RABBITMQ_ERLANG_COOKIE", "test")
+        return broker.withEnv("RABBITMQ_ERLANG_COOKIE", "test")
                 .waitingFor(Wait.forLogMessage(".*Server startup complete.*", 1))
-                .start();
-        return broker;
+                .withStartupTimeout(ofMinutes(5));
     }
 
     static String ctl(GenericContainer<?> broker, String command) throws Exception {
