@@ -104,6 +104,7 @@ final class StalledCablesTest {
         for (RawCable cable : stalled) {
             assertThat(cable.target().getInputStream().readAllBytes().length).isEqualTo(SENT_BYTES);
         }
+        assertThat(host.get("/metrics")).contains("epmesh_cable_resets_total{limit=\"memory\"} 0");
     }
 
     private void assertPeerServesOthers() throws Exception {

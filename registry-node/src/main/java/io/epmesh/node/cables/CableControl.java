@@ -1,5 +1,6 @@
 package io.epmesh.node.cables;
 
+import io.epmesh.relay.Gatekeeper;
 import io.epmesh.relay.Policy;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -27,4 +28,7 @@ public interface CableControl {
 
     /// {@return the cables of all peers that have a relay, within about 1 s}
     CompletionStage<MeshCables> meshCables();
+
+    /// {@return how many connections this peer's relay has reset at a limit}
+    long resets(Gatekeeper.Limit limit);
 }

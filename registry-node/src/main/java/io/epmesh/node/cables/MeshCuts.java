@@ -24,6 +24,7 @@ import io.epmesh.names.cuts.KnownCuts;
 import io.epmesh.names.cuts.NodePair;
 import io.epmesh.node.cables.CutCommands.Decision;
 import io.epmesh.node.mesh.SharedQuery;
+import io.epmesh.relay.Gatekeeper;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
@@ -200,6 +201,11 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     /// {@return the orders that apply, sorted by pair}
     public List<CutEntry> orders() {
         return table.entries();
+    }
+
+    /// {@return how many connections this peer's relay has reset at a limit}
+    public long resets(Gatekeeper.Limit limit) {
+        return control.map(it -> it.resets(limit)).orElse(0L);
     }
 
     /// {@return the cables of this peer's relay}

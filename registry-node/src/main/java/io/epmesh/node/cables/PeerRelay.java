@@ -14,6 +14,7 @@ import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.relay.CableListing;
 import io.epmesh.relay.CableView;
+import io.epmesh.relay.Gatekeeper;
 import io.epmesh.relay.Handover;
 import io.epmesh.relay.OpenResult;
 import io.epmesh.relay.Policy;
@@ -300,6 +301,10 @@ public final class PeerRelay implements AutoCloseable {
         policy = newPolicy;
         return started.map(relay -> relay.govern(newPolicy))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    long resets(Gatekeeper.Limit limit) {
+        return keeper.resets(limit);
     }
 
     CompletionStage<List<CableView>> cables() {

@@ -5,6 +5,7 @@ import io.epmesh.names.NameTable;
 import io.epmesh.node.lookup.TargetLocator;
 import io.epmesh.relay.CableListing;
 import io.epmesh.relay.CableView;
+import io.epmesh.relay.Gatekeeper;
 import io.epmesh.relay.Policy;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -44,6 +45,11 @@ record RelayCables(PeerRelay relay, Supplier<NameTable> table) implements CableC
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenCombine(cables(), (_, own) -> merge(own, queried, answers));
+    }
+
+    @Override
+    public long resets(Gatekeeper.Limit limit) {
+        return relay.resets(limit);
     }
 
     /// @param answers complete, in the order of `queried`

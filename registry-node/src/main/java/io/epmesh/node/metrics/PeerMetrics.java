@@ -17,6 +17,7 @@ import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.metrics.Exposition.MetricType;
 import io.epmesh.relay.CableView;
+import io.epmesh.relay.Gatekeeper;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -322,6 +323,13 @@ public final class PeerMetrics {
                         MetricType.GAUGE,
                         "Pairs of nodes that are cut or slowed.")
                 .sample(sources.cuts().orders().size());
+        out.metric(
+                "epmesh_cable_resets_total",
+                MetricType.COUNTER,
+                "Connections that the relay reset at a limit.");
+        for (Gatekeeper.Limit limit : Gatekeeper.Limit.values()) {
+            out.sample(sources.cuts().resets(limit), "limit", lower(limit));
+        }
     }
 
     private static String lower(Enum<?> value) {

@@ -21,6 +21,7 @@ import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.mesh.FakeNetwork;
 import io.epmesh.node.mesh.Replication;
 import io.epmesh.relay.CableView;
+import io.epmesh.relay.Gatekeeper;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.Treatment;
 import java.nio.file.Path;
@@ -447,6 +448,11 @@ class MeshCutsTest {
 
         Treatment between(String source, String target) {
             return policy.between(source, target, Policy.Span.HALF);
+        }
+
+        @Override
+        public long resets(Gatekeeper.Limit limit) {
+            return 0;
         }
 
         @Override
