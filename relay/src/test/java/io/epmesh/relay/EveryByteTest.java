@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,7 +70,10 @@ class EveryByteTest {
                             ? Treatment.RESET
                             : new Treatment(effect(random, hasCuts), effect(random, hasCuts));
             govern(random.nextBoolean() ? relays.here : last, treatment);
-            LockSupport.parkNanos(random.nextInt(20_000_000));
+            // The senders write about one piece in each turn of the relay's loop.
+            for (int turns = random.nextInt(200); turns > 0; turns--) {
+                get(relays.here.cables());
+            }
         }
         govern(relays.here, new Treatment(effect(random, false), effect(random, false)));
         govern(relays.there, new Treatment(effect(random, false), effect(random, false)));
