@@ -61,6 +61,22 @@ build_if_needed() {
     app=$(cd "$build_run/current" && pwd -P)
 }
 
+# Compiles the Erlang client into $app/erlang, where "epmesh run" expects it, unless it is current.
+# Without Erlang nothing could use it.
+build_client() (
+    command -v erlc >/dev/null 2>&1 || return 0
+    if command -v flock >/dev/null 2>&1; then exec 9<"$app" && flock 9; fi
+    for build_source in "$root"/erlang-client/apps/*; do
+        build_ebin=$app/erlang/${build_source##*/}/ebin
+        build_file=$build_ebin/${build_source##*/}.app
+        if [ ! -f "$build_file" ] || [ -n "$(find "$build_source/src" -newer "$build_file")" ]; then
+            mkdir -p "$build_ebin" &&
+                erlc -o "$build_ebin" "$build_source"/src/*.erl </dev/null >&2 &&
+                cp "$build_source"/src/*.app.src "$build_file" || return 1
+        fi
+    done
+)
+
 # Copies the program in directory $1 to $2. The class archives need the jars' times. Netty's native
 # libraries are left out: each is there for a moment while a peer starts, and cp would miss it.
 build_copy() {

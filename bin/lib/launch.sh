@@ -26,7 +26,68 @@ launch() {
         esac
         exit "$launch_status"
     fi
+    if [ "${5:-}" = run ]; then launch_run "$@"; fi
     launch_program "$@"
+}
+
+# "epmesh run": the program is the peer, and this shell runs the command. RunCommand.java has what
+# they tell each other. The peer cleans up when its input ends, so also if this shell is killed.
+launch_run() {
+    launch_client=$3/erlang launch_status=0
+    launch_dir=$(mktemp -d "${TMPDIR:-/tmp}/epmesh-run-XXXXXX") || {
+        echo "epmesh: cannot make a temporary directory. Set TMPDIR to another place" >&2
+        exit 2
+    }
+    launch_dir=$(CDPATH='' cd -P "$launch_dir" && pwd -P)
+    mkfifo "$launch_dir/in" "$launch_dir/out"
+    (trap '' HUP INT QUIT TERM && launch_program "$@") <"$launch_dir/in" >"$launch_dir/out" &
+    launch_peer=$!
+    exec 9>"$launch_dir/in"
+    launch_output=$(cat "$launch_dir/out")
+    case $launch_output in
+    launch_port=*) eval "$launch_output" ;;
+    *) # help, or an error
+        [ -z "$launch_output" ] || printf '%s\n' "$launch_output"
+        exec 9>&-
+        wait "$launch_peer" || launch_status=$?
+        exit "$launch_status"
+        ;;
+    esac
+
+    shift $(($# - ${launch_words:?}))
+    unset EPMESH_PEER EPMESH_VIA EPMESH_EPMD_PORT
+    export ERL_EPMD_PORT="${launch_port:?}" EPMESH_OPERATOR_FILE="$launch_dir/operator" \
+        ERL_AFLAGS="${ERL_AFLAGS-}${launch_flags?}" ERL_LIBS="${ERL_LIBS:+$ERL_LIBS:}$launch_client"
+    launch_child "$@"
+    trap '' HUP INT QUIT TERM USR1 USR2
+    echo "$launch_status" >&9 2>/dev/null || echo "epmesh: the peer died during the command" >&2
+    wait "$launch_peer" || true # it has said why, and the command's exit code counts
+    exit "$launch_status"
+}
+
+# Runs a command, passes signals on, and sets launch_status. A shell handles signals only while its
+# child is in the background, where that has no input and ignores INT and QUIT. So both are restored:
+# by trap in bash, and by env in dash.
+launch_child() {
+    set -- /bin/sh -c 'exec "$@"' epmesh "$@"
+    if env --default-signal=INT true 2>/dev/null; then set -- env --default-signal=INT,QUIT "$@"; fi
+    (true 8<&0) 2>/dev/null || exec </dev/null
+    { (trap - INT QUIT && exec "$@") <&8 8<&- 9>&- & } 8<&0
+    launch_pid=$!
+    for launch_signal in HUP INT QUIT TERM USR1 USR2; do
+        # shellcheck disable=SC2064 # expanded now on purpose
+        trap "launch_waits=true; kill -s $launch_signal $launch_pid 2>/dev/null || true" "$launch_signal"
+    done
+    # A terminal sends these to the command itself, and a second Ctrl-C would end an Erlang shell.
+    if (true </dev/tty) 2>/dev/null; then trap '' INT QUIT; fi
+    trap '' PIPE
+    echo "$launch_pid" >&9 || true # a dead peer is reported at the end
+    launch_waits=true
+    while $launch_waits; do
+        launch_waits=false launch_status=0
+        wait "$launch_pid" || launch_status=$?
+        [ "$launch_status" -gt 128 ] || break
+    done
 }
 
 launch_program() {
@@ -63,6 +124,10 @@ launch_program() {
         launch_archive=$launch_archives/peer.jsa
         set -- "@$launch_lib/peer.options" "$@"
         ;;
+    run)
+        launch_archive=$launch_archives/peer.jsa
+        set -- "@$launch_lib/peer.options" -Xrs "-Depmesh.run=$launch_dir" "$@"
+        ;;
     shell) set -- "-Depmesh.exec=$launch_exec" "-Depmesh.terminal=$launch_terminal" "$@" ;;
     # It starts its peers and commands with this function.
     demo) set -- "-Depmesh.lib=$launch_lib" "-Depmesh.archives=$launch_archives" "$@" ;;
@@ -74,6 +139,14 @@ launch_program() {
     if [ "$launch_command" = start ] && command -v perl >/dev/null; then
         unset PERL5OPT PERL_UNICODE
         set -- perl "$launch_lib/hold-port.pl" "$@"
+    fi
+    # A shell removes the directory however the peer ends. It must not keep the peer's pipes open.
+    # In their own session both survive a kill of the command's process group.
+    if [ "$launch_command" = run ]; then
+        # shellcheck disable=SC2016 # for that shell
+        set -- /bin/sh -c 'exec 8<&0; "$@" <&8 & exec <&- >&- 8<&-
+            wait $!; status=$?; rm -rf -- "$0"; exit $status' "$launch_dir" "$@"
+        if command -v setsid >/dev/null; then set -- setsid "$@"; fi
     fi
     exec "$@"
 }

@@ -25,6 +25,7 @@ scripts_check_workflows() {
     if [[ ! -f $1/fetched ]]; then
         printf 'skipped\tscripts.actionlint\tneeds actionlint, which bin/verify fetches with micromamba\n'
     else
-        outcome_of scripts.actionlint "see its findings above" "$1/bin/actionlint" .github/workflows/*.yml
+        outcome_of scripts.actionlint "see its findings above" "$1/bin/actionlint" \
+            .github/workflows/*.yml examples/ci/*.yml
     fi
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 
 final class CablesCommand implements Command {
     private final PeerOptions peer;
@@ -36,10 +37,10 @@ final class CablesCommand implements Command {
         });
     }
 
-    private static void tables(CableList list, PrintStream out) {
+    static Table table(List<CutEntry> entries) {
         Table cuts =
                 new Table("ONE", "OTHER", "ONE SENDS", "OTHER SENDS", "TIME LEFT", "BY", "WHEN");
-        for (CutEntry cut : list.cuts()) {
+        for (CutEntry cut : entries) {
             cuts.row(
                     cut.pair().low().toString(),
                     cut.pair().high().toString(),
@@ -49,7 +50,11 @@ final class CablesCommand implements Command {
                     cut.writer(),
                     cut.when().truncatedTo(ChronoUnit.SECONDS).toString());
         }
-        cuts.print(out);
+        return cuts;
+    }
+
+    private static void tables(CableList list, PrintStream out) {
+        table(list.cuts()).print(out);
         out.println();
         Table cables =
                 new Table(

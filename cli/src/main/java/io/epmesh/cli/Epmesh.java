@@ -118,11 +118,11 @@ public final class Epmesh {
     private int run(Call call) throws Exception {
         String program = PROGRAM + " " + call.name();
         Usage usage = call.command().usage();
-        if (containsAny(HELP, call.words())) {
+        if (containsAny(HELP, usage.ownWords(call.words()))) {
             terminal.out().print(usage.help(program));
             return ExitCode.OK;
         }
-        if (containsAny(VERSION, call.words())) {
+        if (containsAny(VERSION, usage.ownWords(call.words()))) {
             return version();
         }
         try {
@@ -198,6 +198,7 @@ public final class Epmesh {
         commands.put("config show", ConfigShowCommand::new);
 
         commands = topic("Test partitions", HelpText.CABLE);
+        commands.put("run", RunCommand::new);
         commands.put("cut", CutCommand::new);
         commands.put("slow", SlowCommand::new);
         commands.put("fix", FixCommand::new);

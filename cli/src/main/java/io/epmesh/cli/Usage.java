@@ -30,6 +30,9 @@ final class Usage {
     /// Keyed by the index of the option below each heading.
     private final Map<Integer, String> headings = new HashMap<>();
 
+    /// Whether the last operand takes all remaining words.
+    private boolean takesRest;
+
     /// Whether an option has a value.
     private enum Value {
         NONE,
@@ -111,6 +114,24 @@ final class Usage {
         return this;
     }
 
+    /// Adds the only operand, which takes one or more words. Options end at the first of them.
+    Usage operands(String label, String description, Consumer<String> consumer) {
+        takesRest = true;
+        return operand(label, description, consumer);
+    }
+
+    /// The words in which `--help` and `--version` count: not those of another command.
+    List<String> ownWords(List<String> words) {
+        int end = 0;
+        while (takesRest
+                && end < words.size()
+                && words.get(end).startsWith("-")
+                && !words.get(end).equals(END_OF_OPTIONS)) {
+            end += label(words.get(end)).isEmpty() ? 1 : 2;
+        }
+        return takesRest ? words.subList(0, Math.min(end, words.size())) : words;
+    }
+
     /// Adds an operand that may be left out.
     Usage optionalOperand(String label, String description, Consumer<String> consumer) {
         operands.add(new Operand(label, false, description, consumer));
@@ -148,6 +169,7 @@ final class Usage {
             String word = words.get(i);
             if (ended || !word.startsWith("-") || word.equals("-")) {
                 values.add(word);
+                ended |= takesRest;
             } else if (word.equals(END_OF_OPTIONS)) {
                 ended = true;
             } else {
@@ -204,6 +226,10 @@ final class Usage {
     }
 
     private void readOperands(List<String> values) {
+        if (takesRest && !values.isEmpty()) {
+            values.forEach(operands.getFirst().consumer());
+            return;
+        }
         if (values.size() > operands.size()) {
             throw new UsageException(
                     "unexpected argument '%s'".formatted(values.get(operands.size())));

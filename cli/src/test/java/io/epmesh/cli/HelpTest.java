@@ -33,7 +33,15 @@ class HelpTest {
 
     /// Their examples are not run: they wait, use files, examine this host or start programs.
     private static final Set<String> ONLY_READ =
-            Set.of("demo", "doctor", "import", "keys new", "mappings import", "takeover", "wait");
+            Set.of(
+                    "run",
+                    "demo",
+                    "doctor",
+                    "import",
+                    "keys new",
+                    "mappings import",
+                    "takeover",
+                    "wait");
 
     private final Map<String, String> environment = new HashMap<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -1,0 +1,161 @@
+package io.epmesh.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `epmesh run` as a package has it, and the examples of its page.
+@Tag("integration")
+@Timeout(180)
+final class RunCommandTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+    /// Shared, so that the client is compiled once.
+    @TempDir private static Path installed;
+
+    @TempDir private Path directory;
+
+    /// The runtime is a script that runs this test's classes in place of the jar.
+    @BeforeEach
+    void install() throws Exception {
+        assumeTrue(has("setsid") && has("erlc"), "needs Linux and Erlang");
+        shell(
+                """
+                mkdir "$TMPDIR"; cd "$PACKAGE"; [ ! -d bin ] || exit 0
+                mkdir -p bin lib/runtime/bin
+                cp "$ROOT/packaging/epmesh" bin
+                cp "$ROOT"/bin/lib/launch.sh "$ROOT"/bin/lib/*.options lib
+                cat >lib/runtime/bin/java <<'END'
+                #!/bin/bash
+                while [ "$1" != -jar ]; do options+=("$1"); shift; done
+                exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED "${options[@]}" \\
+                    io.epmesh.cli.Epmesh "${@:3}"
+                END
+                chmod +x bin/epmesh lib/runtime/bin/java
+                root=$ROOT app=$PWD/lib; . "$ROOT/bin/lib/build.sh"; build_client
+                """);
+    }
+
+    @Test
+    void command_keepsItsArgumentsInputAndEnvironment() throws Exception {
+        String output =
+                shell(
+                        """
+                        umask 002; export LANG=POSIX ERL_AFLAGS=-hidden EPMESH_JOIN=:bad:
+                        echo input | epmesh run --keep-guard -- \\
+                            sh -c 'cat; umask; echo "$LANG $ERL_AFLAGS" "$@"; exit 7' - --help '$(a  b)' ||
+                            echo $?
+                        ls "$TMPDIR"
+                        """);
+        assertThat(output).isEqualTo("input\n0002\nPOSIX -hidden --help $(a  b)\n7\n");
+    }
+
+    @Test
+    void failure_listsTheCuts() throws Exception {
+        assertThat(shell("! epmesh run --dashboard -- epmesh cut 'a@*' '*' >/dev/null"))
+                .contains("--keep-guard", "http://127.0.0.1:", "cuts in force")
+                .containsPattern("a@\\* +stall");
+    }
+
+    @Test
+    void badUsage_runsNothing() throws Exception {
+        assertThat(shell("epmesh run --net-ticktime 0 -- echo ran || echo $?; ls \"$TMPDIR\""))
+                .startsWith("epmesh: --net-ticktime: '0'")
+                .endsWith("--help'\n2\n");
+    }
+
+    /// `cat` ends only when all processes have closed the pipe: command, detached child and peer.
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "KILL"})
+    void signal_reachesTheCommand_andNothingStays(String signal) throws Exception {
+        String output =
+                shell(
+                        """
+                        epmesh run -- sh -c 'trap "echo trapped; exit" TERM
+                            setsid timeout 200 tail -f /dev/null & kill -%s $PPID; wait' 2>&1 | cat
+                        echo "left: $(ls "$TMPDIR")."
+                        """
+                                .formatted(signal));
+        assertThat(output).endsWith("left: .\n");
+        assertThat(output.contains("trapped")).isEqualTo(signal.equals("TERM"));
+    }
+
+    @Test
+    void exUnitExample_byTheStepsOfTheCiJob_passes() throws Exception {
+        assumeTrue(has("mix") && has("curl"), "needs Elixir and curl");
+        String steps =
+                Files.readAllLines(ROOT.resolve("examples/ci/partitions.yml")).stream()
+                        .filter(it -> it.contains("- run: "))
+                        .map(it -> it.replace("- run: ", ""))
+                        .collect(Collectors.joining("\n"));
+        String prepare =
+                """
+                tar -czf package.tgz -C "$PACKAGE" .; PACKAGE_URL=file://$PWD/package.tgz
+                cp -R "$ROOT/examples/exunit" .; cd exunit
+                """;
+        assertThat(shell(prepare + steps)).contains("1 test, 0 failures");
+    }
+
+    @Test
+    void commonTestExample_passes() throws Exception {
+        assumeTrue(has("rebar3"), "needs rebar3");
+        String output =
+                shell(
+                        """
+                        cp -R "$ROOT/examples/common_test" .; cd common_test
+                        epmesh run --net-ticktime 4 -- rebar3 ct
+                        """);
+        assertThat(output).contains("All 2 tests passed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "exunit/test/partition_test.exs",
+                "common_test/test/partition_SUITE.erl",
+                "common_test/rebar.config",
+                "ci/partitions.yml"
+            })
+    void page_printsTheExample(String file) throws Exception {
+        assertThat(Files.readString(ROOT.resolve("docs/test-suites.md")))
+                .contains(Files.readString(ROOT.resolve("examples").resolve(file)).strip());
+    }
+
+    private boolean has(String program) throws Exception {
+        return !shell("command -v " + program + " || true").isEmpty();
+    }
+
+    /// Runs a script that must succeed, and returns its output and errors.
+    private String shell(String script) throws Exception {
+        Path output = directory.resolve("output");
+        ProcessBuilder builder =
+                new ProcessBuilder("sh", "-ec", script)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile());
+        builder.environment()
+                .putAll(
+                        Map.of(
+                                "ROOT", ROOT.toString(),
+                                "PACKAGE", installed.toString(),
+                                "HOME", directory.toString(),
+                                "TMPDIR", directory.resolve("t m p").toString(),
+                                "PATH", installed.resolve("bin") + ":" + System.getenv("PATH"),
+                                "JAVA_HOME", System.getProperty("java.home"),
+                                "CLASSPATH", System.getProperty("java.class.path")));
+        int exitCode = builder.start().waitFor();
+        assertThat(exitCode).as(Files.readString(output)).isZero();
+        return Files.readString(output);
+    }
+}

@@ -1,0 +1,7 @@
+defmodule Partition.MixProject do
+  use Mix.Project
+
+  def project, do: [app: :partition, version: "1.0.0"]
+
+  def application, do: [extra_applications: if(Mix.env() == :test, do: [:epmesh], else: [])]
+end
