@@ -38,7 +38,17 @@
 -spec with_text(#{cause := cause(), node := binary(), atom() => term()}) -> finding().
 with_text(#{cause := Cause, node := Node} = Facts) ->
     {Format, Args} = text(Cause, Node, Facts),
-    Facts#{text => lists:flatten(io_lib:format(Format, Args))}.
+    Facts#{text => lists:flatten([io_lib:format(Format, Args), container_hint(Facts)])}.
+
+container_hint(#{container := Address}) ->
+    io_lib:format(
+        " ~s is not an address of the node's host, and other hosts cannot reach it if it is in a"
+        " bridge network. Set relay = module on the peers of both hosts; or name the node by its"
+        " host's address, and publish its port under the same number.",
+        [inet:ntoa(Address)]
+    );
+container_hint(_) ->
+    "".
 
 text(not_distributed, _Node, _) ->
     {"This VM is not a node. Start it with -sname or -name.", []};

@@ -92,7 +92,9 @@
     conflicts := [#{atom() => term()}]
 }.
 
--type peer() :: #{id := binary(), hosts := [binary()], state := atom(), self := boolean()}.
+-type peer() :: #{
+    id := binary(), hosts := [binary()], advertise := [binary()], state := atom(), self := boolean()
+}.
 
 %% What a cut does not affect yet.
 -type remark() ::
@@ -383,7 +385,7 @@ peer(Bytes) ->
     {Id, R1} = string_field(Record),
     {Hosts, R2} = list(R1, fun epmesh_fields:string_field/1),
     {State, R3} = choice(R2, [up, orphaned, left, quarantined]),
-    {_Advertise, R4} = list(R3, fun epmesh_fields:string_field/1),
+    {Advertise, R4} = list(R3, fun epmesh_fields:string_field/1),
     {_EpmdPort, R5} = u16(R4),
     {_GossipAddress, R6} = string_field(R5),
     {_Version, R7} = string_field(R6),
@@ -391,7 +393,7 @@ peer(Bytes) ->
     {_Names, R9} = u32(R8),
     {_LastHeard, R10} = optional_field(R9, fun epmesh_fields:i64/1),
     {Self, _} = bool(R10),
-    {#{id => Id, hosts => Hosts, state => State, self => Self}, Rest}.
+    {#{id => Id, hosts => Hosts, advertise => Advertise, state => State, self => Self}, Rest}.
 
 mapping(Bytes) ->
     {Record, Rest} = record(Bytes),

@@ -30,7 +30,33 @@ examine(Node) ->
         end
     catch
         throw:{Verdict, #{cause := _} = Facts} ->
-            {Verdict, epmesh_causes:with_text(Facts#{node => Node})}
+            {Verdict, epmesh_causes:with_text(with_container(Facts#{node => Node}))}
+    end.
+
+%% A node that was not reached may have an address that is valid on its own host only.
+with_container(#{cause := Cause, node := Node} = Facts) ->
+    IsUnreached = lists:member(Cause, [
+        via, no_epmd, unknown_name, port_closed, port_filtered, no_answer, other_node
+    ]),
+    case IsUnreached andalso entry(Node) of
+        #{peer := Owner, address := Address} when is_tuple(Address) ->
+            case is_foreign(Address, Owner) of
+                true -> Facts#{container => Address};
+                false -> Facts
+            end;
+        _ ->
+            Facts
+    end.
+
+%% Whether the owner is the peer of another host, which does not have that address.
+is_foreign(Address, Owner) ->
+    IsSame = fun(Text) -> inet:parse_strict_address(binary_to_list(Text)) =:= {ok, Address} end,
+    Lacks = fun(#{id := Id, self := Self, hosts := Hosts, advertise := Advertised}) ->
+        Id =:= Owner andalso not Self andalso not lists:any(IsSame, Advertised ++ Hosts)
+    end,
+    case epmesh_session:request(peers, ?ASK_MS) of
+        {ok, Peers} -> lists:any(Lacks, Peers);
+        {error, _} -> false
     end.
 
 -spec pang(epmesh_causes:cause(), map()) -> no_return().

@@ -135,8 +135,14 @@ peers_areRead_test() ->
     {answer, ?ANSWERED, {part, false, Peers}} = decoded("answer-peers"),
     ?assertEqual(
         [
-            #{id => ?ID_1, hosts => [<<"h1">>, <<"h1.test">>], state => up, self => true},
-            #{id => ?ID_2, hosts => [], state => orphaned, self => false}
+            #{
+                id => ?ID_1,
+                hosts => [<<"h1">>, <<"h1.test">>],
+                advertise => [<<"10.0.0.1">>, <<"2001:db8::1">>],
+                state => up,
+                self => true
+            },
+            #{id => ?ID_2, hosts => [], advertise => [], state => orphaned, self => false}
         ],
         Peers
     ),

@@ -2,6 +2,7 @@ package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -179,6 +180,58 @@ final class ContainerRoutesTest {
 
         assertThat(withClient(host(3), "local@h3").reaches("x@localhost")).isTrue();
         assertThat(inContainer(container(1), "tool@c0ffee", PORT).reaches("y@localhost")).isTrue();
+    }
+
+    @Test
+    void container_behindARelay_passesTheDoctorOfAnotherHost() throws Exception {
+        inContainer(container(1), "near@172.17.0.2", PORT);
+        inContainer(container(2), "far@172.17.0.2", PORT);
+
+        assertThat(host(1).epmesh("doctor", "far@172.17.0.2").orFail().out())
+                .contains("far@172.17.0.2 answers there", "ordinary nodes find no epmd");
+    }
+
+    @Test
+    void container_thatOtherHostsCannotReach_getsBothRemedies() throws Exception {
+        inContainer(container(3), "lost@abc", PORT);
+        ErlangNode caller = inContainer(container(4), "lost@def", PORT);
+        String[] remedies = {"bridge network", "relay = module", "publish its port"};
+
+        assertThat(diagnosis(caller, "lost@abc")).startsWith("{pang,").contains(remedies);
+        Finished doctor = host(4).epmesh("doctor", "lost@abc");
+        assertThat(doctor.out().replaceAll("\\s+", " ")).contains(remedies);
+        assertThat(doctor.exit()).isOne();
+    }
+
+    @Test
+    void doctor_whereANameLeadsIntoAnotherNetwork_warns() throws Exception {
+        String before = host(4).run("cat", "/etc/hosts").orFail().out();
+        hosts.write(host(4), "hosts", before.replace(host(3).address(), "10.101.0.3"));
+        try {
+            assertThat(host(4).epmesh("doctor").out())
+                    .contains("resolves h3 to 10.101.0.3")
+                    .doesNotContain("resolves h2");
+        } finally {
+            hosts.write(host(4), "hosts", before);
+        }
+    }
+
+    @Test
+    void replicas_afterARestartOfAPeer_connectAgain() throws Exception {
+        assumeTrue(Boolean.getBoolean("epmesh.remote.long"), "runs with bin/verify --long");
+        ErlangNode near = replica(container(1), "app@aaa");
+        ErlangNode far = replica(container(2), "app@bbb");
+        awaitCluster(near, "[app@bbb]");
+
+        peers.get(1).kill();
+        try {
+            awaitCluster(far, "[]");
+            assertThat(diagnosis(far, "app@aaa")).contains("no peer answers there");
+        } finally {
+            peers.get(1).restart();
+            peers.get(1).awaitHttp();
+        }
+        awaitCluster(near, "[app@bbb]");
     }
 
     private static Host host(int number) {

@@ -36,7 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tries each "cannot" of the table "Who can do what" in `docs/security.md`. h1 and h2 are peers
-/// with a token, h3 is a peer that gets stolen, and h4 is a stranger with another key.
+/// with a token, h3 is a peer that gets stolen, and h4 is a stranger with another key. For h2 and
+/// h4, h1 counts as a container.
 final class RightsTest {
     private static final String LOOPBACK = "127.0.0.1";
     private static final String TOKEN = "0123456789abcdefgh";
@@ -78,6 +79,15 @@ final class RightsTest {
                             4,
                             "talk through the relay to a port that is no node",
                             RightsTest::relayToService),
+                    on(
+                            1,
+                            "get a cable unless the peer has `relay`",
+                            RightsTest::connectWithoutRelay),
+                    on(
+                            1,
+                            "talk through its cable to a port that is no node",
+                            RightsTest::connectToService),
+                    on(1, "change the mesh from there", RightsTest::writeFromContainer),
                     on(4, "join the mesh", RightsTest::joinMesh),
                     on(4, "list or open cables", RightsTest::askRelay),
                     on(
@@ -117,13 +127,15 @@ final class RightsTest {
                                 mesh,
                                 common,
                                 "epmd-allow = peers",
+                                "register-allow = " + h1,
                                 "remote-access = false"),
                         Peer.withKey(
                                 hosts.host(3),
                                 Files.copy(key, files.resolve("stolen.pem")),
                                 mesh,
                                 common),
-                        Peer.withKey(hosts.host(4), newKey("other.pem"), mesh))
+                        Peer.withKey(
+                                hosts.host(4), newKey("other.pem"), mesh, "register-allow = " + h1))
                 .forEach(Peer::awaitHttp);
         for (Host host : mesh) {
             Await.within(SETTLED, () -> assertThat(host.api("peers").having("state")).hasSize(3));
@@ -230,6 +242,22 @@ final class RightsTest {
 
     private static void forwardFromAfar() {
         assertThatThrownBy(() -> forward(h1, "x@h1")).hasMessageContaining("only from loopback");
+    }
+
+    private static void connectWithoutRelay() {
+        assertThatThrownBy(() -> forward(hosts.host(4).address(), "x@h4"))
+                .hasMessageContaining("relay = module");
+    }
+
+    private static void connectToService() throws Exception {
+        ServerSocket node = hosts.host(2).call(() -> keep(new ServerSocket(5007)));
+        hosts.host(2).call(() -> List.of(registered("app", 5007), registered("web", HTTP_PORT)));
+        keep(RawCable.join(forward(h2, "app@h2"), node));
+        assertIsReset(forward(h2, "web@h2"), GET);
+    }
+
+    private static void writeFromContainer() throws IOException {
+        assertWritesAreRefused(session(h2, "", TOKEN), "from another host");
     }
 
     private static void forwardToServices() throws IOException {

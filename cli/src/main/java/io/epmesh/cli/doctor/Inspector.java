@@ -25,6 +25,10 @@ interface Inspector {
     /// Asks the peer at a port of this host for a node.
     Optional<NodeEntry> lookup(int port, String node);
 
+    /// Asks the peer at a port of this host for a listener of its relay that leads to a node; empty
+    /// if nodes with the client connect directly.
+    Optional<InetSocketAddress> relayTo(int port, String node);
+
     /// Asks the peer at a port of this host whether it has joined; empty if it is too old to say.
     Optional<Readiness> readiness(int port);
 

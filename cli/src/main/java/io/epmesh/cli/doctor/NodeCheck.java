@@ -27,6 +27,8 @@ final class NodeCheck {
     private static final String NOT_BEAM =
             "the node is not the BEAM, and may accept only one connection";
 
+    private static final List<String> ORDINARY_STEPS = List.of("host", "epmd", "port by epmd");
+
     private final FullName node;
     private final int epmdPort;
     private final Inspector inspector;
@@ -47,6 +49,9 @@ final class NodeCheck {
 
     /// The node registered from another address than its peer's, so no epmd is expected there.
     private boolean isInContainer;
+
+    /// See [ContainerCheck#applies].
+    private boolean hasContainerAddress;
 
     /// The name server of this host's peer.
     private Optional<InetSocketAddress> dns = Optional.empty();
@@ -85,6 +90,10 @@ final class NodeCheck {
         boolean isLocalOnly = !isMapped && node.hasLoopbackHost() && byEpmd.isPresent();
         Optional<InetSocketAddress> byMesh =
                 entry.filter(_ -> !isLocalOnly).flatMap(this::distributionAddress);
+        if (hasContainerAddress && !usesMeshHost && byMesh.isPresent()) {
+            checkContainer(entry.orElseThrow(), byMesh.get(), byEpmd);
+            return;
+        }
         if (entry.isPresent() && byEpmd.isPresent() && isRelayed(entry.get(), byEpmd.get())) {
             ports.identify("relay", byEpmd.get(), relayAdvice());
             return;
@@ -106,6 +115,30 @@ final class NodeCheck {
             results.excuse(
                     "mesh",
                     "it is reached through its host's epmd, but 'epmesh names' and discovery miss it until a peer there joins");
+        }
+    }
+
+    /// Ordinary nodes need not reach a container that the relay reaches, so their failures become
+    /// notes then.
+    private void checkContainer(
+            NodeEntry entry, InetSocketAddress own, Optional<InetSocketAddress> byEpmd) {
+        byEpmd.filter(to -> !to.equals(own))
+                .ifPresent(to ->
+                        ports.identify(
+                                "port by epmd",
+                                to,
+                                isRelayed(entry, to) ? relayAdvice() : refusedAdvice()));
+        ContainerCheck container = new ContainerCheck(entry, ports, results);
+        Optional<InetSocketAddress> relay = inspector.relayTo(epmdPort, node.toString());
+        if (relay.isEmpty()) {
+            container.directly(own, isRegisteredHere);
+            return;
+        }
+        container.throughRelay(relay.get(), ports.hasAnswered());
+        if (results.all().getLast().isOk()) {
+            results.all().stream()
+                    .filter(it -> !it.isOk() && ORDINARY_STEPS.contains(it.step()))
+                    .forEach(it -> results.excuse(it.step(), "this stops only ordinary nodes"));
         }
     }
 
@@ -163,6 +196,8 @@ final class NodeCheck {
         found.filter(NodeEntry::conflicting).ifPresent(it -> conflict());
         dns = peer.dns();
         cuts(hostNames(peer, found));
+        hasContainerAddress =
+                found.filter(it -> ContainerCheck.applies(it, peer.peers())).isPresent();
         isInContainer =
                 found.filter(it -> isRegisteredFromOtherAddress(peer.peers(), it)).isPresent();
         return found;
@@ -347,7 +382,8 @@ final class NodeCheck {
                         + " port under the same number, or run a peer in its network"
                 : "open the port to this host (inet_dist_listen_min and _max set the range), make"
                         + " the node listen on that address (inet_dist_use_interface), or correct"
-                        + " advertise on the peer there";
+                        + " advertise on the peer there; a container must publish the port"
+                        + " under the same number";
     }
 
     private void ok(String step, String text) {

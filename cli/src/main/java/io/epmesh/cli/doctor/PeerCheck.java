@@ -176,6 +176,7 @@ final class PeerCheck {
             checkReachable(others.get(i), failures.get(i).join());
         }
         DuplicateHostNames.check(peer.peers(), results);
+        new PeerNetworks(inspector, results).check(peer.peers());
         peer.peers().stream()
                 .filter(PeerEntry::self)
                 .forEach(self ->

@@ -42,7 +42,9 @@ final class RouteFinder {
 
     NodeRoute find(Optional<NodeEntry> entry) {
         isBeam = entry.filter(it -> it.type() != NodeEntry.Type.NORMAL).isEmpty();
-        return ordinary().or(() -> entry.flatMap(this::byEntry)).orElseGet(() -> missing(entry));
+        return ordinary()
+                .or(() -> entry.flatMap(it -> byEntry(it).or(this::byRelay)))
+                .orElseGet(() -> missing(entry));
     }
 
     /// A node resolves a host to one address, the first of its family.
@@ -75,6 +77,15 @@ final class RouteFinder {
             }
         }
         return Optional.empty();
+    }
+
+    /// Only the relay reaches a container on another host.
+    private Optional<NodeRoute> byRelay() {
+        try {
+            return inspector.relayTo(epmdPort, node.toString()).flatMap(at -> attempt(at, false));
+        } catch (QueryException noPeerHere) {
+            return Optional.empty(); // the entry may be from the peer of another host
+        }
     }
 
     private static List<InetAddress> ipv4First(List<InetAddress> addresses) {

@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SocketHolders;
@@ -113,6 +114,15 @@ final class SystemInspector implements Inspector, AutoCloseable {
     @Override
     public Optional<NodeEntry> lookup(int port, String node) {
         return query(port, client -> client.lookup(node));
+    }
+
+    @Override
+    public Optional<InetSocketAddress> relayTo(int port, String node) {
+        return query(port, client -> client.route(node))
+                .flatMap(to ->
+                        Addresses.parse(to.address())
+                                .filter(InetAddress::isLoopbackAddress)
+                                .map(address -> new InetSocketAddress(address, to.port())));
     }
 
     @Override

@@ -62,6 +62,11 @@ final class FakeInspector implements Inspector {
     }
 
     @Override
+    public Optional<InetSocketAddress> relayTo(int port, String node) {
+        return Optional.empty();
+    }
+
+    @Override
     public Optional<Readiness> readiness(int port) {
         return readiness;
     }

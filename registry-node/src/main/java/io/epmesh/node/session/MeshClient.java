@@ -16,6 +16,7 @@ import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutSides;
 import io.epmesh.node.cables.CableList;
+import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
@@ -130,6 +131,12 @@ public final class MeshClient implements AutoCloseable {
     /// @param node full name, or short name of the peer's host
     public Optional<NodeEntry> lookup(String node) throws MeshClientException {
         return queryOne(new Request.Lookup(node), Answer.Found.class).node();
+    }
+
+    /// {@return where a node with `epmesh_epmd` would connect, over IPv4} That may be a relay's
+    /// port.
+    public Optional<Endpoint> route(String node) throws MeshClientException {
+        return queryOne(new Request.Route(node, Request.Family.IPV4), Answer.Route.class).route();
     }
 
     public List<PeerEntry> peers() throws MeshClientException {

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -223,6 +224,32 @@ class ResolverTest {
         Optional<HostRoute> route = HostLocator.route(peers, HostNodes.of(table, name), table);
 
         assertThat(route.map(ResolverTest::text).orElse("unknown")).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    # peer | name       | registered from | its entry  | the relay goes
+                    2      | n@10.0.0.2 |                 | 10.0.0.2   | by 10.0.0.2:4371
+                    2      | n@10.0.0.2 | 172.17.0.2      | 10.0.0.2   | by 10.0.0.2:4371
+                    2      | n@c0ffee   | 172.17.0.2      | 172.17.0.2 | by 10.0.0.2:4371
+                    2      | n@10.6.6.6 |                 | 10.6.6.6   | by 10.0.0.2:4371
+                    3      | n@10.0.0.3 | 172.17.0.2      | 10.0.0.3   | to 10.0.0.3:9100
+                    3      | n@10.6.6.6 |                 | 10.6.6.6   | to 10.0.0.3:9100
+                    3      | n@0.0.0.0  |                 | 10.0.0.3   | to 10.0.0.3:9100
+                    """)
+    void addressInAName_leadsTheRelayOnlyToTheNodesHost(
+            int peer, String name, @Nullable String source, String entry, String relay) {
+        mesh.register(
+                peer, source == null ? verified(name, 9100) : verified(name, 9100).at(source));
+        Resolver resolver = resolver(RelayMode.MODULE);
+
+        assertThat(text(resolver.resolve(new Question.Entry(name), mesh.table(1))))
+                .isEqualTo(entry + ":9100");
+        assertThat(text(resolver.resolve(new Question.Forward(name), mesh.table(1))))
+                .endsWith(relay);
     }
 
     private Resolver resolver(RelayMode mode) {

@@ -1,0 +1,68 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Checks the way to a node in a container, whose address may be valid on its own host only.
+record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
+    private static final String STEP = "container";
+    private static final String REMEDIES =
+            "set relay = module on the peers of both hosts; or name the node by its host's address,"
+                    + " and publish its port under the same number";
+
+    /// Whether a registered node has an address that its peer's host does not have.
+    static boolean applies(NodeEntry entry, List<PeerEntry> peers) {
+        return peers.stream()
+                .filter(it -> entry.peer().equals(Optional.of(it.id())))
+                .anyMatch(it ->
+                        Stream.concat(it.advertise().stream(), it.hosts().stream())
+                                .map(Addresses::parseRemote)
+                                .noneMatch(Addresses.parseRemote(entry.address())::equals));
+    }
+
+    /// Takes the way of a node with the client, through this host's relay.
+    ///
+    /// @param isOrdinaryToo whether ordinary nodes have reached the node
+    void throughRelay(InetSocketAddress relay, boolean isOrdinaryToo) {
+        ports.identify("relay", relay, "check the log of this host's peer");
+        CheckResult reached = results.all().getLast();
+        if (!reached.isOk()) {
+            results.wrong(
+                    STEP,
+                    "the relay does not reach %s at %s".formatted(entry.node(), entry.address()),
+                    "open the relay-port of its host to this one, and " + REMEDIES);
+            return;
+        }
+        results.note(
+                STEP,
+                "nodes with the client connect through the peers, and lose the connection when one of them stops",
+                isOrdinaryToo
+                        ? "let them connect again, for example with auto_connect"
+                        : "ordinary nodes find no epmd in a container: they need 'epmesh env'"
+                                + " if the node has its container's host name, or relay = all"
+                                + " there if it has its host's");
+    }
+
+    /// Takes the way of a node with the client, if this host has no relay.
+    ///
+    /// @param isHere whether the container is on this host
+    void directly(InetSocketAddress address, boolean isHere) {
+        ports.identify(
+                "distribution port",
+                address,
+                "let the node listen on that address (inet_dist_use_interface), and open its port to this host");
+        String text =
+                "%s is not an address of the node's host; other hosts cannot reach it if it is in a bridge network"
+                        .formatted(entry.address());
+        if (isHere) {
+            results.note(STEP, text, REMEDIES);
+        } else if (!results.all().getLast().isOk()) {
+            results.wrong(STEP, text, REMEDIES);
+        }
+    }
+}
