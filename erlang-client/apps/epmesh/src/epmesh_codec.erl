@@ -289,7 +289,7 @@ answer(32, Body) ->
     {Nodes, B5} = list(B4, fun node_record/1),
     {Gone, _} = list(B5, fun epmesh_fields:string_field/1),
     {watched, Kind, More, {Run, Number}, Nodes, Gone};
-answer(Order, Body) when Order =:= 48; Order =:= 49 ->
+answer(Order, Body) when Order =:= 48; Order =:= 49; Order =:= 50 ->
     part(Body, fun remark/1);
 answer(51, Body) ->
     part(Body, fun row/1);
