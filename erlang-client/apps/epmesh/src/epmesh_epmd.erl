@@ -180,12 +180,12 @@ loopback_host(Node) ->
     case host_part(Node) of
         <<"localhost">> -> {ok, {127, 0, 0, 1}};
         <<"::1">> -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
-        <<"127.", _/binary>> = Host -> {ok, binary_to_list(Host)};
+        <<"127.", _/bits>> = Host -> {ok, binary_to_list(Host)};
         _ -> error
     end.
 
-host_part(<<$@, Host/binary>>) -> Host;
-host_part(<<_, Rest/binary>>) -> host_part(Rest).
+host_part(<<$@, Host/bits>>) -> Host;
+host_part(<<_, Rest/bits>>) -> host_part(Rest).
 
 listed(Node, Endpoint, Family) ->
     case asks_for_routes() of
