@@ -125,6 +125,7 @@ final class RunCommandTest {
                 "exunit/test/partition_test.exs",
                 "common_test/test/partition_SUITE.erl",
                 "common_test/rebar.config",
+                "junit/src/test/java/RabbitPartitionTest.java",
                 "ci/partitions.yml"
             })
     void page_printsTheExample(String file) throws Exception {
