@@ -1,7 +1,7 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.base.threads.TaskThread;
-import io.epmesh.node.tls.Drafts;
+import io.epmesh.node.disk.TlsDrafts;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.AccessDeniedException;
@@ -131,7 +131,7 @@ public final class DataModes implements AutoCloseable {
 
     private static void mendKeepingGroup(Excess tls, List<String> left) throws IOException {
         try {
-            Drafts.prepare(tls.file());
+            TlsDrafts.prepare(tls.file());
         } catch (IOException e) {
             left.add(
                     "nodes may be unable to read the next certificate (%s). As root: chmod g+s %s"

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.epmesh.base.files.AtomicFile;
 import io.epmesh.gossip.transport.Pem;
 import io.epmesh.node.config.DirectoryTrust;
+import io.epmesh.node.disk.TlsDrafts;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -193,7 +194,7 @@ public final class TlsFiles {
                 && Arrays.equals(Files.readAllBytes(file), wanted)) {
             return;
         }
-        Path draft = Drafts.directory(directory).resolve(file.getFileName());
+        Path draft = TlsDrafts.directory(directory).resolve(file.getFileName());
         AtomicFile.write(draft, text, FILE_MODE);
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE); // no effect if they are the same
     }

@@ -1,4 +1,4 @@
-package io.epmesh.node.tls;
+package io.epmesh.node.disk;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -12,10 +12,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 /// Usually its set-group-ID bit does that. But Linux clears the bit when a user outside the group
 /// changes the directory's mode, and that user can neither set it again nor give a file to the
 /// group. A subdirectory that was made before keeps the bit, so later files are written there.
-public final class Drafts {
+public final class TlsDrafts {
     private static final String NAME = "drafts";
 
-    private Drafts() {}
+    private TlsDrafts() {}
 
     /// Makes the subdirectory. Call it before the mode of `tls` is changed.
     public static void prepare(Path tls) throws IOException {
@@ -29,7 +29,7 @@ public final class Drafts {
     }
 
     /// {@return the subdirectory, or `tls` if it has none that only its owner can write}
-    static Path directory(Path tls) throws IOException {
+    public static Path directory(Path tls) throws IOException {
         Path drafts = tls.resolve(NAME);
         boolean isUsable =
                 Files.isDirectory(drafts, NOFOLLOW_LINKS)
