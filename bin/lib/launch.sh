@@ -5,12 +5,15 @@
 # launch JAVA LIB ARCHIVES JAR ARGUMENT...: becomes the program. LIB is the directory of this file,
 # ARCHIVES that of the class archives.
 launch() {
+    # The programs that these commands start must not get the mesh's key.
+    case ${5:-} in demo | run) unset EPMESH_KEY ;; esac
     if [ "${5:-}" = shell ]; then
         # The program prints the command of the remote shell, and asks for it with this exit code.
         # The command replaces this process, so it gets the signals and the user's environment.
         launch_exec=75 launch_status=0 launch_terminal=false
         if [ -t 0 ] && [ -t 1 ]; then launch_terminal=true; fi
         launch_output=$(launch_program "$@") || launch_status=$?
+        unset EPMESH_KEY
         [ "$launch_status" != "$launch_exec" ] || eval "exec $launch_output"
         [ -z "$launch_output" ] || printf '%s\n' "$launch_output"
         exit "$launch_status"

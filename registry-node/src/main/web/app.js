@@ -54,7 +54,7 @@ function showLink() {
   const link = document.getElementById('link');
   link.className = 'link' + (mesh.link === 'broken' ? ' broken' : '');
   document.body.classList.toggle('away', mesh.link === 'broken');
-  const text = mesh.link === 'live' ? ''
+  const text = mesh.link === 'live' ? (mesh.readOnly ? 'read-only' : '')
     : mesh.link === 'connecting' ? 'connecting…'
       : `no answer for ${duration(Date.now() - mesh.since)}, trying again…`;
   if (link.textContent !== text) link.textContent = text;
@@ -63,6 +63,7 @@ function showLink() {
 }
 
 listen((parts) => {
+  document.body.classList.toggle('read-only', mesh.readOnly);
   if (parts.has('link') || parts.has('time')) showLink();
   strip(document.getElementById('strip'), parts);
   view?.update(parts);

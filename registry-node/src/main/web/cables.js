@@ -41,7 +41,7 @@ export function cablesPanel(sides, choose, onRelay) {
       h('button', {onclick: () => run('fix', body(false)), id: 'fix'}, 'Fix'),
       h('button', {class: 'plain', onclick: () => { sides.clear(); choose(null); }}, 'Clear')));
   const noRelayWarning = h('p', {class: 'alarm'}, 'Neither side has a relay, so nothing between them can be cut.');
-  const offer = h('section', {}, h('h2', {}, 'Cut or slow'), chosen, noRelayWarning, form);
+  const offer = h('section', {class: 'writes'}, h('h2', {}, 'Cut or slow'), chosen, noRelayWarning, form);
   const inForce = h('section', {}, h('h2', {}, 'Cables'), orders, said);
   const none = h('p', {class: 'empty none'}, 'No peer has a relay, so most connections between nodes '
     + 'bypass the mesh. To cut or slow them, start the peers with ', h('code', {}, '--relay all'), '.');
@@ -134,11 +134,12 @@ export function cablesPanel(sides, choose, onRelay) {
             h('span', {class: isCut(cut.lowToHigh) || isCut(cut.highToLow) ? 'alarm' : ''},
               isCut(cut.lowToHigh) || isCut(cut.highToLow) ? '✂ ' : '◒ '),
             `${cut.low} — ${cut.high}`),
-          h('button', {class: 'plain', id: `fix-${cut.low}-${cut.high}`,
+          h('button', {class: 'plain writes', id: `fix-${cut.low}-${cut.high}`,
             'aria-label': `Fix ${cut.low} and ${cut.high}`,
             onclick: () => run('fix', {left: [cut.low], right: [cut.high]})}, 'fix'),
           h('small', {}, `${effectOf(cut)}, ${left(cut)}, by ${cut.writer}`)))),
-        h('div', {class: 'bar'}, h('button', {id: 'fixall', onclick: () => run('fix', {all: true})}, 'Fix all')),
+        h('div', {class: 'bar writes'},
+          h('button', {id: 'fixall', onclick: () => run('fix', {all: true})}, 'Fix all')),
       ],
       silent.length > 0 && h('p', {class: 'alarm'},
         `No cable report from ${plural(silent.length, 'peer')}: ${silent.join(', ')}`));

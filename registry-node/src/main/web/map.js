@@ -76,7 +76,7 @@ export function mapView() {
     hosts = hostsNow();
     join.update();
     shared.update();
-    const choice = anyRelay() ? {sides, choose} : null;
+    const choice = anyRelay() && !mesh.readOnly ? {sides, choose} : null;
     if (!choice) sides.clear();
     const cablesOfMesh = cablesNow();
     const betweenHosts = cableLinks(hosts, cablesOfMesh);

@@ -32,7 +32,7 @@ export function mappingsView(argument, {search}) {
   table.element.classList.add('mappings');
   const top = h('div', {},
     h('div', {class: 'bar'}, h('h1', {}, 'Mappings'), total),
-    h('form', {class: 'bar', onsubmit: add}, node, host, port,
+    h('form', {class: 'bar writes', onsubmit: add}, node, host, port,
       h('label', {title: 'Other hosts prefer the mapping to the node’s registration'},
         override, ' override'),
       h('button', {id: 'add', class: 'main'}, 'Add'), said));
@@ -49,7 +49,7 @@ export function mappingsView(argument, {search}) {
     [nodeLink(it.node), address(it.address, it.port), notes(it), it.writer]
       .forEach((content, i) => show(cells[i], content));
     show(cells[5], h('button', {
-      class: 'plain', 'aria-label': `Remove ${it.node}`, onclick: () => remove(it)}, 'remove'));
+      class: 'plain writes', 'aria-label': `Remove ${it.node}`, onclick: () => remove(it)}, 'remove'));
   }
 
   function filter() {

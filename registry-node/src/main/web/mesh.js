@@ -17,6 +17,8 @@ export const mesh = {
   metrics: null,
   /** Lookups per second on that peer; null until there are two samples. */
   lookups: null,
+  /** Whether the peer takes no changes from this browser's address. */
+  readOnly: false,
   link: 'connecting',
   since: Date.now(),
 };
@@ -121,6 +123,7 @@ function openStream() {
 export async function get(path, timeoutMillis = 15000) {
   const response = await fetch(path, {cache: 'no-store', signal: AbortSignal.timeout(timeoutMillis)});
   if (!response.ok) throw new Error(`${path}: ${response.status}`);
+  mesh.readOnly = response.headers.get('X-Epmesh-Access') === 'read';
   return response;
 }
 

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.epmesh.node.Daemon;
 import io.epmesh.node.adoption.EpmdImport;
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.Secrets;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.log.PeerLogManager;
 import java.io.PrintStream;
@@ -73,6 +75,14 @@ public final class Epmesh {
     }
 
     private int run(List<String> words) throws Exception {
+        try {
+            for (String word : words.stream().takeWhile(it -> !it.equals("--")).toList()) {
+                Secrets.refuseKey(word, "an argument");
+            }
+        } catch (ConfigurationException e) {
+            terminal.error(String.valueOf(e.getMessage()));
+            return ExitCode.USAGE;
+        }
         Optional<Call> call = call(words);
         if (call.isPresent()) {
             return run(call.get());

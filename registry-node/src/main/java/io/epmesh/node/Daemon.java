@@ -85,6 +85,7 @@ public final class Daemon {
     private final Replication replication;
     private final RestartRecovery adoption;
     private final ConnectionSources sources;
+    private final AccessRules access;
     private final PeerRelay relay;
     private final MeshCuts cuts;
     private final ConfirmedCuts orders;
@@ -129,8 +130,8 @@ public final class Daemon {
         try {
             // The key is read first, so that its errors are reported before anything starts.
             Optional<MeshKey> key =
-                    configuration.gossip().keyFile().isPresent()
-                            ? Optional.of(MeshKey.read(configuration.gossip().keyFile().get()))
+                    configuration.gossip().key().isPresent()
+                            ? Optional.of(configuration.gossip().key().get().read())
                             : Optional.empty();
             Operator operator =
                     configuration.operatorFile().isPresent()
@@ -189,7 +190,7 @@ public final class Daemon {
 
         // Lookups.
         PeerAddresses peers = new PeerAddresses(replication::table);
-        AccessRules access = new AccessRules(epmd, peers::contains, System::nanoTime);
+        access = new AccessRules(epmd, peers::contains, System::nanoTime);
         HostAliases aliases = new HostAliases();
         Resolver resolver =
                 new Resolver(
@@ -321,7 +322,15 @@ public final class Daemon {
         HttpPorts http;
         try {
             dns.start(epmd.port());
-            http = HttpPorts.start(configuration, mesh, orders, operator, monitoring(epmd));
+            http =
+                    HttpPorts.start(
+                            configuration,
+                            mesh,
+                            orders,
+                            operator,
+                            nodes::hosts,
+                            access::isMeshReader,
+                            monitoring(epmd));
         } catch (IOException e) {
             return failed(e, List.of(epmd));
         }

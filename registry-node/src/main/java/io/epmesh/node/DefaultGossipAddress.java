@@ -31,7 +31,7 @@ final class DefaultGossipAddress {
     InetAddress follow(Configuration configuration, JGroupsNetwork network) {
         seeds = network.namedHosts();
         if (waitsForCallers(configuration)) {
-            boolean hasKey = configuration.gossip().keyFile().isPresent();
+            boolean hasKey = configuration.gossip().key().isPresent();
             List<InetAddress> own = OwnAddresses.nonLoopback();
             network.alsoListenOn(
                     own.stream().filter(it -> hasKey || Subnet.isPrivate(it)).toList());

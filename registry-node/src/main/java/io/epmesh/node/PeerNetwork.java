@@ -114,7 +114,7 @@ final class PeerNetwork {
                                 new NetworkSettings.Join(
                                         gossip.join(),
                                         Optional.of(configuration.dataDir().resolve("peers"))),
-                                gossip.keyFile()),
+                                gossip.key()),
                         this::gossipBound,
                         onNewKey);
         network = Optional.of(created);

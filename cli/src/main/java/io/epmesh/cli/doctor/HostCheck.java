@@ -208,7 +208,7 @@ final class HostCheck {
                         configuration.epmd(), inspector.bound(configuration.epmd().port()), results)
                 .run(peer);
         Configuration.Gossip gossip = configuration.gossip();
-        if (gossip.keyFile().isEmpty() && !gossip.address().isLoopbackAddress()) {
+        if (gossip.key().isEmpty() && !gossip.address().isLoopbackAddress()) {
             results.note(
                     "insecure-gossip",
                     "any host that can reach port %d can read and change the names of the mesh"
@@ -216,7 +216,7 @@ final class HostCheck {
                     "create a key with 'epmesh keys new FILE', copy it to all hosts, and set"
                             + " key-file");
         }
-        if (gossip.keyFile().isPresent()) {
+        if (gossip.key().isPresent()) {
             inspector
                     .withoutNativeTls()
                     .ifPresent(reason ->

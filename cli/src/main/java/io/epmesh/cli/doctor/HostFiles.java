@@ -1,9 +1,11 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.transport.KeySource;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
+import io.epmesh.node.config.Secrets;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Syntax;
 import io.epmesh.node.mesh.DataModes;
@@ -39,12 +41,12 @@ final class HostFiles {
                 .operatorFile()
                 .ifPresentOrElse(
                         this::operatorFile, () -> results.ok("operator-file", "not configured"));
-        configuration.gossip().keyFile().ifPresent(this::key);
+        configuration.gossip().key().ifPresent(this::key);
     }
 
     /// Checks the file that a changed setting names, if any: without it the next start fails.
     void checkChanged(Setting setting) {
-        if (setting.value().equals(Syntax.NONE)) {
+        if (setting.value().equals(Syntax.NONE) || setting.value().equals(Secrets.NOT_SHOWN)) {
             return;
         }
         switch (setting.key()) {
@@ -124,6 +126,24 @@ final class HostFiles {
         } catch (IOException e) {
             reportReadFailure(
                     "operator-file", file, e, "see 'Who may write' in docs/configuration.md");
+        }
+    }
+
+    private void key(KeySource source) {
+        switch (source) {
+            case KeySource.File(Path file) -> key(file);
+            case KeySource.Pipe _ ->
+                    results.skipped("key-file", "not checked: a pipe can be read only once", "");
+            case KeySource.Variable _ when running.isPresent() ->
+                    results.ok("key-file", "the peer has its key from a variable or a pipe");
+            case KeySource.Variable variable -> {
+                try {
+                    var _ = variable.read();
+                    results.ok("key-file", variable.name() + " holds an identity");
+                } catch (IOException e) {
+                    wrong("key-file", String.valueOf(e.getMessage()), "correct the variable");
+                }
+            }
         }
     }
 

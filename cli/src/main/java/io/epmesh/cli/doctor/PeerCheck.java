@@ -111,10 +111,10 @@ final class PeerCheck {
     private void report(
             String step, InetSocketAddress gossip, KeyResult answer, Optional<Path> key) {
         if (key.isEmpty() && answer != KeyResult.UNREACHABLE) {
-            if (configuration.gossip().keyFile().isPresent()) {
+            if (configuration.gossip().key().isPresent()) {
                 results.skipped(
                         step,
-                        "is reachable; its key was not checked, since this user cannot read key-file",
+                        "is reachable; its key was not checked, since doctor cannot read this host's",
                         "");
             } else if (answer == KeyResult.SILENT) {
                 ok(step, "is reachable");

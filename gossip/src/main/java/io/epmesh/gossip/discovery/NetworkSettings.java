@@ -1,6 +1,7 @@
 package io.epmesh.gossip.discovery;
 
 import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.KeySource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
 ///   higher one counts
 /// @param place where this peer listens; called before each attempt to join, and every few seconds
 ///   afterwards. If it changes, the peer leaves and joins again from there
-/// @param keyFile the mesh's shared identity (`MeshKey`), read again while it is used; without it
+/// @param key the mesh's shared identity, whose file is read again while it is used; without it
 ///   nothing is encrypted, and anyone who can reach the port can be a peer
 public record NetworkSettings(
         String meshName,
@@ -23,7 +24,7 @@ public record NetworkSettings(
         long incarnation,
         Supplier<Place> place,
         Join join,
-        Optional<Path> keyFile) {
+        Optional<KeySource> key) {
     private static final int MAX_NAME_LENGTH = 64;
 
     public NetworkSettings {

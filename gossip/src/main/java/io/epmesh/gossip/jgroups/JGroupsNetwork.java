@@ -321,7 +321,7 @@ public final class JGroupsNetwork implements Network {
     }
 
     private NettyTransport bind(NetworkSettings.Place place, Listener listener) throws IOException {
-        keyFile = settings.keyFile().isPresent() ? KeyFile.open(settings.keyFile().get()) : null;
+        keyFile = settings.key().isPresent() ? KeyFile.open(settings.key().get()) : null;
         if (keyFile != null) {
             onKey.accept(keyFile.key());
         }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A key file that is read again while the peer runs, so a key can be replaced without a restart.
@@ -16,7 +17,7 @@ public final class KeyFile {
     /// Matches no file, so the first check reads the file again, in case it has changed meanwhile.
     private static final Stamp UNSEEN = new Stamp(FileTime.fromMillis(0), -1, null);
 
-    private final Path file;
+    private final Optional<Path> file;
     private MeshKey key;
     private Stamp stamp;
 
@@ -30,14 +31,15 @@ public final class KeyFile {
         }
     }
 
-    private KeyFile(Path file, MeshKey key, Stamp stamp) {
+    private KeyFile(Optional<Path> file, MeshKey key, Stamp stamp) {
         this.file = file;
         this.key = key;
         this.stamp = stamp;
     }
 
-    public static KeyFile open(Path file) throws IOException {
-        return new KeyFile(file, MeshKey.read(file), UNSEEN);
+    /// Reads the key. One from a variable or a pipe never changes.
+    public static KeyFile open(KeySource source) throws IOException {
+        return new KeyFile(source.file(), source.read(), UNSEEN);
     }
 
     public MeshKey key() {
@@ -47,12 +49,15 @@ public final class KeyFile {
     /// Whether the file has another key now, which [#key] returns from then on. If the file cannot
     /// be used, the last good key stays.
     public boolean isChanged() {
+        if (file.isEmpty()) {
+            return false;
+        }
         try {
-            Stamp seen = Stamp.of(file);
+            Stamp seen = Stamp.of(file.get());
             if (seen.equals(stamp)) {
                 return false;
             }
-            MeshKey now = MeshKey.read(file);
+            MeshKey now = MeshKey.read(file.get());
             stamp = seen;
             boolean changed = !now.equals(key);
             key = now;

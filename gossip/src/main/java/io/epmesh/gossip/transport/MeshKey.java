@@ -86,9 +86,13 @@ public final class MeshKey {
     /// @throws IOException says in one sentence what is wrong with the file
     public static MeshKey read(Path file) throws IOException {
         checkPermissions(file);
-        Pem pem = pem(file);
+        return of(pem(file), file.toString());
+    }
+
+    /// @param origin names the source in errors
+    static MeshKey of(Pem pem, String origin) throws IOException {
         if (pem.keys().isEmpty() || pem.certificates().isEmpty()) {
-            throw new IOException("%s: %s (expected: at least one of each)".formatted(file, pem));
+            throw new IOException("%s: %s (expected: at least one of each)".formatted(origin, pem));
         }
         return new MeshKey(pem.keys(), pem.certificates());
     }
@@ -122,7 +126,7 @@ public final class MeshKey {
     }
 
     private static void checkPermissions(Path file) throws IOException {
-        if (!Files.isRegularFile(file)) {
+        if (!Files.exists(file) || Files.isDirectory(file)) {
             throw new IOException(
                     ("%s: no such file. Create the key once with 'epmesh keys new FILE', and copy"
                                     + " it to all hosts")

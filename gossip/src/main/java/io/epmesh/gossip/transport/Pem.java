@@ -3,6 +3,7 @@ package io.epmesh.gossip.transport;
 import io.epmesh.base.files.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -37,14 +38,27 @@ public record Pem(List<PrivateKey> keys, List<X509Certificate> certificates) {
     /// @throws IOException from the file system, or says in one sentence what is wrong with the
     ///   content
     public static Pem read(Path file) throws IOException {
-        if (Files.size(file) > MAX_FILE_BYTES) {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) { // a pipe has no size
+            bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+        }
+        if (bytes.length > MAX_FILE_BYTES) {
             throw new IOException(
                     "%s: too large (expected: at most %d bytes)".formatted(file, MAX_FILE_BYTES));
         }
+        try {
+            return parse(TextFile.text(bytes), file.toString());
+        } catch (TextFile.NotTextException e) {
+            throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
+        }
+    }
+
+    /// @param origin names the text in errors
+    static Pem parse(String text, String origin) throws IOException {
         List<PrivateKey> keys = new ArrayList<>();
         List<X509Certificate> certificates = new ArrayList<>();
         try {
-            Matcher blocks = BLOCK.matcher(TextFile.read(file));
+            Matcher blocks = BLOCK.matcher(text);
             while (blocks.find()) {
                 byte[] der = Base64.getMimeDecoder().decode(blocks.group(2));
                 switch (blocks.group(1)) {
@@ -61,13 +75,11 @@ public record Pem(List<PrivateKey> keys, List<X509Certificate> certificates) {
                     default ->
                             throw new IOException(
                                     "%s: contains a '%s' (expected: PRIVATE KEY and CERTIFICATE)"
-                                            .formatted(file, blocks.group(1)));
+                                            .formatted(origin, blocks.group(1)));
                 }
             }
-        } catch (GeneralSecurityException
-                | IllegalArgumentException
-                | TextFile.NotTextException e) {
-            throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException("%s: %s".formatted(origin, e.getMessage()), e);
         }
         return new Pem(keys, certificates);
     }

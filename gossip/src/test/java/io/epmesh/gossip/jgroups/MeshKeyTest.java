@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.transport.KeyFile;
+import io.epmesh.gossip.transport.KeySource;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.gossip.transport.PeerWarnings;
 import io.epmesh.gossip.transport.Warnings;
@@ -194,7 +195,7 @@ class MeshKeyTest {
     @Test
     void keyFile_spoiledWhileRunning_keepsTheLastGoodKey() throws Exception {
         Path file = write("spoiled", Files.readString(first));
-        KeyFile watched = KeyFile.open(file);
+        KeyFile watched = KeyFile.open(KeySource.of(file));
         MeshKey good = watched.key();
         Files.writeString(file, "no key at all");
         assertThat(watched.isChanged()).isFalse();

@@ -4,6 +4,7 @@ import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.transport.KeySource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -135,7 +136,12 @@ final class TestPeer implements Network.Listener, AutoCloseable {
             Optional<Path> key) {
         var place = new NetworkSettings.Place(bind, port, Optional.empty());
         return new NetworkSettings(
-                mesh, new PeerId(number, number), 1, () -> place, seeds(seeds), key);
+                mesh,
+                new PeerId(number, number),
+                1,
+                () -> place,
+                seeds(seeds),
+                key.map(KeySource::of));
     }
 
     static NetworkSettings.Join seeds(List<InetSocketAddress> seeds) {
@@ -163,7 +169,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
                         1,
                         () -> place,
                         seeds(List.of(seeds)),
-                        key));
+                        key.map(KeySource::of)));
     }
 
     /// Stops sending to a peer, as gossip does when one has left.

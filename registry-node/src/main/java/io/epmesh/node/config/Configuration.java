@@ -2,6 +2,7 @@ package io.epmesh.node.config;
 
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.transport.KeySource;
 import io.epmesh.relay.PortRange;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
@@ -104,7 +105,7 @@ public record Configuration(
     /// @param port 1..65535, or 0 for any free one
     /// @param advertised where other peers connect; empty: at `address` and `port`
     /// @param join where to look for peers; may be empty
-    /// @param keyFile the mesh's shared key; without it gossip is in clear text
+    /// @param key the mesh's shared key; without it gossip is in clear text
     /// @param insecure whether clear text is allowed beyond loopback
     public record Gossip(
             String meshName,
@@ -113,10 +114,15 @@ public record Configuration(
             int port,
             Optional<InetSocketAddress> advertised,
             List<JoinTarget> join,
-            Optional<Path> keyFile,
+            Optional<KeySource> key,
             boolean insecure) {
+        /// {@return the file with the key; empty without a key, or if a variable or pipe has it}
+        public Optional<Path> keyFile() {
+            return key.flatMap(KeySource::file);
+        }
+
         Gossip withAddress(InetAddress moved) {
-            return new Gossip(meshName, moved, follows, port, advertised, join, keyFile, insecure);
+            return new Gossip(meshName, moved, follows, port, advertised, join, key, insecure);
         }
     }
 

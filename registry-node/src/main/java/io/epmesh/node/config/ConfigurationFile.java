@@ -29,6 +29,7 @@ final class ConfigurationFile {
 
     private static void add(Map<ConfigurationKey, Setting> settings, String line, String origin)
             throws ConfigurationException {
+        Secrets.refuseKey(line, origin);
         int equals = line.indexOf('=');
         if (equals < 0) {
             throw new ConfigurationException(

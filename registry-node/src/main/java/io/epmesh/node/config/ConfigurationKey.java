@@ -45,7 +45,7 @@ public enum ConfigurationKey {
     OPERATOR_FILE(
             "FILE", null, "file with the operator token; none: any user of this host may write"),
     DATA_DIR("DIRECTORY", null, "identity, journal and registrations of this peer"),
-    HTTP("ADDRESS:PORT", null, "loopback address of the dashboard and HTTP API, or off"),
+    HTTP("ADDRESS:PORT", null, "dashboard and HTTP API, or off; other hosts can only read"),
     METRICS("ADDRESS:PORT", null, "address of metrics and health checks for other hosts, or off"),
     DNS("ADDRESS:PORT", null, "loopback address of the name server for nodes, or off"),
     STATIC_PORT("RULES", null, "port of unregistered nodes, PORT or GLOB=PORT,…"),

@@ -6,6 +6,7 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.HostsLine;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.transport.KeySource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -72,9 +73,11 @@ final class ConfigurationReader {
                 value(ConfigurationKey.LEAVE_ON_STOP, "false", Syntax.BOOLEAN),
                 file(ConfigurationKey.OPERATOR_FILE),
                 directory(ConfigurationKey.DATA_DIR, facts.stateDir()),
-                loopbackPort(ConfigurationKey.HTTP, base + PortBase.HTTP),
-                value(ConfigurationKey.METRICS, Syntax.OFF, Syntax.METRICS).stream().findFirst(),
-                loopbackPort(ConfigurationKey.DNS, base + PortBase.DNS),
+                loopbackByDefault(
+                        ConfigurationKey.HTTP, base + PortBase.HTTP, Syntax.LISTEN_ADDRESS),
+                value(ConfigurationKey.METRICS, Syntax.OFF, Syntax.LISTEN_ADDRESS).stream()
+                        .findFirst(),
+                loopbackByDefault(ConfigurationKey.DNS, base + PortBase.DNS, Syntax.LOOPBACK_PORT),
                 relay(names, base),
                 value(ConfigurationKey.STATIC_PORT, Syntax.NONE, Syntax.STATIC_PORTS),
                 value(ConfigurationKey.LOG_LEVEL, "info", Syntax.LEVEL),
@@ -85,7 +88,7 @@ final class ConfigurationReader {
 
     private boolean nodeTls(Configuration.Gossip gossip) throws ConfigurationException {
         boolean on = value(ConfigurationKey.NODE_TLS, "false", Syntax.BOOLEAN);
-        if (on && gossip.keyFile().isEmpty()) {
+        if (on && gossip.key().isEmpty()) {
             throw new ConfigurationException(
                     ("node-tls: the nodes' certificates are derived from the mesh's key (expected:"
                                     + " a key-file, made with 'epmesh keys new FILE'; from %s)")
@@ -99,12 +102,12 @@ final class ConfigurationReader {
         Optional<Path> password = file(ConfigurationKey.JOIN_PASSWORD_FILE);
         List<JoinTarget> join =
                 value(ConfigurationKey.JOIN, Syntax.NONE, Syntax.join(port, base, password));
-        Optional<Path> keyFile = file(ConfigurationKey.KEY_FILE);
+        Optional<KeySource> key = key();
         boolean insecure = value(ConfigurationKey.INSECURE_GOSSIP, "false", Syntax.BOOLEAN);
-        boolean mayUseNetwork = insecure || keyFile.isPresent();
+        boolean mayUseNetwork = insecure || key.isPresent();
         boolean loopbackOnly =
                 mayUseNetwork
-                        ? join.isEmpty() && keyFile.isEmpty()
+                        ? join.isEmpty() && key.isEmpty()
                         : join.stream().allMatch(ConfigurationReader::isLoopback);
         InetAddress byDefault =
                 loopbackOnly ? loopback : facts.addresses().stream().findFirst().orElse(loopback);
@@ -148,7 +151,7 @@ final class ConfigurationReader {
                         .stream()
                         .findFirst();
         return new Configuration.Gossip(
-                mesh, address, follows, port, advertised, join, keyFile, insecure);
+                mesh, address, follows, port, advertised, join, key, insecure);
     }
 
     /// Whether a target is loopback, as with several peers on one host. The host's own name does
@@ -200,10 +203,11 @@ final class ConfigurationReader {
                 value(ConfigurationKey.CABLE_PORTS, "any", Syntax.PORT_RANGE));
     }
 
-    private Optional<InetSocketAddress> loopbackPort(ConfigurationKey key, int byDefault)
+    private Optional<InetSocketAddress> loopbackByDefault(
+            ConfigurationKey key, int byDefault, Syntax<List<InetSocketAddress>> syntax)
             throws ConfigurationException {
         String address = Addresses.text(new InetSocketAddress(loopback, byDefault));
-        return value(key, address, Syntax.LOOPBACK_PORT).stream().findFirst();
+        return value(key, address, syntax).stream().findFirst();
     }
 
     private List<String> hostNames() throws ConfigurationException {
@@ -245,6 +249,16 @@ final class ConfigurationReader {
         file.ifPresentOrElse(
                 it -> recordPath(key, it), () -> settings.add(sources.setting(key, Syntax.NONE)));
         return file;
+    }
+
+    private Optional<KeySource> key() throws ConfigurationException {
+        Optional<KeySource> key = sources.key();
+        String shown =
+                key.map(it -> it.file().map(Path::toString).orElse(Secrets.NOT_SHOWN))
+                        .orElse(Syntax.NONE);
+        Setting given = sources.setting(ConfigurationKey.KEY_FILE, shown);
+        settings.add(new Setting(given.key(), shown, given.origin()));
+        return key;
     }
 
     /// Records the absolute path, because `config show` may run in another directory.

@@ -1,6 +1,7 @@
 package io.epmesh.node.config;
 
 import io.epmesh.base.files.TextFile;
+import io.epmesh.gossip.transport.KeySource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -45,6 +46,9 @@ public final class Sources {
 
     private final Map<ConfigurationKey, Setting> given = new EnumMap<>(ConfigurationKey.class);
 
+    /// The value of `EPMESH_KEY`, which must not get into a [Setting].
+    private String keyText = "";
+
     private Sources() {}
 
     /// Merges the three sources.
@@ -67,7 +71,9 @@ public final class Sources {
         }
         Map<String, String> variables = new HashMap<>(environment);
         variables.entrySet().removeIf(it -> isServiceLink(it.getKey(), it.getValue()));
+        variables.remove(Secrets.KEY_VARIABLE);
         sources.readEnvironment(variables);
+        sources.readKey(environment);
         for (Map.Entry<ConfigurationKey, String> flag : flags.entrySet()) {
             ConfigurationKey key = flag.getKey();
             sources.given.put(key, normalize(key, flag.getValue(), "flag --" + key.key()));
@@ -82,6 +88,7 @@ public final class Sources {
     public <T> T value(ConfigurationKey key, String byDefault, Syntax<T> syntax)
             throws ConfigurationException {
         Setting setting = setting(key, byDefault);
+        Secrets.refuseInPlaceOfFile(key, setting);
         return syntax.read(setting.value())
                 .orElseThrow(() ->
                         new ConfigurationException(
@@ -97,8 +104,20 @@ public final class Sources {
     public Sources with(Setting setting) {
         Sources copy = new Sources();
         copy.given.putAll(given);
+        copy.keyText = keyText;
         copy.given.put(ConfigurationKey.of(setting.key()).orElseThrow(), setting);
         return copy;
+    }
+
+    /// Where the mesh's key is; empty if there is none. In the settings of a running peer, a key
+    /// that is not shown counts as a variable without a value.
+    Optional<KeySource> key() throws ConfigurationException {
+        if (setting(ConfigurationKey.KEY_FILE, "").value().equals(Secrets.NOT_SHOWN)) {
+            return Optional.of(new KeySource.Variable(Secrets.KEY_VARIABLE, keyText));
+        }
+        return value(ConfigurationKey.KEY_FILE, Syntax.NONE, Syntax.FILE).stream()
+                .findFirst()
+                .map(KeySource::of);
     }
 
     boolean has(ConfigurationKey key) {
@@ -115,6 +134,9 @@ public final class Sources {
     }
 
     private void readEnvironment(Map<String, String> environment) throws ConfigurationException {
+        for (String variable : CLIENT_VARIABLES) {
+            Secrets.refuseKey(environment.getOrDefault(variable, ""), "environment " + variable);
+        }
         Set<String> known = new HashSet<>(CLIENT_VARIABLES);
         for (ConfigurationKey key : ConfigurationKey.values()) {
             known.add(key.variable());
@@ -147,6 +169,22 @@ public final class Sources {
         }
     }
 
+    private void readKey(Map<String, String> environment) throws ConfigurationException {
+        keyText = TextFile.plain(environment.getOrDefault(Secrets.KEY_VARIABLE, "")).strip();
+        if (keyText.isEmpty()) {
+            return;
+        }
+        ConfigurationKey key = ConfigurationKey.KEY_FILE;
+        if (!environment.getOrDefault(key.variable(), "").isBlank()) {
+            throw new ConfigurationException(
+                    "%s and %s are both set (expected: one of them)"
+                            .formatted(Secrets.KEY_VARIABLE, key.variable()));
+        }
+        given.put(
+                key,
+                new Setting(key.key(), Secrets.NOT_SHOWN, "environment " + Secrets.KEY_VARIABLE));
+    }
+
     private void readAlias(ConfigurationKey key, String alias, Map<String, String> environment)
             throws ConfigurationException {
         String value = environment.get(alias);
@@ -173,6 +211,7 @@ public final class Sources {
             throws ConfigurationException {
         String value = TextFile.plain(text).strip();
         // Checked first, since other messages and 'config show' repeat the value.
+        Secrets.refuseKey(value, origin);
         if (key == ConfigurationKey.JOIN && value.matches("(?is).*(password=|://[^/][^?]*@).*")) {
             throw new ConfigurationException(
                     "join: a URL contains credentials (expected: ?user=NAME in the URL, and the"
@@ -181,6 +220,7 @@ public final class Sources {
         Matcher quoted = QUOTED.matcher(value);
         String unquoted = quoted.matches() ? quoted.group(1).strip() : value;
         if (DOUBLE_QUOTE.matcher(unquoted).find()) {
+            Secrets.refuseInPlaceOfFile(key, new Setting(key.key(), unquoted, origin));
             throw new ConfigurationException(
                     "%s: %s has quotation marks (expected: the value without them; from %s)"
                             .formatted(key.key(), value, origin));

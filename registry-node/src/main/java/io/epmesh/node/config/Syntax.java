@@ -123,7 +123,7 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
             new Syntax<>(
                     "off, or ADDRESS:PORT with a loopback address", emptyOr(OFF, Syntax::loopback));
 
-    static final Syntax<List<InetSocketAddress>> METRICS =
+    static final Syntax<List<InetSocketAddress>> LISTEN_ADDRESS =
             new Syntax<>(
                     "off, or ADDRESS:PORT such as 10.0.0.5:4374, 0.0.0.0:4374 or [::]:4374",
                     emptyOr(OFF, text -> listenAddress(text).map(List::of)));

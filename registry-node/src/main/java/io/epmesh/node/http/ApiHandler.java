@@ -24,6 +24,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -45,6 +46,7 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final Api api;
     private final EventStreams streams;
     private final AccessPolicy policy;
+    private final InetAddress client;
     private final Queue<FullHttpRequest> waiting = new ArrayDeque<>();
     private boolean busy;
 
@@ -54,10 +56,14 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     /// Whether the current request's HTTP version has chunked bodies.
     private boolean supportsChunks;
 
+    /// Whether the sender of the current request could write. The dashboard needs to know.
+    private boolean allowsWrites;
+
     /// The response body in progress, if it is written in parts.
     private @Nullable ChunkedBody body;
 
-    ApiHandler(Api api, EventStreams streams, AccessPolicy policy) {
+    ApiHandler(InetAddress client, Api api, EventStreams streams, AccessPolicy policy) {
+        this.client = client;
         this.api = api;
         this.streams = streams;
         this.policy = policy;
@@ -131,7 +137,8 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         // Netty's codec omits the body of an answer to HEAD.
         HttpMethod method =
                 request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
-        Optional<Reply> rejection = policy.rejection(request);
+        allowsWrites = policy.allowsWrites(client, request);
+        Optional<Reply> rejection = policy.rejection(client, request);
         if (rejection.isPresent()) {
             reply(ctx, rejection.get(), keepAlive);
             return;
@@ -221,8 +228,9 @@ final class ApiHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
     }
 
-    private static void setHeaders(HttpResponse response, Reply reply, boolean keepAlive) {
+    private void setHeaders(HttpResponse response, Reply reply, boolean keepAlive) {
         response.headers().set("X-Content-Type-Options", "nosniff");
+        response.headers().set("X-Epmesh-Access", allowsWrites ? "write" : "read");
         reply.headers().forEach((name, value) -> response.headers().set(name, value));
         if (!keepAlive) {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);

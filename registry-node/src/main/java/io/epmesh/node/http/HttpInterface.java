@@ -2,7 +2,6 @@ package io.epmesh.node.http;
 
 import io.epmesh.base.threads.IoThread;
 import io.epmesh.node.cables.Cuts;
-import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.session.MeshSessions;
 import io.epmesh.node.session.WriteStallTimeout;
@@ -24,9 +23,12 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// The HTTP server of one port. One thread, `http` or `metrics`, owns all of its connections.
 public final class HttpInterface implements AutoCloseable {
@@ -39,6 +41,7 @@ public final class HttpInterface implements AutoCloseable {
     static final int MAX_CONNECTIONS = 64;
 
     private static final long CLOSE_MILLIS = 2_000;
+    private static final long REVIEW_SECONDS = 2;
 
     private final IoThread group;
     private final Channel listener;
@@ -50,26 +53,10 @@ public final class HttpInterface implements AutoCloseable {
         this.accepted = accepted;
     }
 
-    /// Starts the server for clients on this host.
+    /// Starts the server.
     ///
     /// @param address where to listen; port 0 takes any free one
     /// @throws IOException if the address cannot be bound
-    public static HttpInterface start(
-            InetSocketAddress address,
-            Mesh mesh,
-            Cuts cuts,
-            Operator operator,
-            Monitoring monitoring)
-            throws IOException {
-        AllowedHosts hosts = new AllowedHosts(address.getAddress());
-        return start(
-                address,
-                mesh,
-                cuts,
-                new AccessPolicy.Local(hosts, new WriteGuard(operator)),
-                monitoring);
-    }
-
     static HttpInterface start(
             InetSocketAddress address,
             Mesh mesh,
@@ -142,15 +129,16 @@ public final class HttpInterface implements AutoCloseable {
 
         @Override
         protected void initChannel(Channel channel) {
-            long fromSameAddress =
-                    accepted.stream().filter(other -> haveSameAddress(channel, other)).count();
-            if (accepted.size() >= MAX_CONNECTIONS
-                    || fromSameAddress >= policy.maxConnectionsPerAddress()) {
+            if (!(channel.remoteAddress() instanceof InetSocketAddress client)
+                    || accepted.size() >= MAX_CONNECTIONS
+                    || !policy.hasRoomFor(
+                            client.getAddress(), accepted.stream().flatMap(Connections::source))) {
                 ChannelFuture _ = channel.close();
                 return;
             }
             accepted.add(channel);
-            ApiHandler handler = new ApiHandler(api, streams, policy);
+            closeWhenNotAdmitted(channel, client.getAddress());
+            ApiHandler handler = new ApiHandler(client.getAddress(), api, streams, policy);
             channel.pipeline()
                     .addLast(new WriteStallTimeout())
                     .addLast(
@@ -161,10 +149,25 @@ public final class HttpInterface implements AutoCloseable {
                     .addLast(new BoundedBody(handler), handler);
         }
 
-        private static boolean haveSameAddress(Channel one, Channel other) {
-            return one.remoteAddress() instanceof InetSocketAddress first
-                    && other.remoteAddress() instanceof InetSocketAddress second
-                    && first.getAddress().equals(second.getAddress());
+        /// An event stream must not outlive its right, as after `forget`.
+        private void closeWhenNotAdmitted(Channel channel, InetAddress client) {
+            Runnable review =
+                    () -> {
+                        if (!policy.admits(client)) {
+                            ChannelFuture _ = channel.close();
+                        }
+                    };
+            var reviews =
+                    channel.eventLoop()
+                            .scheduleWithFixedDelay(
+                                    review, REVIEW_SECONDS, REVIEW_SECONDS, TimeUnit.SECONDS);
+            channel.closeFuture().addListener(_ -> reviews.cancel(false));
+        }
+
+        private static Stream<InetAddress> source(Channel channel) {
+            return channel.remoteAddress() instanceof InetSocketAddress remote
+                    ? Stream.of(remote.getAddress())
+                    : Stream.empty();
         }
     }
 

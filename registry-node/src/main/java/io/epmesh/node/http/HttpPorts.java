@@ -1,13 +1,18 @@
 package io.epmesh.node.http;
 
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.node.cables.Cuts;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.Mesh;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// The servers for the keys `http` and `metrics`; empty if turned off. Each has its own thread and
 /// limits, so remote monitoring cannot starve local clients.
@@ -15,18 +20,30 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
         implements AutoCloseable {
     /// Starts the servers that are not off.
     ///
+    /// @param hostNames the current values of `host-name`
+    /// @param readers which other hosts may read the mesh
     /// @throws IOException if an address cannot be bound; neither runs then
     public static HttpPorts start(
             Configuration configuration,
             Mesh mesh,
             Cuts cuts,
             Operator operator,
+            Supplier<List<String>> hostNames,
+            Predicate<InetAddress> readers,
             Monitoring monitoring)
             throws IOException {
         Optional<HttpInterface> http = Optional.empty();
         if (configuration.http().isPresent()) {
             InetSocketAddress address = configuration.http().get();
-            http = Optional.of(HttpInterface.start(address, mesh, cuts, operator, monitoring));
+            var local = AccessPolicy.Local.of(address.getAddress(), operator);
+            AccessPolicy policy =
+                    address.getAddress().isLoopbackAddress()
+                            ? local
+                            : new AccessPolicy.Published(
+                                    local,
+                                    hostNames,
+                                    it -> readers.test(it) || OwnAddresses.contains(it));
+            http = Optional.of(HttpInterface.start(address, mesh, cuts, policy, monitoring));
         }
         if (configuration.metrics().isEmpty()) {
             return new HttpPorts(http, Optional.empty());

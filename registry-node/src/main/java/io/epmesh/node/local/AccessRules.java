@@ -79,6 +79,11 @@ public final class AccessRules implements Access {
         return true;
     }
 
+    /// Like [#admitsMeshReader], but logs nothing, so any thread may call it.
+    public boolean isMeshReader(InetAddress remote) {
+        return mayReadMesh(remote) && isListed(lookups, remote);
+    }
+
     private boolean isListed(Allowed list, InetAddress remote) {
         return list.contains(remote)
                 || (list.peers() && isPeer.test(remote))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.transport.KeySource;
 import io.epmesh.names.FullName;
 import io.epmesh.relay.PortRange;
 import java.lang.System.Logger.Level;
@@ -222,7 +223,7 @@ class ConfigurationTest {
                                         new JoinTarget.Peer("2001:db8:0:0:0:0:0:3", 98),
                                         new JoinTarget.DnsName("peers.test", 14370),
                                         new JoinTarget.Multicast(4370)),
-                                Optional.of(Path.of("/etc/epmesh/mesh.pem")),
+                                Optional.of(KeySource.of(Path.of("/etc/epmesh/mesh.pem"))),
                                 true));
         assertThat(configuration.leavesOnStop()).isTrue();
         assertThat(configuration.operatorFile()).contains(Path.of("/etc/epmesh/operator"));
@@ -384,9 +385,9 @@ class ConfigurationTest {
                 "gossip-port | many | a port, 1..65535, or 0 for any free one",
                 "node-tls | 2 | true or false",
                 "insecure-gossip | 2 | true or false",
-                "http | 10.0.0.1:80 | off, or ADDRESS:PORT with a loopback address",
                 "dns | 0.0.0.0:53 | off, or ADDRESS:PORT with a loopback address",
-                "http | 127.0.0.1 | off, or ADDRESS:PORT with a loopback address",
+                "http | 127.0.0.1 | off, or ADDRESS:PORT such as 10.0.0.5:4374, 0.0.0.0:4374 or"
+                        + " [::]:4374",
                 "static-port | 0 | none, PORT, or a list of GLOB=PORT separated by commas, ports"
                         + " 1..65535",
                 "static-port | =9 | none, PORT, or a list of GLOB=PORT separated by commas, ports"

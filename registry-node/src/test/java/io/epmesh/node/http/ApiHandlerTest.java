@@ -31,6 +31,7 @@ class ApiHandlerTest {
                         new HttpServerCodec(),
                         new HttpObjectAggregator(100),
                         new ApiHandler(
+                                InetAddress.getLoopbackAddress(),
                                 new Api(mesh, mesh, new FakeMonitoring(new AtomicBoolean(true))),
                                 new EventStreams(mesh),
                                 new AccessPolicy.Local(

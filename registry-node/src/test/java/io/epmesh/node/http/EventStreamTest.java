@@ -162,6 +162,7 @@ class EventStreamTest {
         opened.freezeTime();
         ApiHandler handler =
                 new ApiHandler(
+                        InetAddress.getLoopbackAddress(),
                         new Api(mesh, mesh, new FakeMonitoring(new AtomicBoolean(true))),
                         streams,
                         new AccessPolicy.Local(

@@ -23,9 +23,8 @@ class HeadTest {
     @ValueSource(strings = {"/", "/livez", "/readyz", "/metrics", "/api/v1/names", "/nothing"})
     void head_isGetWithoutABody(String path) throws Exception {
         try (HttpInterface http =
-                        HttpInterface.start(
+                        LocalHttp.start(
                                 ANY_PORT,
-                                new FakeMesh(),
                                 new FakeMesh(),
                                 Operator.ANY_USER,
                                 new FakeMonitoring(new AtomicBoolean(true)));

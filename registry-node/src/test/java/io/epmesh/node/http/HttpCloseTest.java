@@ -24,9 +24,8 @@ class HttpCloseTest {
         InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
         for (int i = 0; i < 500; i++) {
             HttpInterface http =
-                    HttpInterface.start(
+                    LocalHttp.start(
                             new InetSocketAddress(loopback, 0),
-                            new FakeMesh(),
                             new FakeMesh(),
                             Operator.ANY_USER,
                             new FakeMonitoring(new AtomicBoolean(true)));

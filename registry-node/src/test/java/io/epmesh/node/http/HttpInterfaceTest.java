@@ -55,7 +55,7 @@ class HttpInterfaceTest {
 
     @BeforeEach
     void start() throws IOException {
-        http = HttpInterface.start(ANY_PORT, mesh, mesh, Operator.ANY_USER, health);
+        http = LocalHttp.start(ANY_PORT, mesh, Operator.ANY_USER, health);
     }
 
     @AfterEach
@@ -194,7 +194,7 @@ class HttpInterfaceTest {
         Path file = Files.writeString(directory.resolve("operator"), "0123456789abcdef");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         http.close();
-        http = HttpInterface.start(ANY_PORT, mesh, mesh, Operator.read(file), health);
+        http = LocalHttp.start(ANY_PORT, mesh, Operator.read(file), health);
         String request = "DELETE /api/v1/mappings HTTP/1.1\r\nHost: localhost\r\nX-Epmesh: 1\r\n";
         for (String header :
                 List.of(
@@ -420,8 +420,7 @@ class HttpInterfaceTest {
     @Test
     void start_portTaken_saysWhich() {
         assertThatExceptionOfType(IOException.class)
-                .isThrownBy(() ->
-                        HttpInterface.start(http.address(), mesh, mesh, Operator.ANY_USER, health))
+                .isThrownBy(() -> LocalHttp.start(http.address(), mesh, Operator.ANY_USER, health))
                 .withMessageStartingWith(
                         "http: cannot listen on 127.0.0.1:%d: ", http.address().getPort());
     }

@@ -88,9 +88,8 @@ class MappingResourceTest {
                         "",
                         body.replace('\'', '"'));
         try (HttpInterface server =
-                        HttpInterface.start(
+                        LocalHttp.start(
                                 new InetSocketAddress(loopback, 0),
-                                mesh,
                                 mesh,
                                 Operator.read(token),
                                 new FakeMonitoring(new AtomicBoolean(true)));

@@ -1,0 +1,22 @@
+package io.epmesh.node.http;
+
+import io.epmesh.node.config.Operator;
+import io.epmesh.node.mesh.FakeMesh;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+
+/// Starts the server as a peer does on loopback.
+final class LocalHttp {
+    private LocalHttp() {}
+
+    static HttpInterface start(
+            InetSocketAddress address, FakeMesh mesh, Operator operator, Monitoring monitoring)
+            throws IOException {
+        return HttpInterface.start(
+                address,
+                mesh,
+                mesh,
+                AccessPolicy.Local.of(address.getAddress(), operator),
+                monitoring);
+    }
+}
