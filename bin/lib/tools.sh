@@ -58,6 +58,7 @@ tools_for_long() {
     otp_fetch target/otp
     otp_fetch_rabbitmq target/otp
     otp_fetch_conda target/otp rabbitmq4 rabbitmq-server=4
+    otp_fetch_conda target/otp compose docker-compose=5
     otp_fetch_ejabberd target/otp
     otp_fetch_conda target/otp couchdb couchdb=3.3
     type -P curl >/dev/null || tools_install curl
