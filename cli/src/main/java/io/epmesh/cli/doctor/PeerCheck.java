@@ -277,13 +277,34 @@ final class PeerCheck {
                     "this host advertises a loopback address for its nodes",
                     "set advertise to the address at which other hosts reach this one");
         }
+        Optional<InetAddress> relay =
+                HostPort.parseAddress(self.gossipAddress())
+                        .filter(_ -> configuration.relay().isOn())
+                        .map(InetSocketAddress::getAddress);
         for (String address : self.advertise()) {
             Addresses.parse(address)
                     .map(it -> new InetSocketAddress(it, self.epmdPort()))
-                    .ifPresent(it -> checkAdvertised("advertise", "this host's nodes", it));
+                    .ifPresent(it -> {
+                        if (relay.equals(Optional.of(it.getAddress()))) {
+                            checkEpmdNextToRelay(it);
+                        } else {
+                            checkAdvertised("advertise", "this host's nodes", it);
+                        }
+                    });
         }
         HostPort.parseAddress(self.gossipAddress())
                 .ifPresent(it -> checkAdvertised("gossip-advertise", "this host's peer", it));
+    }
+
+    /// A peer in a container need not publish its EPMD port, since other relays do not use it.
+    private void checkEpmdNextToRelay(InetSocketAddress at) {
+        if (!inspector.isOwn(at.getAddress()) && inspector.connect(at).isPresent()) {
+            results.note(
+                    "advertise",
+                    "%s does not answer, so other hosts reach this host's nodes only through a relay"
+                            .formatted(Addresses.text(at)),
+                    "publish that port if ordinary nodes of other hosts must look them up");
+        }
     }
 
     /// Behind NAT, a foreign address may be correct, so it is only wrong if it does not answer.
