@@ -74,7 +74,10 @@ final class RightsTest {
                     on(2, "change the mesh, even with the token", RightsTest::writeFromAfar),
                     on(2, "use `EPMESH_VIA`", RightsTest::forwardFromAfar),
                     on(2, "stop the peer", RightsTest::stopPeer),
-                    on(2, "reach HTTP or DNS", RightsTest::reachLoopbackPorts),
+                    on(
+                            2,
+                            "reach DNS, or HTTP unless `http` is beyond loopback",
+                            RightsTest::reachLoopbackPorts),
                     on(
                             4,
                             "talk through the relay to a port that is no node",
