@@ -28,6 +28,30 @@ engines_connect() {
     done
 }
 
+# import_image HOST NAME BASE.tar PATH: makes an image of a Debian and a path of this machine.
+import_image() {
+    cp "$3" "${work:?}/image.tar"
+    tar -C / -rf "$work/image.tar" "${4#/}"
+    on "$1" docker import -c 'ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin' \
+        -c 'ENV ERL_FLAGS="+S 1:1 +sbwt none"' "$work/image.tar" "$2" >/dev/null
+}
+
+# Makes rabbitmq:4 on h1. It has the paths of the public image, and runs as nobody.
+import_rabbitmq() {
+    local prefix
+    prefix=$(readlink -e "${root:?}/target/otp/rabbitmq4")
+    import_image h1 broker "${docker_cache:?}/chaos-${CHAOS_IMAGE#*:}.tar" "$prefix"
+    on h1 docker build -q -t rabbitmq:4 - <<END
+FROM broker
+ENV PATH=$prefix/lib/rabbitmq/sbin:$prefix/bin:/usr/bin HOME=/var/lib/rabbitmq LANG=C.UTF-8 \
+    RABBITMQ_CONFIG_FILES=/etc/rabbitmq/conf.d RABBITMQ_MNESIA_BASE=/var/lib/rabbitmq/mnesia \
+    RABBITMQ_LOGS=- RABBITMQ_LOG_BASE=/tmp
+RUN install -d -o nobody /var/lib/rabbitmq
+USER nobody
+CMD ["rabbitmq-server"]
+END
+}
+
 engines_end() {
     local host
     for host in "${!engine_dir[@]}"; do
