@@ -167,9 +167,8 @@ public final class Journal implements AutoCloseable {
         try {
             return !keyOf(file).equals(key) || Files.size(file) != end;
         } catch (IOException e) {
-            return e
-                    instanceof
-                    NoSuchFileException; // in a closed directory, the open file still works
+            // In a closed directory, the open file still works.
+            return e instanceof NoSuchFileException;
         }
     }
 
