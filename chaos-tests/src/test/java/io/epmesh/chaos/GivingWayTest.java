@@ -3,6 +3,8 @@ package io.epmesh.chaos;
 import static io.epmesh.chaos.Mesh.SETTLED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermission;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -23,6 +25,9 @@ final class GivingWayTest {
                         .contains("node a uses the ports 4370 to 4370", "takes 14370");
             }
             moved.stop();
+            assertThat(Files.getPosixFilePermissions(h1.directory().resolve("data/port-base")))
+                    .as("env needs it while the peer is down")
+                    .contains(PosixFilePermission.OTHERS_READ);
             moved.restart();
             Peer.joining(h2, h1).awaitEpmd();
 

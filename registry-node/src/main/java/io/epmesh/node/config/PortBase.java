@@ -14,6 +14,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -88,7 +89,8 @@ public final class PortBase {
                 "" + SPARE);
         try {
             Files.createDirectories(usual.dataDir());
-            AtomicFile.write(file, SPARE + "\n");
+            // While the peer is down, 'epmesh env' of any user needs it.
+            AtomicFile.write(file, SPARE + "\n", PosixFilePermissions.fromString("rw-r--r--"));
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,
