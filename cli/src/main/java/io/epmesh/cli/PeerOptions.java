@@ -269,6 +269,7 @@ final class PeerOptions {
         } catch (MeshClientException noPeer) {
             return Optional.empty();
         }
+        values.replace(ConfigurationKey.EPMD_PORT, "0", String.valueOf(port())); // a free port
         return Optional.of(Sources.read(values, Optional.empty(), Map.of()));
     }
 
