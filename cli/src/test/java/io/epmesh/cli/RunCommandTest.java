@@ -62,6 +62,52 @@ final class RunCommandTest {
     }
 
     @Test
+    void command_keepsVariablesWithCommonNames() throws Exception {
+        assertThat(shell("root=a self=b epmesh run --keep-guard -- printenv root self"))
+                .isEqualTo("a\nb\n");
+    }
+
+    @Test
+    void doctor_findsThePeer() throws Exception {
+        assertThat(shell("epmesh run -- epmesh doctor || true"))
+                .contains("a peer answers on port")
+                .doesNotContain("WRONG configuration", "port 0");
+    }
+
+    /// Two network namespaces are the hosts. The other one is told the node's port in the relay.
+    @Test
+    void relay_admitsOnlyThisHost() throws Exception {
+        assumeTrue(
+                shell("unshare -rn ip link add type veth || echo no").isEmpty(),
+                "needs network namespaces");
+        String output =
+                shell(
+                        """
+                        cat >ping <<'END'
+                        erl -name "b$$@10.0.0.2" -dist_listen false -erl_epmd_port "$1" -noinput \\
+                            -eval "io:write(net_adm:ping('a@10.0.0.1')), halt()."
+                        END
+                        cat >hosts <<'END'
+                        erl -name a@10.0.0.1 -noinput -eval '
+                            {port, Port, _} = erl_epmd:port_please("a", {10, 0, 0, 1}),
+                            file:write_file("port", integer_to_list(Port))' &
+                        port=$(cat port)
+                        sh ping "$port"
+                        unshare -n sh -ec "ip link add there type veth peer name here netns $$
+                            ip address add 10.0.0.2/24 dev there; ip link set there up
+                            nsenter -n -t $$ ip link set here up
+                            nsenter -n -t $$ ip route add 10.0.0.2 dev here
+                            sh ping $port"
+                        END
+                        mkfifo port
+                        unshare -rn sh -ec 'ip link set lo up; ip address add 10.0.0.1 dev lo
+                            epmesh run -- sh -e hosts' 2>errors
+                        cat errors
+                        """);
+        assertThat(output).startsWith("pongpang").contains("refused a connection from 10.0.0.2");
+    }
+
+    @Test
     void failure_listsTheCuts() throws Exception {
         assertThat(shell("! epmesh run --dashboard -- epmesh cut 'a@*' '*' >/dev/null"))
                 .contains("--keep-guard", "http://127.0.0.1:", "cuts in force")

@@ -1,5 +1,6 @@
 package io.epmesh.relay;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 
@@ -21,6 +22,9 @@ public interface Gatekeeper {
         CABLES,
         MEMORY
     }
+
+    /// Whether a client may connect to the listener of a [Route]. If not, it is reset unread.
+    boolean admits(InetAddress client);
 
     /// Whether TLS may pass to a port, where it hides whether a node listens.
     ///

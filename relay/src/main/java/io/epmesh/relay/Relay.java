@@ -111,7 +111,7 @@ public final class Relay implements AutoCloseable {
         Connector connector =
                 new Connector(connecting, tunnels, keeper, limits.connect().toNanos());
         RouteListeners listeners =
-                new RouteListeners(accepting, limits, cables, connector, sources, tunnels);
+                new RouteListeners(accepting, limits, cables, connector, sources, tunnels, keeper);
         try {
             Optional<TunnelListener> tunnel = Optional.empty();
             if (tunnelSettings.isPresent()) {

@@ -29,6 +29,7 @@ final class RouteListeners {
     private final Connector connector;
     private final SourceFinder sources;
     private final TunnelClient tunnels;
+    private final Gatekeeper keeper;
     private final Map<Route, Listener> listeners = new HashMap<>();
 
     /// @param bootstrap with group, channel and options
@@ -38,13 +39,15 @@ final class RouteListeners {
             Cables cables,
             Connector connector,
             SourceFinder sources,
-            TunnelClient tunnels) {
+            TunnelClient tunnels,
+            Gatekeeper keeper) {
         this.bootstrap = bootstrap;
         this.limits = limits;
         this.cables = cables;
         this.connector = connector;
         this.sources = sources;
         this.tunnels = tunnels;
+        this.keeper = keeper;
     }
 
     private static final class Listener {
@@ -162,6 +165,11 @@ final class RouteListeners {
 
         @Override
         protected void initChannel(Channel channel) {
+            if (!(channel.remoteAddress() instanceof InetSocketAddress client
+                    && keeper.admits(client.getAddress()))) {
+                Cable.abort(channel);
+                return;
+            }
             if (!cables.admit(channel)) {
                 return;
             }

@@ -1,5 +1,6 @@
 package io.epmesh.relay;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -18,6 +19,11 @@ record NotingGatekeeper(
                 new CopyOnWriteArrayList<>(),
                 new CopyOnWriteArrayList<>(),
                 new CopyOnWriteArrayList<>());
+    }
+
+    @Override
+    public boolean admits(InetAddress client) {
+        return true;
     }
 
     @Override

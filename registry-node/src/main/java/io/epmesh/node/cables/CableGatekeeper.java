@@ -13,6 +13,7 @@ import io.epmesh.node.lookup.Resolver;
 import io.epmesh.relay.Gatekeeper;
 import io.epmesh.relay.RelayLimits;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
 final class CableGatekeeper implements Gatekeeper, AutoCloseable {
     private final Resolver resolver;
     private final Supplier<NameTable> table;
+    private final boolean isLocalOnly;
     private final LimitedLog refusals =
             new LimitedLog(System.getLogger(CableGatekeeper.class.getName()), Level.WARNING);
     private final LimitedLog overloads =
@@ -53,9 +55,11 @@ final class CableGatekeeper implements Gatekeeper, AutoCloseable {
 
     private volatile Function<NodeName, Optional<Connection>> registrations = _ -> Optional.empty();
 
-    CableGatekeeper(Resolver resolver, Supplier<NameTable> table) {
+    /// @param isLocalOnly whether other hosts cannot look up nodes, and so need no cables
+    CableGatekeeper(Resolver resolver, Supplier<NameTable> table, boolean isLocalOnly) {
         this.resolver = resolver;
         this.table = table;
+        this.isLocalOnly = isLocalOnly;
     }
 
     /// Starts to ask the EPMD server, which starts after the relay.
@@ -63,6 +67,17 @@ final class CableGatekeeper implements Gatekeeper, AutoCloseable {
     /// @param connections finds the connection that holds a registration; may block
     void attach(Function<NodeName, Optional<Connection>> connections) {
         registrations = connections;
+    }
+
+    @Override
+    public boolean admits(InetAddress client) {
+        if (!isLocalOnly || OwnAddresses.contains(client)) {
+            return true;
+        }
+        refusals.log(
+                "relay: refused a connection from %s, because epmd-allow is local"
+                        .formatted(client.getHostAddress()));
+        return false;
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.epmesh.epmd.RegistrationHolder.Connection;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.node.config.Allowed;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.RelayMode;
 import io.epmesh.node.lookup.Question;
@@ -73,7 +74,10 @@ public final class PeerRelay implements AutoCloseable {
         this.resolver = resolver;
         this.table = table;
         this.sources = sources;
-        this.keeper = new CableGatekeeper(resolver, table);
+        boolean isLocalOnly =
+                configuration.epmd().lookups().equals(Allowed.LOCAL)
+                        && configuration.epmd().registrations().equals(Allowed.LOCAL);
+        this.keeper = new CableGatekeeper(resolver, table, isLocalOnly);
     }
 
     /// Opens the tunnel port if the relay is configured on. Call it before any other method.

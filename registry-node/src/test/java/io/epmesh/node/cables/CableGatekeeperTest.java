@@ -22,7 +22,7 @@ class CableGatekeeperTest {
         List<String> lines = new ArrayList<>();
         Logger log = Logger.getLogger(CableGatekeeper.class.getName());
         log.setFilter(line -> lines.add(line.getMessage()));
-        try (CableGatekeeper keeper = new CableGatekeeper(resolver, () -> mesh.table(1))) {
+        try (CableGatekeeper keeper = new CableGatekeeper(resolver, () -> mesh.table(1), false)) {
             keeper.exceeded(Limit.MEMORY, "the cable from a@h1 to b@h1");
             keeper.exceeded(Limit.MEMORY, "the cable from a@h1 to c@h1");
             assertThat(lines.getFirst()).contains("reset the cable from a@h1 to b@h1", "-Xmx");
