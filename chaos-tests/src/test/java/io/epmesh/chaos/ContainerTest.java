@@ -164,18 +164,28 @@ final class ContainerTest {
                 .orFail();
     }
 
+    /// The peer writes nothing to an ordinary node, but tells one with the client of each change.
     @Test
     void node_ofAContainerThatVanishes_isWithdrawnWithinHalfAMinute() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host h1 = hosts.host(1);
             Host container = hosts.host(2);
             Peer _ = startPeer(h1, container, "register-allow = 10.213.77.0/24");
-            try (ErlangNode _ = ErlangNode.start(container, "c", PORT)) {
+            String ebin = ErlangClient.install(container.directory().resolve("lib")).toString();
+            String[] client = {"-pa", ebin, "-epmd_module", "epmesh_epmd"};
+            try (ErlangNode _ = ErlangNode.start(container, "c", PORT);
+                    ErlangNode _ = ErlangNode.start(container, "d", PORT + 1, client)) {
                 assertThat(h1.epmdOf("127.0.0.1").lookup("c")).hasValue(PORT);
+                Await.within(SETTLED, () -> checkAddress(h1, "d@h2", "10.213.77.2", "live"));
                 h1.dropFrom(container);
-                Await.within(
-                        Duration.ofSeconds(40),
-                        () -> assertThat(h1.epmdOf("127.0.0.1").lookup("c")).isEmpty());
+                try (ErlangNode _ = ErlangNode.start(h1, "news", PORT)) {
+                    Await.within(
+                            Duration.ofSeconds(40),
+                            () -> {
+                                assertThat(h1.epmdOf("127.0.0.1").lookup("c")).isEmpty();
+                                assertThat(h1.epmdOf("127.0.0.1").lookup("d")).isEmpty();
+                            });
+                }
             }
         }
     }

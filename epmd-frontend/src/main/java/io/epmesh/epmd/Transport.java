@@ -11,6 +11,7 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
 import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.Errors.NativeIoException;
@@ -20,6 +21,7 @@ import java.net.BindException;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /// The listeners of the EPMD port, and what the system can tell about its connections: with epoll
 /// on Linux, with NIO elsewhere.
@@ -95,6 +97,7 @@ enum Transport {
     private static final int PROBE_AFTER_SECONDS = 15;
     private static final int PROBE_EVERY_SECONDS = 5;
     private static final int PROBES = 3;
+    private static final int SILENT_SECONDS = PROBE_AFTER_SECONDS + PROBES * PROBE_EVERY_SECONDS;
 
     private final Poller poller;
 
@@ -124,10 +127,28 @@ enum Transport {
     /// Ends a connection half a minute after the other host has silently vanished.
     static void probeWhenSilent(Channel channel) {
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-        if (channel instanceof EpollSocketChannel) { // elsewhere the system's defaults apply
+        if (channel instanceof EpollSocketChannel socket) { // elsewhere the defaults apply
             channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, PROBE_AFTER_SECONDS);
             channel.config().setOption(EpollChannelOption.TCP_KEEPINTVL, PROBE_EVERY_SECONDS);
             channel.config().setOption(EpollChannelOption.TCP_KEEPCNT, PROBES);
+            var checks =
+                    socket.eventLoop()
+                            .scheduleWithFixedDelay(
+                                    () -> closeIfUnanswered(socket),
+                                    SILENT_SECONDS,
+                                    PROBE_EVERY_SECONDS,
+                                    TimeUnit.SECONDS);
+            var _ = socket.closeFuture().addListener(_ -> checks.cancel(false));
+        }
+    }
+
+    /// Linux sends no probes while it retransmits data, which it does for a quarter of an hour.
+    /// `TCP_USER_TIMEOUT` would also end the connections of a node that only does not read.
+    private static void closeIfUnanswered(EpollSocketChannel socket) {
+        EpollTcpInfo tcp = socket.tcpInfo();
+        if (tcp.retransmits() > 0
+                && tcp.lastAckRecv() >= TimeUnit.SECONDS.toMillis(SILENT_SECONDS)) {
+            var _ = socket.close();
         }
     }
 
