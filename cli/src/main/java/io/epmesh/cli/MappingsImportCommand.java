@@ -5,6 +5,8 @@ import io.epmesh.cli.ImportPlan.Action;
 import io.epmesh.cli.MappingFile.Diagnostic;
 import io.epmesh.cli.MappingFile.Row;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.config.Secrets;
 import io.epmesh.node.http.MeshJson;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
@@ -67,7 +69,11 @@ final class MappingsImportCommand implements Command {
                         "%s: too large (expected: at most %d MiB; split it)"
                                 .formatted(file, MAX_MEBIBYTES));
             }
-            return TextFile.text(bytes);
+            String text = TextFile.text(bytes);
+            Secrets.refuseKey(text, "file " + file);
+            return text;
+        } catch (ConfigurationException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
         } catch (FileNotFoundException e) {
             throw new UsageException("cannot read " + e.getMessage());
         } catch (IOException e) {

@@ -87,6 +87,12 @@ class SecretsTest {
     }
 
     @Test
+    void keyFile_importedAsMappings_isNotRepeated() {
+        assertThat(run("mappings", Map.of(), "import", file.toString())).isEqualTo(ExitCode.USAGE);
+        assertHasNoKey(output.toString(UTF_8));
+    }
+
+    @Test
     void tokenOrPassword_inPlaceOfItsFile_isNotRepeated() {
         start(Map.of("EPMESH_OPERATOR_FILE", "/Zq81/xGk2+Lw09aTTb3Zq81="));
         start(Map.of("EPMESH_JOIN_PASSWORD_FILE", "Zq81"));
@@ -122,9 +128,13 @@ class SecretsTest {
     }
 
     private int start(Map<String, String> environment, String... options) {
+        return run("start", environment, options);
+    }
+
+    private int run(String command, Map<String, String> environment, String... options) {
         PrintStream both = new PrintStream(output, true, UTF_8);
         List<String> words = new ArrayList<>(List.of(options));
-        words.addFirst("start");
+        words.addFirst(command);
         return Epmesh.run(
                 new Terminal(both, both, environment),
                 configuration -> {
