@@ -42,11 +42,19 @@ preferred(inet6, Hosts) -> lists:reverse(Hosts).
 try_hosts([], _Port, Reason) ->
     {error, Reason};
 try_hosts([Host | Others], Port, _) ->
+    ok = await_resolver(Host),
     Options = [binary, {active, false}, {nodelay, true}, {send_timeout, ?CONNECT_MS}],
     case gen_tcp:connect(Host, Port, family(Host) ++ Options, ?CONNECT_MS) of
         {ok, Socket} -> {ok, Socket};
         {error, Reason} -> try_hosts(Others, Port, Reason)
     end.
+
+%% The system's resolver starts at its first use, but not while a booting node waits for its
+%% registration. That wait must not use up the time for connecting.
+await_resolver(Host) ->
+    IsFirstUse = is_list(Host) andalso whereis(inet_gethost_native) =:= undefined,
+    _ = IsFirstUse andalso inet:getaddr(Host, inet, ?CONNECT_MS),
+    ok.
 
 family(Host) when tuple_size(Host) =:= 8 -> [inet6];
 family(_) -> [].
