@@ -96,6 +96,7 @@ class DocumentsTest {
         Set<String> variables =
                 new TreeSet<>(Set.of("EPMESH_PEER", "EPMESH_VIA", "EPMESH_SERVICE_HOST"));
         variables.add("EPMESH_JAVA_OPTIONS"); // read by the launcher
+        variables.add("EPMESH_KEY"); // a secret, and so no key of the configuration
         for (ConfigurationKey key : ConfigurationKey.values()) {
             variables.add(key.variable());
             key.alias().ifPresent(variables::add);
