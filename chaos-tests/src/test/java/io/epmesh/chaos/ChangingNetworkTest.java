@@ -98,6 +98,37 @@ final class ChangingNetworkTest {
             named = "epmesh.join.long",
             matches = "true",
             disabledReason = "slow: bin/verify --long runs it")
+    void seedCalledOverBothFamilies_advertisesBoth() throws Exception {
+        try (Hosts hosts = Hosts.start(3)) {
+            Host seed = hosts.host(1);
+            for (int i = 1; i <= 2; i++) {
+                hosts.host(i)
+                        .run("ip", "address", "add", "fd63::" + i + "/64", "dev", "eth0", "nodad")
+                        .orFail();
+            }
+            Path names = Files.writeString(seed.directory().resolve("names"), "127.0.1.1 h1\n");
+            Peer peer = Peer.joining(seed, seed);
+            peer.kill();
+            peer.restartWith(names, Path.of("/etc/hosts"));
+            peer.awaitHttp();
+            Peer.start(hosts.host(2), "join = [fd63::1]:4370").awaitHttp();
+            awaitAddress(hosts.host(2), "[fd63::1]");
+
+            Peer.joining(hosts.host(3), seed).awaitHttp();
+
+            Await.within(
+                    SETTLED,
+                    () ->
+                            assertThat(hosts.host(3).epmesh("peers").out())
+                                    .contains(seed.address() + ",fd63::1"));
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(
+            named = "epmesh.join.long",
+            matches = "true",
+            disabledReason = "slow: bin/verify --long runs it")
     void interfaceAndNetwork_areAwaitedAndFollowed() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host moving = hosts.host(1);

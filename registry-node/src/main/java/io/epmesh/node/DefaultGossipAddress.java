@@ -6,9 +6,11 @@ import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Subnet;
+import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /// Finds the default of `gossip-address`, which is usually the address that leads to the hosts of
 /// `join`. One thread at a time may use it.
@@ -21,7 +23,9 @@ final class DefaultGossipAddress {
 
     private final ReachableAddress reachable;
     private List<InetAddress> seeds = List.of();
-    private Optional<InetAddress> calledAt = Optional.empty();
+
+    /// At most one address of each family, in the order of the first calls.
+    private final List<InetAddress> calledAt = new ArrayList<>();
 
     DefaultGossipAddress(InetAddress initial) {
         reachable = new ReachableAddress(initial, () -> seeds);
@@ -35,19 +39,37 @@ final class DefaultGossipAddress {
             List<InetAddress> own = OwnAddresses.nonLoopback();
             network.alsoListenOn(
                     own.stream().filter(it -> hasKey || Subnet.isPrivate(it)).toList());
-            calledAt =
-                    calledAt.filter(own::contains).or(network::firstCalledAt).filter(own::contains);
+            calledAt.retainAll(own);
+            for (InetAddress address : network.firstCalledAt()) {
+                if (own.contains(address)
+                        && calledAt.stream().noneMatch(address.getClass()::isInstance)) {
+                    calledAt.add(address);
+                }
+            }
             // After a restart, the route to former peers usually saves a move.
             seeds =
-                    calledAt.map(List::of)
+                    calledAt.stream()
+                            .findFirst()
+                            .map(List::of)
                             .orElseGet(() ->
                                     network.rememberedHosts().stream()
                                             .limit(MAX_REMEMBERED_HOSTS)
                                             .toList());
         } else {
+            calledAt.clear();
             network.alsoListenOn(List.of());
         }
         return reachable.find();
+    }
+
+    /// The default of `advertise`. A node listens on one family only, so a host that is called over
+    /// both must name both.
+    List<InetAddress> forNodes(InetAddress gossip) {
+        return calledAt.contains(gossip)
+                ? calledAt.stream()
+                        .sorted(Comparator.comparing(Inet6Address.class::isInstance))
+                        .toList()
+                : List.of(gossip);
     }
 
     private boolean waitsForCallers(Configuration configuration) {

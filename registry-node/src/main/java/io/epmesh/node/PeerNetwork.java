@@ -127,6 +127,9 @@ final class PeerNetwork {
         forNodes.follow();
         forNodes.current().ifPresent(this::advertise);
         chosen = chooseAddress();
+        if (gossip.follows() && configuration.isDefault(ConfigurationKey.ADVERTISE)) {
+            advertise(byDefault.forNodes(effective().gossip().address()));
+        }
         return new NetworkSettings.Place(chosen, gossip.port(), gossip.advertised());
     }
 

@@ -171,9 +171,11 @@ public final class JGroupsNetwork implements Network {
         extraAddresses = List.copyOf(addresses);
     }
 
-    /// The address of this host to which another peer connected first since the port was bound.
-    public Optional<InetAddress> firstCalledAt() {
-        return Optional.ofNullable(transport).flatMap(it -> it.port().firstCalledAt());
+    /// For each family, the address to which another peer connected first since the port was bound.
+    public List<InetAddress> firstCalledAt() {
+        return Optional.ofNullable(transport)
+                .map(it -> it.port().firstCalledAt())
+                .orElse(List.of());
     }
 
     /// The sources and paths that fail and, while this peer is alone, why it meets no other.

@@ -18,9 +18,11 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -64,7 +66,7 @@ final class Connections implements Connection.Owner {
     private boolean closed;
 
     /// Any thread may read it.
-    private volatile Optional<InetAddress> firstCalledAt = Optional.empty();
+    private final List<InetAddress> firstCalledAt = new CopyOnWriteArrayList<>();
 
     Connections(
             Hello hello,
@@ -210,8 +212,8 @@ final class Connections implements Connection.Owner {
         var _ = channels.close();
     }
 
-    Optional<InetAddress> firstCalledAt() {
-        return firstCalledAt;
+    List<InetAddress> firstCalledAt() {
+        return List.copyOf(firstCalledAt);
     }
 
     private Link link(InetSocketAddress address) {
@@ -281,10 +283,10 @@ final class Connections implements Connection.Owner {
         routes.receivedOn(connection);
         if (connection.dialled != null) {
             listener.answered(connection.dialled);
-        } else if (firstCalledAt.isEmpty()
-                && connection.other().filter(it -> !it.peer().equals(hello.peer())).isPresent()
-                && connection.channel().localAddress() instanceof InetSocketAddress local) {
-            firstCalledAt = Optional.of(local.getAddress());
+        } else if (connection.other().filter(it -> !it.peer().equals(hello.peer())).isPresent()
+                && connection.channel().localAddress() instanceof InetSocketAddress local
+                && firstCalledAt.stream().noneMatch(local.getAddress().getClass()::isInstance)) {
+            firstCalledAt.add(local.getAddress());
         }
         for (Connection sibling : routes.siblings(connection)) {
             if (isOutdated(sibling)) {

@@ -223,8 +223,8 @@ public final class GossipPort implements AutoCloseable {
         }
     }
 
-    /// The address of this host to which another peer of the mesh connected first.
-    public Optional<InetAddress> firstCalledAt() {
+    /// For each family, the address to which another peer of the mesh connected first.
+    public List<InetAddress> firstCalledAt() {
         return connections.firstCalledAt();
     }
 
