@@ -4,6 +4,7 @@ import static io.epmesh.chaos.Mesh.SETTLED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -36,6 +37,34 @@ final class GivingWayTest {
                     .extracting(peer -> peer.text("gossipAddress"))
                     .containsExactlyInAnyOrder(h1.address() + ":14370", h2.address() + ":4370");
             assertThat(h2.epmesh("doctor").out()).containsPattern("ok +join h1");
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(
+            named = "epmesh.join.long",
+            matches = "true",
+            disabledReason = "slow: bin/verify --long runs it")
+    void firstStart_diskIsFull_savesTheMoveOnceThereIsRoom() throws Exception {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            Path data = Files.createDirectory(host.directory().resolve("data"));
+            Commands.run("mount", "-t", "tmpfs", "-o", "size=1m,mode=755", "none", "" + data)
+                    .orFail();
+            try (ErlangNode node = ErlangNode.launch(host, "a", 4370, "-erl_epmd_port", "4370")) {
+                Path filler = Files.write(data.resolve("filler"), new byte[1 << 20]);
+                node.awaitStart();
+                Peer peer = Peer.first(host);
+                peer.awaitEpmd();
+                assertThat(peer.log()).contains("port-base: cannot write");
+
+                Files.delete(filler);
+
+                Await.within(
+                        SETTLED, () -> assertThat(data.resolve("port-base")).hasContent("14370"));
+            } finally {
+                Commands.run("umount", "--lazy", "" + data).orFail();
+            }
         }
     }
 

@@ -15,9 +15,11 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /// Chooses the default of `port-base`. Erlang nodes with fixed ports often use the usual one, so a
 /// new peer gives way to them, and keeps that choice in the file `port-base` of its data directory.
@@ -31,6 +33,8 @@ public final class PortBase {
     static final int HTTP = 1;
     static final int RELAY = 2;
     static final int DNS = 3;
+
+    private static final Duration SAVE_RETRY = Duration.ofSeconds(2);
 
     private PortBase() {}
 
@@ -88,17 +92,34 @@ public final class PortBase {
                 conflict.get(),
                 "" + SPARE);
         try {
-            Files.createDirectories(usual.dataDir());
-            // While the peer is down, 'epmesh env' of any user needs it.
-            AtomicFile.write(file, SPARE + "\n", PosixFilePermissions.fromString("rw-r--r--"));
+            save(usual.dataDir());
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,
-                    "port-base: cannot write {0}: {1}. Set port-base to keep these ports",
+                    "port-base: cannot write {0}, and will keep trying: {1}",
                     file,
                     FileErrors.reason(e));
+            Thread.ofVirtual().name("port-base").start(() -> saveLater(usual.dataDir()));
         }
         return moved;
+    }
+
+    private static void save(Path dataDir) throws IOException {
+        Files.createDirectories(dataDir);
+        // While the peer is down, 'epmesh env' of any user needs it.
+        AtomicFile.write(file(dataDir), SPARE + "\n", PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    /// The peer writes its identity once the disk has room, so the next start will not move again.
+    private static void saveLater(Path dataDir) {
+        while (!Files.exists(file(dataDir))) {
+            LockSupport.parkNanos(SAVE_RETRY.toNanos());
+            try {
+                save(dataDir);
+            } catch (IOException e) {
+                LOG.log(Level.DEBUG, "port-base: still not saved: {0}", FileErrors.reason(e));
+            }
+        }
     }
 
     private static Optional<String> conflict(Configuration peer) {
