@@ -1,6 +1,7 @@
 package io.epmesh.cli.doctor;
 
 import io.epmesh.names.PeerEntry;
+import io.epmesh.node.config.AddressSelector;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Readiness;
@@ -30,6 +31,9 @@ final class HostCheck {
         PeerCheck peerCheck = new PeerCheck(configuration, inspector, results);
         HostFiles files = new HostFiles(configuration, id(occupant), results);
         settings(files);
+        if (!(occupant instanceof PortOccupant.Peer)) {
+            next.forEach(this::nextAddress);
+        }
         names(occupant);
         files.run();
         peerCheck.seeds();
@@ -70,7 +74,19 @@ final class HostCheck {
                                 + " 'systemctl restart epmesh', or without systemd 'epmesh leave'"
                                 + " and a new start");
                 files.checkChanged(setting);
+                nextAddress(setting);
             }
+        }
+    }
+
+    /// Finds a mistyped interface before the start. A running peer reports its own.
+    private void nextAddress(Setting setting) {
+        if (AddressSelector.lacksMatch(setting)) {
+            wrong(
+                    setting.key(),
+                    "this host has no address in %s, so the peer would not join its mesh"
+                            .formatted(setting.value()),
+                    "bring that interface or network up, or correct " + setting.key());
         }
     }
 

@@ -6,6 +6,7 @@ import io.epmesh.cli.doctor.Inspector.KeyResult;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.names.PeerEntry;
+import io.epmesh.node.config.AddressSelector;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.mesh.Status.Measurement;
@@ -86,14 +87,20 @@ final class PeerCheck {
     /// If this peer is bound to loopback, another one may have the same port at another address.
     private boolean isSelf(InetAddress address, int port) {
         Configuration.Gossip own = configuration.gossip();
+        boolean staysOnLoopback = own.address().isLoopbackAddress() && !awaitsAddress();
         return port == own.port()
                 && inspector.isOwn(address)
-                && (address.equals(own.address()) || !own.address().isLoopbackAddress());
+                && (address.equals(own.address()) || !staysOnLoopback);
+    }
+
+    private boolean awaitsAddress() {
+        return configuration.settings().stream().anyMatch(AddressSelector::lacksMatch);
     }
 
     private void ownSeed(String step, List<InetAddress> addresses) {
         Configuration.Gossip own = configuration.gossip();
         if (own.follows()
+                || awaitsAddress()
                 || addresses.contains(own.address())
                 || addresses.stream().allMatch(InetAddress::isLoopbackAddress)) {
             ok(step, "is this host");

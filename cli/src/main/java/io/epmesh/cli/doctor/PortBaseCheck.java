@@ -4,6 +4,7 @@ import io.epmesh.names.Scope;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.NodePorts;
 import io.epmesh.node.config.PortConflict;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Finds nodes of this host that compete with its running peer for ports.
@@ -12,13 +13,18 @@ record PortBaseCheck(Configuration configuration, Inspector inspector, CheckResu
 
     void run() {
         List<NodePorts> ranges = inspector.nodePorts();
-        PortConflict.ofRanges(configuration, ranges).forEach(this::report);
+        List<PortConflict> conflicts =
+                new ArrayList<>(PortConflict.ofRanges(configuration, ranges));
         inspector.nodes(configuration.epmd().port(), Scope.LOCAL).stream()
                 .filter(node -> ranges.stream().noneMatch(it -> it.contains(node.port())))
                 .flatMap(node ->
                         PortConflict.ofPort(configuration, node.node().toString(), node.port())
                                 .stream())
-                .forEach(this::report);
+                .forEach(conflicts::add);
+        conflicts.forEach(this::report);
+        if (conflicts.isEmpty()) {
+            PortConflict.hint(configuration).ifPresent(it -> results.ok(STEP, it));
+        }
     }
 
     private void report(PortConflict conflict) {

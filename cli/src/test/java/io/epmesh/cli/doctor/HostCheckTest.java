@@ -66,6 +66,7 @@ class HostCheckTest {
                         "operator-file",
                         "epmd port",
                         "epmd-allow",
+                        "port-base",
                         "peers");
     }
 

@@ -57,6 +57,16 @@ public sealed interface AddressSelector {
         return Optional.of(List.copyOf(selected));
     }
 
+    /// Whether a setting names an interface or a network in which this host has no address now.
+    static boolean lacksMatch(Setting setting) {
+        return Stream.of(ConfigurationKey.GOSSIP_ADDRESS, ConfigurationKey.ADVERTISE)
+                        .anyMatch(it -> it.key().equals(setting.key()))
+                && Syntax.ADVERTISED
+                        .read(setting.value())
+                        .filter(items -> selectAll(items, List.of()).isEmpty())
+                        .isPresent();
+    }
+
     /// IPv4 comes before IPv6, then an address in use, then the lowest.
     private static Optional<InetAddress> best(
             Stream<InetAddress> matches, List<InetAddress> inUse) {

@@ -16,23 +16,13 @@ public record PortConflict(String text, String advice, boolean isBlocking) {
     public static List<PortConflict> ofRanges(Configuration peer, List<NodePorts> nodes) {
         List<PortConflict> found = new ArrayList<>();
         for (NodePorts node : nodes) {
-            Map<ConfigurationKey, InetSocketAddress> held = PortBase.ports(peer);
+            Map<ConfigurationKey, InetSocketAddress> held = held(peer);
             held.values().removeIf(it -> !node.contains(it.getPort()));
-            if (!peer.relay().isOn()) {
-                held.remove(ConfigurationKey.RELAY_PORT);
-            }
             if (!held.isEmpty()) {
-                String ports =
-                        held.entrySet().stream()
-                                .map(it ->
-                                        "%d (%s)"
-                                                .formatted(
-                                                        it.getValue().getPort(), it.getKey().key()))
-                                .collect(Collectors.joining(", "));
                 int left = node.last() - node.first() + 1 - held.size();
                 found.add(
                         new PortConflict(
-                                node.text() + ", but this peer needs " + ports,
+                                node.text() + ", but this peer needs " + list(held),
                                 advice(peer),
                                 left < 2));
             }
@@ -51,6 +41,31 @@ public record PortConflict(String text, String advice, boolean isBlocking) {
                 "node %s listens on port %d, so its range may include this peer's ports, %d to %d"
                         .formatted(node, port, base, base + PortBase.DNS);
         return Optional.of(new PortConflict(text, advice(peer), false));
+    }
+
+    /// Explains the conflict that nobody can see, because a node without a free port exits at once.
+    /// Empty if the peer is not at the ports that nodes commonly use.
+    public static Optional<String> hint(Configuration peer) {
+        if (base(peer) != PortBase.USUAL || peer.gossip().port() != PortBase.USUAL) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "this peer needs %s; if a node exits with eaddrinuse, %s"
+                        .formatted(list(held(peer)), advice(peer)));
+    }
+
+    private static Map<ConfigurationKey, InetSocketAddress> held(Configuration peer) {
+        Map<ConfigurationKey, InetSocketAddress> held = PortBase.ports(peer);
+        if (!peer.relay().isOn()) {
+            held.remove(ConfigurationKey.RELAY_PORT);
+        }
+        return held;
+    }
+
+    private static String list(Map<ConfigurationKey, InetSocketAddress> held) {
+        return held.entrySet().stream()
+                .map(it -> "%d (%s)".formatted(it.getValue().getPort(), it.getKey().key()))
+                .collect(Collectors.joining(", "));
     }
 
     private static String advice(Configuration peer) {
