@@ -68,15 +68,21 @@ public final class LocalNodes {
     }
 
     /// @param entries of the nodes and the description, as published
-    private record State(PMap<Key, Node> nodes, PeerDescription description, OwnerEntries entries) {
+    private record State(
+            PMap<Key, Node> nodes,
+            PeerDescription description,
+            NamedAddresses named,
+            OwnerEntries entries) {
         /// Returns the same state if there is no room: peers show no entries of an owner over the
         /// limits.
         State plus(Node node) {
             Key key = node.registration().key();
-            OwnerEntries more = entries.plus(key, node.registration().encode());
-            return more.areWithinLimits()
-                    ? new State(nodes.plus(key, node), description, more)
-                    : this;
+            State more =
+                    with(
+                            nodes.plus(key, node),
+                            named.plus(node.registration(), description),
+                            entries.plus(key, node.registration().encode()));
+            return more.entries.areWithinLimits() ? more : this;
         }
 
         boolean holds(Key key, long id) {
@@ -86,11 +92,21 @@ public final class LocalNodes {
 
         State described(UnaryOperator<PeerDescription> change) {
             PeerDescription now = change.apply(description);
-            return new State(nodes, now, entries.plus(PeerDescription.KEY, now.encode()));
+            return new State(
+                    nodes,
+                    now,
+                    named,
+                    entries.plus(PeerDescription.KEY, named.addTo(now).encode()));
         }
 
         State minus(Key key) {
-            return new State(nodes.minus(key), description, entries.minus(key));
+            return with(nodes.minus(key), named.minus(key), entries.minus(key));
+        }
+
+        private State with(
+                PMap<Key, Node> newNodes, NamedAddresses newNamed, OwnerEntries newEntries) {
+            State next = new State(newNodes, description, newNamed, newEntries);
+            return newNamed.equals(named) ? next : next.described(UnaryOperator.identity());
         }
     }
 
@@ -100,6 +116,7 @@ public final class LocalNodes {
                         new State(
                                 HashTreePMap.<Key, Node>empty(),
                                 description,
+                                NamedAddresses.NONE,
                                 OwnerEntries.EMPTY.plus(
                                         PeerDescription.KEY, description.encode())));
     }

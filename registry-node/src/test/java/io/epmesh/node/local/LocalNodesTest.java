@@ -3,10 +3,12 @@ package io.epmesh.node.local;
 import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.epmd.Extra;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.epmd.Registration;
+import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.OwnerEntries;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
@@ -16,12 +18,14 @@ import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.Samples;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 class LocalNodesTest {
@@ -219,6 +223,55 @@ class LocalNodesTest {
         nodes.registered(node(2, "a", 9002));
         assertThat(nodes.verified(first, "h1", Optional.of(7L))).isFalse();
         assertThat(published("a").map(NodeRegistration::hostIs)).hasValue(HostIs.ASSUMED);
+    }
+
+    @Test
+    void ownAddress_thatHostNameLacks_isPublishedWhileANodeIsNamedByIt() {
+        String own = ownAddress();
+        Registration first = named(1, own);
+        Registration second = named(2, own);
+        named(3, "203.0.113.77");
+        assertThat(publishedHosts()).containsExactly("h1", "h1.test", own);
+
+        nodes.unregistered(first);
+        nodes.describe(it -> it.withRelayPort(4372));
+        assertThat(publishedHosts()).containsExactly("h1", "h1.test", own);
+
+        nodes.unregistered(second);
+        assertThat(publishedHosts()).containsExactly("h1", "h1.test");
+    }
+
+    @Test
+    void ownAddress_withoutRoomInTheDescription_isLeftOut() {
+        int room = Limits.VALUE_BYTES - description.encode().length();
+        List<String> full = List.of("h1" + "x".repeat(room), "h1.test");
+        named(1, ownAddress());
+        nodes.describe(it -> it.withHost(full, it.advertise()));
+
+        assertThat(publishedHosts()).isEqualTo(full);
+    }
+
+    private String ownAddress() {
+        return OwnAddresses.nonLoopback().stream()
+                .filter(Inet4Address.class::isInstance)
+                .map(InetAddress::getHostAddress)
+                .filter(it -> !description.advertise().contains(it))
+                .findFirst()
+                .orElseGet(() -> Assumptions.abort("this host has no suitable IPv4 address"));
+    }
+
+    private Registration named(int id, String host) {
+        Registration node = node(id, "n" + id, 9000 + id);
+        nodes.registered(node);
+        nodes.verified(node, host, Optional.of(7L));
+        return node;
+    }
+
+    private List<String> publishedHosts() {
+        return Optional.ofNullable(nodes.entries().get(PeerDescription.KEY))
+                .flatMap(PeerDescription::decode)
+                .orElseThrow()
+                .hosts();
     }
 
     private Optional<NodeRegistration> published(String name) {
