@@ -114,7 +114,8 @@ final class Scripts {
                 cables: {cables, cuts: [], silent: []},
                 mappings: {mappings: [...mesh.names.values()].map((it) => ({...it, when: it.since, conflicts: []}))},
               };
-              window.fetch = async (path) => ({ok: true, text: () => '', json: () => answers[path.split('/').at(-1)]});
+              window.fetch = async (path) => ({ok: true, headers: new Headers(), text: () => '',
+                json: () => answers[path.split('/').at(-1)]});
               document.dispatchEvent(new Event('visibilitychange'));
               return new Promise((done) => listen(() => mesh.peers === peers && mesh.services === answers.services
                 && mesh.status?.groups === groups && mesh.cables.cables === cables && done()));
