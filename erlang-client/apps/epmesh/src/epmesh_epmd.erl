@@ -156,7 +156,12 @@ address_please(Name, Host, Family) ->
             resolve(Host, Family)
     end.
 
-%% The peer knows whether a node such as x@localhost shares this node's loopback.
+%% The peer knows whether a node such as x@localhost shares this node's loopback. It need not be
+%% asked if the node is listed there.
+known(Node, {{127, _, _, _}, _, _} = Endpoint, Family) ->
+    listed(Node, Endpoint, Family);
+known(Node, {{0, 0, 0, 0, 0, 0, 0, 1}, _, _} = Endpoint, Family) ->
+    listed(Node, Endpoint, Family);
 known(Node, {_, Port, Version} = Endpoint, Family) ->
     case loopback_host(Node) of
         {ok, Host} ->
