@@ -19,7 +19,7 @@ RUN groupadd --gid 4369 epmesh && \
 ENV EPMESH_DATA_DIR=/var/lib/epmesh
 VOLUME /var/lib/epmesh
 
-# EPMD; gossip, with UDP only for `join = multicast`; HTTP, only on the container's loopback; cables
+# EPMD; gossip, with UDP only for `join = multicast`; HTTP, on loopback by default; cables
 # between hosts.
 EXPOSE 4369 4370 4370/udp 4371 4372
 
