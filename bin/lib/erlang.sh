@@ -104,8 +104,8 @@ erlang_compile() {
             compile:file(F, [{outdir, Out}, report | Strict(filename:basename(F))])
         end,
         halt(length([F || F <- Files, Compile(F) =:= error])).' \
-        -extra "$2" "$root"/erlang-client/apps/*/src/*.erl "$helpers"/epmesh_lo*.erl \
-        "$helpers/epmesh_listener.erl" $(find "$2" -name peer.erl)
+        -extra "$2" "$root"/erlang-client/apps/*/src/*.erl \
+        "$helpers"/epmesh_{booting,listener,lookups}.erl $(find "$2" -name peer.erl)
 }
 
 erlang_line() {

@@ -237,18 +237,7 @@ peerVariable_isAName_firstAttemptConnects(Config) ->
     Node = epmesh_world:node(?config(dir, Config), undefined, #{
         port => epmesh_world:listener(fun gen_tcp:close/1), env => [{"EPMESH_PEER", "localhost"}]
     }),
-    ?assertMatch({connected, _}, epmesh_world:call(Node, {?MODULE, connect_as_in_a_boot, []})).
-
-%% In a boot, the supervisor that starts the resolver is busy until the registration gives up.
-connect_as_in_a_boot() ->
-    _ = supervisor:terminate_child(kernel_safe_sup, inet_gethost_native_sup),
-    epmesh_world:until(fun() -> whereis(inet_gethost_native) =:= undefined end),
-    {ok, _} = timer:apply_after(2000, sys, resume, [kernel_safe_sup]),
-    ok = sys:suspend(kernel_safe_sup),
-    {_, Monitor} = epmesh_connector:start(inet),
-    receive
-        {'DOWN', Monitor, process, _, Result} -> Result
-    end.
+    ?assertMatch({connected, _}, epmesh_world:call(Node, {epmesh_booting, connect, []})).
 
 mix_prunesTheCodePath_nodeStillConnects(Config) ->
     Port = epmesh_world:free_port(),
