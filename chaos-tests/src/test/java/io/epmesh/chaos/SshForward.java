@@ -11,11 +11,12 @@ import java.util.List;
 
 /// An `sshd` on one host, and `ssh -L` from another to the first one's EPMD port. Both end with
 /// their hosts. The keys are made for this run, and the server runs as a user that only its host
-/// has, so it needs nothing of the machine's configuration.
+/// has, so it needs nothing of the machine's configuration. The programs run from a copy, because
+/// that user may be unable to enter the source tree, for example below `/root`.
 final class SshForward {
     static final String VIA = "127.0.0.1:14369";
 
-    private static final Path BIN = Peer.ROOT.resolve("target/otp/openssh/bin");
+    private static final Path OPENSSH = Peer.ROOT.resolve("target/otp/openssh");
     private static final String USER_ID = "64999";
     private static final String PORT = "2222";
 
@@ -32,7 +33,7 @@ final class SshForward {
     /// Skips the calling test, with the reason, if OpenSSH is missing.
     static void assumePossible() {
         assumeTrue(
-                Files.isExecutable(BIN.resolve("sshd")),
+                Files.isExecutable(OPENSSH.resolve("bin/sshd")),
                 "needs OpenSSH in target/otp/openssh, which bin/verify fetches with micromamba");
     }
 
@@ -40,9 +41,10 @@ final class SshForward {
     ///
     /// @param files an empty directory that other users can reach
     static SshForward serve(Hosts hosts, Host client, Host server, Path files) throws IOException {
+        Commands.run("cp", "-R", OPENSSH + "/.", files + "/openssh").orFail();
+        String keygen = OPENSSH + "/bin/ssh-keygen";
         for (String key : List.of("host", "user")) {
-            Commands.run(BIN + "/ssh-keygen", "-q", "-ted25519", "-N", "", "-f", files + "/" + key)
-                    .orFail();
+            Commands.run(keygen, "-q", "-ted25519", "-N", "", "-f", files + "/" + key).orFail();
         }
         Files.writeString(
                 files.resolve("known"),
@@ -54,15 +56,17 @@ final class SshForward {
         Files.writeString(
                 files.resolve("sshd.conf"),
                 """
-                ListenAddress %s:%s
-                HostKey %s/host
-                AuthorizedKeysFile %s/user.pub
+                ListenAddress %1$s:%2$s
+                HostKey %3$s/host
+                AuthorizedKeysFile %3$s/user.pub
+                SshdSessionPath %3$s/openssh/libexec/sshd-session
+                SshdAuthPath %3$s/openssh/libexec/sshd-auth
                 PidFile none
                 StrictModes no
                 PasswordAuthentication no
                 PermitOpen localhost:4369
                 """
-                        .formatted(server.address(), PORT, files, files));
+                        .formatted(server.address(), PORT, files));
         hosts.write(
                 server,
                 "passwd",
@@ -98,7 +102,7 @@ final class SshForward {
     private Process start(Host host, String program, String before, String arguments)
             throws IOException {
         List<String> command = new ArrayList<>(List.of(before.split(" ", -1)));
-        command.add(BIN.resolve(program).toString());
+        command.add(files.resolve("openssh/bin").resolve(program).toString());
         command.addAll(List.of(arguments.split(" ", -1)));
         return host.process(command.toArray(String[]::new))
                 .directory(files.toFile())
