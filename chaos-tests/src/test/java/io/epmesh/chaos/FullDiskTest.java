@@ -28,7 +28,7 @@ final class FullDiskTest {
 
     @BeforeEach
     void mount() throws IOException {
-        hosts = Hosts.start(1);
+        hosts = Hosts.start(2);
         hosts.forgetNames();
         host = hosts.host(1);
         data = Files.createDirectory(host.directory().resolve("data"));
@@ -92,6 +92,24 @@ final class FullDiskTest {
         Files.delete(data.resolve("filler"));
 
         awaitUnwritten();
+    }
+
+    @Test
+    void hostJoinsWhileTheDiskIsFull_peerNamesItsListsOfPeersUntilTheyAreWritten()
+            throws Exception {
+        Peer.first(host).awaitHttp();
+        host.epmesh("wait").orFail();
+        fill();
+
+        Peer.start(hosts.host(2), "join = " + host.address()).awaitHttp();
+
+        awaitUnwritten("hosts", "members", "peers");
+
+        Files.delete(data.resolve("filler"));
+
+        awaitUnwritten();
+        assertThat(data.resolve("members")).content().hasLineCount(1);
+        assertThat(data.resolve("peers")).content().contains(hosts.host(2).address());
     }
 
     private void checkCommandsSaySo() {

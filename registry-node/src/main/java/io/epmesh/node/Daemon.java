@@ -404,8 +404,9 @@ public final class Daemon {
     private List<UnwrittenFile> unwritten() {
         List<UnwrittenFile> files = new ArrayList<>(dns.unwritten());
         certificates.flatMap(it -> it.unwritten()).ifPresent(files::add);
-        replication.unwritten().ifPresent(files::add);
+        files.addAll(replication.unwritten());
         adoption.unwritten().ifPresent(files::add);
+        network.unwritten().ifPresent(files::add);
         return files;
     }
 

@@ -19,11 +19,13 @@ import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.SoftwareVersion;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.local.LocalNodes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,6 +85,16 @@ final class PeerNetwork {
                 : missing;
     }
 
+    /// {@return the file with the addresses of other peers, if it cannot be written}
+    Optional<UnwrittenFile> unwritten() {
+        return network.flatMap(JGroupsNetwork::rememberFailure)
+                .map(it -> UnwrittenFile.Kind.PEERS.failed(peersFile(), it));
+    }
+
+    private Path peersFile() {
+        return configuration.dataDir().resolve("peers");
+    }
+
     List<Setting> settings() {
         return effective().settings();
     }
@@ -111,9 +123,7 @@ final class PeerNetwork {
                                 identity.peer(),
                                 identity.incarnation(),
                                 this::place,
-                                new NetworkSettings.Join(
-                                        gossip.join(),
-                                        Optional.of(configuration.dataDir().resolve("peers"))),
+                                new NetworkSettings.Join(gossip.join(), Optional.of(peersFile())),
                                 gossip.key()),
                         this::gossipBound,
                         onNewKey);

@@ -10,13 +10,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The file in which a peer stores the addresses of other peers. With it a mesh forms again after
 /// all peers were down, even if the seeds no longer exist. One `address:port` a line, IPv6 in
 /// brackets. Best effort: the first failure is logged, and the peer continues without. Confined to
-/// the thread `gossip-join`.
+/// the thread `gossip-join`, except for [#failure].
 public final class RememberedPeers {
     static final int MAX = 256;
 
@@ -29,6 +30,7 @@ public final class RememberedPeers {
     private Set<InetSocketAddress> stored = Set.of();
 
     private boolean warned;
+    private volatile Optional<IOException> failure = Optional.empty();
 
     public RememberedPeers(Path file) {
         this.file = file;
@@ -58,15 +60,21 @@ public final class RememberedPeers {
 
     /// Writes the addresses if they have changed. An empty list never replaces others.
     public void store(Set<InetSocketAddress> addresses) {
-        if (addresses.isEmpty() || addresses.equals(stored)) {
-            return;
-        }
         try {
-            AtomicFile.write(file, text(addresses));
-            stored = addresses;
+            if (!addresses.isEmpty() && !addresses.equals(stored)) {
+                AtomicFile.write(file, text(addresses));
+                stored = addresses;
+            }
+            failure = Optional.empty();
         } catch (IOException e) {
+            failure = Optional.of(e);
             warnOnce(e);
         }
+    }
+
+    /// {@return why the last [#store] failed, if it did}
+    public Optional<IOException> failure() {
+        return failure;
     }
 
     private void warnOnce(Exception e) {

@@ -66,6 +66,7 @@ public final class JGroupsNetwork implements Network {
     private final JoinProblems problems = new JoinProblems();
     private final Seeds seeds;
     private final InitialDiscovery search;
+    private final Optional<RememberedPeers> memory;
     private final PortCounters counters = new PortCounters();
     private final LongAdder dropped = new LongAdder();
     private final LongAdder failedJoins = new LongAdder();
@@ -104,6 +105,7 @@ public final class JGroupsNetwork implements Network {
         this.seeds = new Seeds(settings.join().targets(), book, problems);
         this.search =
                 new InitialDiscovery(settings.join().targets(), seeds::answers, System::nanoTime);
+        this.memory = settings.join().remembered().map(RememberedPeers::new);
     }
 
     @Override
@@ -164,6 +166,11 @@ public final class JGroupsNetwork implements Network {
     /// The hosts where earlier runs met peers.
     public List<InetAddress> rememberedHosts() {
         return rememberedHosts;
+    }
+
+    /// Why the addresses of the peers that were met cannot be saved; empty if they can.
+    public Optional<IOException> rememberFailure() {
+        return memory.flatMap(RememberedPeers::failure);
     }
 
     /// Sets further addresses of this host at which peers may connect. It applies within seconds.
@@ -271,7 +278,6 @@ public final class JGroupsNetwork implements Network {
 
     /// Joins, again after each failure or change of address, until [#close].
     private void joinLoop(Listener listener) {
-        Optional<RememberedPeers> memory = settings.join().remembered().map(RememberedPeers::new);
         List<InetSocketAddress> known = memory.map(RememberedPeers::load).orElse(List.of());
         book.remember(known);
         search.remember(known);
@@ -279,7 +285,7 @@ public final class JGroupsNetwork implements Network {
         try (seeds) {
             seeds.resolve();
             while (closing.getCount() > 0) {
-                if (attempt(listener, memory)) {
+                if (attempt(listener)) {
                     continue;
                 }
                 long jitter = ThreadLocalRandom.current().nextLong(RETRY_MILLIS);
@@ -293,8 +299,7 @@ public final class JGroupsNetwork implements Network {
     }
 
     /// Returns whether this peer was a member. It has left by then.
-    private boolean attempt(Listener listener, Optional<RememberedPeers> memory)
-            throws InterruptedException {
+    private boolean attempt(Listener listener) throws InterruptedException {
         NetworkSettings.Place place = settings.place().get();
         try (NettyTransport bottom = bind(place, listener);
                 Beacons beacons = beacons(bottom.port())) {
@@ -308,7 +313,7 @@ public final class JGroupsNetwork implements Network {
                 joined = top;
                 listener.listening();
                 warnings.joined();
-                serve(place, channel, bottom.port(), beacons, memory);
+                serve(place, channel, bottom.port(), beacons);
             } finally {
                 joined = null;
             }
@@ -381,8 +386,7 @@ public final class JGroupsNetwork implements Network {
             NetworkSettings.Place place,
             GossipChannel channel,
             GossipPort port,
-            @Nullable Beacons beacons,
-            Optional<RememberedPeers> memory)
+            @Nullable Beacons beacons)
             throws InterruptedException, IOException {
         int round = 0;
         long lastPeerSeenAt = System.nanoTime();

@@ -24,7 +24,9 @@ public record UnwrittenFile(String kind, String path, String reason, String effe
         INETRC("nodes may start with old resolver settings, or none"),
         CERTIFICATES("nodes keep their last certificate, if any, and may trust an old key"),
         MAPPINGS("this peer may refuse to change mappings or cuts, and saves no changes of others"),
-        REGISTRATIONS("a restart of the peer would lose registrations");
+        REGISTRATIONS("a restart of the peer would lose registrations"),
+        MEMBERS("after a restart, this peer may not list the hosts that are down"),
+        PEERS("after a restart, this peer may find the others only through its setting join");
 
         private final String effect;
 

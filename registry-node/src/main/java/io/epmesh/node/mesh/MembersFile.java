@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.epmesh.base.files.AtomicFile;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.Limits;
+import io.epmesh.node.disk.UnwrittenFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,7 +39,7 @@ final class MembersFile implements AutoCloseable {
     private final TaskThread thread;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private List<String> written = List.of();
-    private boolean hasWarned;
+    private volatile Optional<IOException> failure = Optional.empty();
 
     /// @param members supplies the current members
     MembersFile(
@@ -66,6 +68,11 @@ final class MembersFile implements AutoCloseable {
         writeIn(DELAY_MILLIS);
     }
 
+    /// {@return the file, if its last write failed} Any thread may call.
+    Optional<UnwrittenFile> unwritten() {
+        return failure.map(it -> UnwrittenFile.Kind.MEMBERS.failed(file, it));
+    }
+
     private void writeIn(long millis) {
         if (isScheduled.compareAndSet(false, true)) {
             var _ = thread.schedule(this::write, millis, TimeUnit.MILLISECONDS);
@@ -75,21 +82,20 @@ final class MembersFile implements AutoCloseable {
     private void write() {
         isScheduled.set(false);
         List<String> lines = members.get().stream().map(RememberedMember::line).sorted().toList();
-        if (lines.equals(written)) {
-            return;
-        }
         try {
-            AtomicFile.write(
-                    file, lines.stream().map(it -> it + "\n").collect(Collectors.joining()));
-            written = lines;
-            hasWarned = false;
+            if (!lines.equals(written)) {
+                AtomicFile.write(
+                        file, lines.stream().map(it -> it + "\n").collect(Collectors.joining()));
+                written = lines;
+            }
+            failure = Optional.empty();
         } catch (IOException e) {
             LOG.log(
-                    hasWarned ? Level.DEBUG : Level.WARNING,
+                    failure.isPresent() ? Level.DEBUG : Level.WARNING,
                     "data-dir: cannot write {0}, and will keep trying: {1}",
                     file,
                     e.toString());
-            hasWarned = true;
+            failure = Optional.of(e);
             writeIn(RETRY_MILLIS);
         }
     }

@@ -36,6 +36,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 
@@ -201,8 +202,13 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         return Objects.requireNonNull(gossip, "nothing was published yet");
     }
 
-    /// {@return the journal of mappings, if it cannot be opened or written}
-    public Optional<UnwrittenFile> unwritten() {
+    /// {@return those of the journal and the list of members that cannot be written}
+    public List<UnwrittenFile> unwritten() {
+        return Stream.concat(unwrittenJournal().stream(), membersFile.unwritten().stream())
+                .toList();
+    }
+
+    private Optional<UnwrittenFile> unwrittenJournal() {
         return data.failure()
                 .or(() -> Optional.ofNullable(gossip).flatMap(Gossip::journalFailure))
                 .map(it ->
