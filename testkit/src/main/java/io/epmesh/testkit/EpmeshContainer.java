@@ -20,7 +20,13 @@ public final class EpmeshContainer extends GenericContainer<EpmeshContainer> {
     /// @param image built from epmesh's Dockerfile
     /// @param hostName the host part of its nodes' names
     public EpmeshContainer(String image, Network network, String hostName) {
-        super(DockerImageName.parse(image));
+        this(DockerImageName.parse(image), network, hostName);
+    }
+
+    /// @param image built from epmesh's Dockerfile
+    /// @param hostName the host part of its nodes' names
+    public EpmeshContainer(DockerImageName image, Network network, String hostName) {
+        super(image);
         withNetwork(network);
         withNetworkAliases(hostName, PEERS);
         withCreateContainerCmdModifier(command -> command.withHostName(hostName));
