@@ -21,6 +21,9 @@
 -define(MAX_FRAME, 1048576).
 -define(ANSWER, 128).
 
+%% Features in the hello.
+-define(WARNINGS, 1).
+
 %% Features in the welcome.
 -define(ASK_FOR_ROUTES, 1).
 -define(CONNECT_THROUGH_PEER, 2).
@@ -138,6 +141,8 @@
     }}
     | {answer, Request :: non_neg_integer(), answer()}
     | {error, Request :: non_neg_integer(), Code :: atom() | integer(), Text :: binary()}
+    %% Before the answer of a peer that may be behind.
+    | {warning, Text :: binary()}
     | {unknown, Type :: byte()}.
 
 -type answer() ::
@@ -152,7 +157,12 @@
 -spec hello(FullName :: binary(), Token :: binary()) -> binary().
 hello(Node, Token) ->
     Body = <<
-        ?OPCODE, ?VERSION:16, ?VERSION:16, (string(Node))/binary, (string(Token))/binary, 0:32
+        ?OPCODE,
+        ?VERSION:16,
+        ?VERSION:16,
+        (string(Node))/binary,
+        (string(Token))/binary,
+        ?WARNINGS:32
     >>,
     <<(byte_size(Body)):16, Body/binary>>.
 
@@ -261,6 +271,11 @@ message(?ANSWER, 0, Body) ->
         ask_for_routes => Features band ?ASK_FOR_ROUTES =/= 0,
         through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0
     }};
+message(254, _Number, Body) ->
+    {_CaughtUp, B1} = bool(Body),
+    {_Unreached, B2} = list(B1, fun epmesh_fields:string_field/1),
+    {Text, _} = string_field(B2),
+    {warning, Text};
 message(255, Number, Body) ->
     {Code, B1} = u16(Body),
     {_Definite, B2} = bool(B1),

@@ -90,6 +90,9 @@ answer(Socket, Received, Parts, Deadline) ->
     case frame(Socket, Received, Deadline) of
         {{answer, 1, {part, true, Part}}, Rest} ->
             answer(Socket, Rest, [Part | Parts], Deadline);
+        {{warning, Text}, Rest} ->
+            ok = epmesh_session:warn(Text),
+            answer(Socket, Rest, Parts, Deadline);
         {{answer, 1, Answer}, Rest} ->
             {ok, Result} = epmesh_session:result(Answer, Parts),
             {ok, Result, Rest};

@@ -8,7 +8,7 @@
 -behaviour(gen_server).
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
--export([subscribe/1, unsubscribe/1, result/2, own_name/0]).
+-export([subscribe/1, unsubscribe/1, result/2, warn/1, own_name/0]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([link/0, failure/0]).
@@ -28,6 +28,8 @@
 -define(PLAIN_KEEP_MS, 60000).
 %% Most requests that may wait for answers.
 -define(MOST_REQUESTS, 1000).
+
+-define(REPEAT_WARNING_MS, 10000).
 
 -type link() :: up | connecting | {down, Reason :: term()}.
 
@@ -410,6 +412,9 @@ message({answer, Number, Answer}, State) ->
 message({error, Number, Code, Text}, #state{watch = Watch} = State) ->
     Failed = State#state{watch = epmesh_watch:failed(Number, Code, Watch)},
     answer(Number, {error, {Code, Text}}, Failed);
+message({warning, Text}, State) ->
+    ok = warn(Text),
+    State;
 message(_Unknown, State) ->
     %% From a later version, which lets clients skip it.
     State.
@@ -441,6 +446,19 @@ answer(Number, Answer, #state{requests = Requests} = State) ->
         error ->
             %% It has already timed out.
             State
+    end.
+
+%% Logs that the peer may be behind. A process logs the same text only once in a while, since a
+%% program may list or write in a loop.
+-spec warn(binary()) -> ok.
+warn(Text) ->
+    Now = erlang:monotonic_time(millisecond),
+    case get(epmesh_warning) of
+        {Text, At} when Now - At < ?REPEAT_WARNING_MS ->
+            ok;
+        _ ->
+            put(epmesh_warning, {binary:copy(Text), Now}),
+            logger:warning("epmesh: ~ts", [Text])
     end.
 
 %% The caller's result, from the last answer and the parts before it, latest first.

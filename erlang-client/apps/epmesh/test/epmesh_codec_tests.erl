@@ -69,9 +69,14 @@ hello_hasTheGoldenFields_test() ->
     %% The golden hello offers versions 1 to 3, and has features.
     <<Length:16, 77, 1:16, 3:16, Node:6/binary, Token:8/binary, 5:32>> = golden("hello"),
     ?assertEqual(
-        <<Length:16, 77, 1:16, 1:16, Node/binary, Token/binary, 0:32>>,
+        <<Length:16, 77, 1:16, 1:16, Node/binary, Token/binary, 1:32>>,
         epmesh_codec:hello(<<"a@h1">>, <<"secret">>)
     ).
+
+warning_isRead_test() ->
+    <<_:32, Frame/bits>> = golden("answer-warning"),
+    {warning, Text} = epmesh_codec:decode(Frame),
+    ?assertMatch(<<"this peer cannot reach h2, h3. ", _/bits>>, Text).
 
 welcome_isRead_test() ->
     ?assertEqual(

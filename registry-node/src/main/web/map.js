@@ -8,6 +8,7 @@ import {h, s, show} from '/dom.js';
 import {SMALL_MESH, cardsOf} from '/groups.js';
 import {cableLinks, gossipLinks, hostsNow, locator} from '/hosts.js';
 import {joining} from '/joining.js';
+import {warning} from '/warning.js';
 import {path, place, tagPlace, routeLinks} from '/layout.js';
 import {anyRelay, mesh} from '/mesh.js';
 import {sharedPanel} from '/shared.js';
@@ -21,11 +22,12 @@ export function mapView() {
   /** The keys of the groups that show their hosts. */
   const opened = new Set();
   const join = joining();
+  const behind = warning();
   const files = unwritten();
   const drawing = h('div', {});
   const shared = sharedPanel(highlight);
   const cables = cablesPanel(sides, choose, onRelay);
-  const element = [join.element, files.element, h('div', {class: 'columns'},
+  const element = [join.element, behind.element, files.element, h('div', {class: 'columns'},
     h('section', {'aria-label': 'Map'}, drawing),
     h('aside', {class: 'panel', 'aria-label': 'Cables and names'}, cables.element, shared.element))];
   // The map is drawn in the screen's own pixels, so that its text keeps its size on a phone.
@@ -77,6 +79,7 @@ export function mapView() {
     redrawTimer = null;
     hosts = hostsNow();
     join.update();
+    behind.update(mesh.cables);
     files.update();
     shared.update();
     const choice = anyRelay() && !mesh.readOnly ? {sides, choose} : null;

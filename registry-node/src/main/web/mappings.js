@@ -6,6 +6,7 @@ import {get, mesh} from '/mesh.js';
 import {compare} from '/order.js';
 import {rows} from '/rows.js';
 import {confirmDialog, write} from '/write.js';
+import {warning} from '/warning.js';
 
 const TITLES = ['Node', 'Address', 'Notes', 'Added on host', 'Age', 'Action'];
 
@@ -30,7 +31,8 @@ export function mappingsView(argument, {search}) {
     fill,
   });
   table.element.classList.add('mappings');
-  const top = h('div', {},
+  const behind = warning();
+  const top = h('div', {}, behind.element,
     h('div', {class: 'bar'}, h('h1', {}, 'Mappings'), total),
     h('form', {class: 'bar writes', onsubmit: add}, node, host, port,
       h('label', {title: 'Other hosts prefer the mapping to the node’s registration'},
@@ -62,8 +64,9 @@ export function mappingsView(argument, {search}) {
 
   async function load() {
     try {
-      const response = await get('/api/v1/mappings', 30000);
-      mappings = (await response.json()).mappings.sort((a, b) => compare(a.node, b.node));
+      const body = await (await get('/api/v1/mappings', 30000)).json();
+      behind.update(body);
+      mappings = body.mappings.sort((a, b) => compare(a.node, b.node));
       filter();
     } catch {
       total.textContent = 'No answer from the peer, trying again…';
@@ -71,13 +74,13 @@ export function mappingsView(argument, {search}) {
     }
   }
 
-  /** Returns whether the peer has made the change. */
+  /** Returns the peer's answer if the request has succeeded. */
   async function change(method, name, body) {
     show(said);
     const answer = await write(method, 'mappings/' + encodeURIComponent(name), body);
     if (answer?.ok) await load();
     else show(said, answer ? h('span', {class: 'alarm'}, 'Error: ' + answer.body.error) : 'Nothing was changed.');
-    return answer?.ok;
+    return answer?.ok && answer.body;
   }
 
   async function add(event) {
@@ -89,8 +92,9 @@ export function mappingsView(argument, {search}) {
     // The peer explains what is wrong with a port that is not a number.
     const body = {host: host.value.trim() || undefined, port: Number(port.value) || port.value,
       override: override.checked};
-    if (await change('PUT', name, body)) {
-      show(said, `Added ${name}.`);
+    const result = await change('PUT', name, body);
+    if (result) {
+      report(`Added ${name}.`, result);
       node.form.reset();
       node.focus();
     }
@@ -102,14 +106,21 @@ export function mappingsView(argument, {search}) {
       && mesh.peers.some((it) => !it.self && it.state !== 'left' && it.hosts.includes(writer));
     if (isForeign) {
       show(said, `${name} belongs to ${writer}: remove it there.`);
-    } else if (await confirmDialog('Remove the mapping?', `All peers forget the mapping of ${name}.`, 'Remove')
-        && await change('DELETE', name)) {
-      show(said, `Removed ${name}.`);
+    } else if (await confirmDialog('Remove the mapping?', `All peers forget the mapping of ${name}.`, 'Remove')) {
+      const result = await change('DELETE', name);
+      if (result) report(result.removed ? `Removed ${name}.` : `There was no mapping of ${name}.`, result);
     }
+  }
+
+  /** The notice ends when the peers meet, which is when this change may lose. */
+  function report(text, result) {
+    show(said, text, result.warning && h('span', {class: 'alarm', title: result.warning.text},
+      ' Changes on other hosts may still win.'));
   }
 
   /** The list may be long, so it is loaded at most once a second. */
   function update(parts) {
+    isStale ||= !behind.element.hidden && parts.has('status');
     isStale ||= ['all', 'names', 'events'].some((it) => parts.has(it));
     if (isStale && !isLoading && (parts.has('all') || parts.has('time'))) {
       isStale = false;

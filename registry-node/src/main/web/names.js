@@ -2,6 +2,7 @@
 
 import {h, show, state} from '/dom.js';
 import {address, age, count, plural} from '/format.js';
+import {joining} from '/joining.js';
 import {hostOf, mesh, stateOf} from '/mesh.js';
 import {compare} from '/order.js';
 import {rows} from '/rows.js';
@@ -43,14 +44,14 @@ export function namesView(argument, {search}) {
       h('td', {class: column.classes}, column.key === 'node' && h('a', {}))),
     fill,
   });
+  const join = joining();
   const element = [
-    h('div', {class: 'bar'}, h('h1', {}, 'Names'), wanted, total,
+    h('div', {}, join.element, h('div', {class: 'bar'}, h('h1', {}, 'Names'), wanted, total,
       h('span', {class: 'push'}, copied,
         h('button', {onclick: () => save('csv')}, 'Save CSV'),
-        h('button', {onclick: () => save('json')}, 'Save JSON'))),
-    h('div', {class: 'scroll'}),
+        h('button', {onclick: () => save('json')}, 'Save JSON')))),
+    table.element,
   ];
-  element[1] = table.element;
   let shown = [];
   let rebuildTimer = null;
 
@@ -165,6 +166,7 @@ export function namesView(argument, {search}) {
     search: rebuild,
     go: () => true,
     update(parts) {
+      join.update();
       if (parts.has('all')) rebuild();
       else if (parts.has('names') || parts.has('peers')) rebuildTimer ??= setTimeout(rebuild, 200);
     },

@@ -96,10 +96,11 @@ final class AddNodeCommand implements Command {
                 Arguments.checked(() ->
                         new MappingRequest(name, address.host(), Optional.empty(), port, override));
         return peer.write(
-                client ->
-                        "added %s at %s".formatted(name, endpoint)
-                                + limitation(client, name)
-                                + awaitHostsFile(client, name.host()),
+                (client, _) ->
+                        peer.done(
+                                "added %s at %s".formatted(name, endpoint)
+                                        + limitation(client, name)
+                                        + awaitHostsFile(client, name.host())),
                 client ->
                         override
                                 ? client.overrideMapping(name.toString(), address.host(), port)

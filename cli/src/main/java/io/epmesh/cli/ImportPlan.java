@@ -52,7 +52,14 @@ final class ImportPlan {
         file.forEach(this::addRow);
     }
 
-    /// The rows with this action. Those to be written have an address.
+    /// Counts the rows that seem unchanged as replaced. Call it if the peer may be behind, since
+    /// another peer may have replaced or removed their mappings.
+    void rewriteUnchanged() {
+        rows(Action.REPLACED).addAll(rows(Action.UNCHANGED));
+        rows(Action.UNCHANGED).clear();
+    }
+
+    /// The rows with this action. All but the skipped ones have an address.
     List<Row> rows(Action action) {
         return rows.computeIfAbsent(action, _ -> new ArrayList<>());
     }
@@ -99,7 +106,14 @@ final class ImportPlan {
                             .formatted(host);
             errors.add(new Diagnostic(row.position(), text));
         } else if (old != null && addresses.contains(old.address()) && isUnchanged(old, row)) {
-            rows(Action.UNCHANGED).add(row);
+            MappingRequest same =
+                    new MappingRequest(
+                            old.node(),
+                            old.host(),
+                            Optional.of(old.address()),
+                            old.port(),
+                            old.override());
+            rows(Action.UNCHANGED).add(new Row(row.position(), same, row.writer(), row.detail()));
         } else {
             rows(old == null ? Action.ADDED : Action.REPLACED)
                     .add(

@@ -3,6 +3,7 @@ package io.epmesh.cli;
 import io.epmesh.cli.MappingFile.Row;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.config.ConfigurationException;
+import io.epmesh.node.mesh.Staleness;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import java.util.List;
@@ -23,6 +24,8 @@ final class ImportWriter {
     private final Queue<Row> waiting;
     private final AtomicInteger written = new AtomicInteger();
     private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
+
+    private volatile Optional<Staleness> warning = Optional.empty();
 
     /// Why the import stopped.
     record Failure(int exitCode, String text) {}
@@ -47,6 +50,11 @@ final class ImportWriter {
         return written.get();
     }
 
+    /// The warning of any write.
+    Optional<Staleness> warning() {
+        return warning;
+    }
+
     private void session() {
         try (MeshClient client = peer.connectToWrite()) {
             for (Row row = waiting.poll(); row != null; row = waiting.poll()) {
@@ -64,6 +72,7 @@ final class ImportWriter {
                                             .formatted(row.position(), reason));
                 }
             }
+            client.warning().ifPresent(it -> warning = Optional.of(it));
         } catch (ConfigurationException e) {
             stop(ExitCode.USAGE, String.valueOf(e.getMessage()));
         } catch (MeshClientException e) {

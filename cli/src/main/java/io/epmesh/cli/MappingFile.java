@@ -71,7 +71,11 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         try (json) {
             boolean isWrapped = json.nextToken() == JsonToken.START_OBJECT;
             if (isWrapped) {
-                expect(json, "mappings".equals(json.nextFieldName()));
+                if ("warning".equals(json.nextFieldName())) { // from a peer's HTTP interface
+                    json.nextToken();
+                    json.skipChildren().nextToken();
+                }
+                expect(json, "mappings".equals(json.currentName()));
                 expect(json, json.nextToken() == JsonToken.START_ARRAY);
             }
             while (json.nextToken() != JsonToken.END_ARRAY) {

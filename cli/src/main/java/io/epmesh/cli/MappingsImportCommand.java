@@ -4,6 +4,7 @@ import io.epmesh.base.files.TextFile;
 import io.epmesh.cli.ImportPlan.Action;
 import io.epmesh.cli.MappingFile.Diagnostic;
 import io.epmesh.cli.MappingFile.Row;
+import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.Secrets;
@@ -56,7 +57,11 @@ final class MappingsImportCommand implements Command {
         }
         return peer.query(client -> {
             client.extendDeadline();
-            ImportPlan plan = new ImportPlan(parsed.rows(), client.peers(), client.mappings());
+            List<MappingEntry> mappings = client.mappings(); // first, since it waits for the peers
+            ImportPlan plan = new ImportPlan(parsed.rows(), client.peers(), mappings);
+            if (client.warning().isPresent()) {
+                plan.rewriteUnchanged();
+            }
             return plan.errors().isEmpty() ? apply(plan, parsed.skipped()) : reject(plan.errors());
         });
     }
@@ -104,6 +109,7 @@ final class MappingsImportCommand implements Command {
             rows.addAll(plan.rows(Action.ADDED));
             ImportWriter writer = new ImportWriter(peer, rows);
             Optional<ImportWriter.Failure> failure = writer.run();
+            writer.warning().ifPresent(peer::warn);
             if (failure.isPresent()) {
                 peer.terminal().error(failure.get().text());
                 peer.terminal()

@@ -14,6 +14,7 @@ import io.epmesh.node.config.Sources;
 import io.epmesh.node.config.Syntax;
 import io.epmesh.node.http.CableJson;
 import io.epmesh.node.http.MeshJson;
+import io.epmesh.node.mesh.Staleness;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +41,7 @@ final class PeerOptions {
                     .thenComparing(Remark::other, NaturalOrder.TEXTS);
 
     private final Terminal terminal;
+    private final Set<Staleness> warnings = new HashSet<>();
 
     Format format = Format.TABLE;
     private @Nullable String epmdPort;
@@ -85,13 +88,22 @@ final class PeerOptions {
 
     private int withSession(Connector connector, SessionAction action) throws IOException {
         try (MeshClient client = connector.open()) {
-            return action.run(client);
+            int exitCode = action.run(client);
+            client.warning().ifPresent(this::warn);
+            return exitCode;
         } catch (ConfigurationException e) {
             terminal.error(String.valueOf(e.getMessage()));
             return ExitCode.USAGE;
         } catch (MeshClientException e) {
             terminal.error(String.valueOf(e.getMessage()));
             return exitCode(e);
+        }
+    }
+
+    /// Prints a warning, unless another session of this command has brought the same.
+    void warn(Staleness staleness) {
+        if (warnings.add(staleness)) {
+            terminal.error("warning: " + staleness.sentence());
         }
     }
 
@@ -106,18 +118,16 @@ final class PeerOptions {
 
     /// Asks the peer to write, and prints the outcome.
     int write(String done, Function<MeshClient, WriteOutcome> write) throws IOException {
-        return write(_ -> done, write);
+        return write((_, _) -> done(done), write);
     }
 
-    /// @param done what to print on success
-    int write(Function<MeshClient, String> done, Function<MeshClient, WriteOutcome> write)
-            throws IOException {
+    int write(Success success, Function<MeshClient, WriteOutcome> write) throws IOException {
         return withSession(
                 this::connectToWrite,
                 client ->
                         switch (write.apply(client)) {
-                            case WriteOutcome.Done _ -> {
-                                done(done.apply(client));
+                            case WriteOutcome.Done done -> {
+                                success.print(client, done);
                                 yield ExitCode.OK;
                             }
                             case WriteOutcome.Refused(String reason) -> refused(reason);
@@ -321,6 +331,10 @@ final class PeerOptions {
 
     private interface Connector {
         MeshClient open() throws ConfigurationException, MeshClientException;
+    }
+
+    interface Success {
+        void print(MeshClient client, WriteOutcome.Done done) throws IOException;
     }
 
     interface SessionAction {

@@ -1,6 +1,7 @@
 package io.epmesh.cli;
 
 import io.epmesh.names.FullName;
+import io.epmesh.node.http.MeshJson;
 import java.io.IOException;
 
 final class RemoveNodeCommand implements Command {
@@ -21,6 +22,11 @@ final class RemoveNodeCommand implements Command {
     @Override
     public int run() throws IOException {
         FullName name = Arguments.node(node);
-        return peer.write("removed " + name, client -> client.removeMapping(name.toString()));
+        return peer.write(
+                (_, done) ->
+                        peer.line(
+                                done.changed() ? "removed " + name : "no mapping of " + name,
+                                out -> MeshJson.removal(out, done)),
+                client -> client.removeMapping(name.toString()));
     }
 }

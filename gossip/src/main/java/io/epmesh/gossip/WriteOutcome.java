@@ -3,7 +3,14 @@ package io.epmesh.gossip;
 /// The outcome of a write.
 public sealed interface WriteOutcome {
     /// The write happened, and survives kill -9 of all peers.
-    record Done() implements WriteOutcome {}
+    ///
+    /// @param changed false if it was a removal that found nothing to remove
+    record Done(boolean changed) implements WriteOutcome {
+        /// A write that has changed something.
+        public Done() {
+            this(true);
+        }
+    }
 
     /// The write did not happen, and will not. The reason is one sentence.
     record Refused(String reason) implements WriteOutcome {}

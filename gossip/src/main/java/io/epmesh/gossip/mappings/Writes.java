@@ -110,7 +110,7 @@ public final class Writes {
                 break;
             }
             if (writes.size() == before) { // there is nothing to remove
-                answers.add(new Answer(request.ticket(), new WriteOutcome.Done()));
+                answers.add(new Answer(request.ticket(), new WriteOutcome.Done(false)));
             }
         }
         if (writes.isEmpty()) {

@@ -80,6 +80,11 @@ public final class Members {
         return rings.size() == 1;
     }
 
+    /// How many members are up, this peer included.
+    public int upCount() {
+        return rings.size();
+    }
+
     Rings rings() {
         return rings;
     }

@@ -118,7 +118,7 @@ public final class Replica {
         this.mappings = new MappingReplica(restored, publisher.mappingsChanged());
         this.antiEntropy =
                 new AntiEntropy(owners, mappings, membership, lines, outbox, random, now);
-        this.survey = new Survey(owners, membership, mappings, antiEntropy, outbox, vitals);
+        this.survey = new Survey(owners, membership, mappings, antiEntropy, outbox, vitals, now);
         this.writes = new Writes(random);
         this.orphans = new Orphans(owners, lines, this::announce, random);
         this.tickAt = now;

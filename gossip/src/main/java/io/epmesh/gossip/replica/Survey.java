@@ -1,5 +1,6 @@
 package io.epmesh.gossip.replica;
 
+import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Stamp;
 import io.epmesh.gossip.UnavailableException;
@@ -65,6 +66,7 @@ public final class Survey {
     private final Owners owners;
     private final Neighbours neighbours;
     private final Polls polls;
+    private final Barrier barrier;
     private final MappingReplica mappings;
     private final AntiEntropy antiEntropy;
     private final Outbox outbox;
@@ -80,7 +82,8 @@ public final class Survey {
             MappingReplica mappings,
             AntiEntropy antiEntropy,
             Outbox outbox,
-            Supplier<Vitals> vitals) {
+            Supplier<Vitals> vitals,
+            long now) {
         this.self = owners.self();
         this.owners = owners;
         this.neighbours = membership.neighbours();
@@ -89,6 +92,19 @@ public final class Survey {
         this.antiEntropy = antiEntropy;
         this.outbox = outbox;
         this.vitals = vitals;
+        this.barrier =
+                new Barrier(
+                        owners,
+                        neighbours,
+                        mappings,
+                        polls,
+                        (peer, at) -> outbox.send(peer, question(antiEntropy.digest(), at)),
+                        now);
+    }
+
+    /// {@return the barrier, which asks the same questions and gets the same answers}
+    public Barrier barrier() {
+        return barrier;
     }
 
     /// Starts a survey.
@@ -117,6 +133,7 @@ public final class Survey {
 
     /// Completes the surveys that have all their answers, or have timed out. Call after each step.
     public void completeFinished(long now) {
+        barrier.completeFinished(now);
         for (Round round : List.copyOf(rounds)) {
             if (now - round.startedAt >= TIMEOUT_NANOS || round.isComplete()) {
                 rounds.remove(round);
@@ -130,14 +147,16 @@ public final class Survey {
     public void abandon(String reason) {
         rounds.forEach(it -> it.result.completeExceptionally(new UnavailableException(reason)));
         rounds.clear();
+        barrier.abandon(reason);
     }
 
     void tick(long now) {
         rounds.forEach(round -> round.tick(now));
+        barrier.tick(now);
     }
 
     long nextTickIn(long now) {
-        long in = Long.MAX_VALUE;
+        long in = barrier.nextTickIn();
         for (Round round : rounds) {
             in = Math.min(in, round.nextTickIn(now));
         }
@@ -152,6 +171,7 @@ public final class Survey {
                 digestOnly.remove(sender);
             }
             rounds.forEach(round -> round.answers.addDirect(sender, theirs, now));
+            barrier.answered(sender, theirs, now);
         }
     }
 
@@ -165,6 +185,7 @@ public final class Survey {
         if (answer.origin().equals(self)) {
             digestOnly.remove(answer.member());
             rounds.forEach(round -> round.polled(answer.member(), answer.summary(), now));
+            barrier.answered(answer.member(), answer.summary(), now);
         } else {
             polls.sendBack(answer);
         }
@@ -177,8 +198,13 @@ public final class Survey {
     }
 
     void heard(PeerId sender, MappingsPull pull) {
+        barrier.pulled(sender, pull.lines());
         rounds.forEach(
                 it -> it.answers.addMappings(sender, mappings.now().difference(pull.lines())));
+    }
+
+    private static Summary question(Digest digest, long now) {
+        return new Summary(true, digest, Optional.of(now), Optional.empty());
     }
 
     private Summary answer(long question) {
@@ -262,9 +288,7 @@ public final class Survey {
         /// Sends the digest of the start, so the peer pulls exactly if its answer differs from it.
         void askDirectly(PeerId peer, long now) {
             direct.add(peer);
-            outbox.send(
-                    peer,
-                    new Summary(true, answers.ownDigest(), Optional.of(now), Optional.empty()));
+            outbox.send(peer, question(answers.ownDigest(), now));
         }
 
         boolean mayAskDirectly(PeerId peer) {

@@ -32,10 +32,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.pcollections.PMap;
@@ -188,6 +190,25 @@ public final class Gossip implements AutoCloseable {
     /// one's state, or [may start alone][Network#mayStartAlone].
     public boolean hasJoined() {
         return hasCaughtUp || network.mayStartAlone();
+    }
+
+    /// Whether this peer has received another one's state since its start.
+    public boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
+    /// Waits until this peer has the mappings of the other members, or for at most three seconds.
+    ///
+    /// @param missesMembers whether members of an earlier run have not appeared yet
+    /// @return the members whose writes it may lack; fails with [UnavailableException] if this peer
+    ///   cannot ask
+    public CompletionStage<Set<PeerId>> catchUp(BooleanSupplier missesMembers) {
+        CompletableFuture<Set<PeerId>> answer = new CompletableFuture<>();
+        BooleanSupplier expectsOthers = () -> !hasJoined() || missesMembers.getAsBoolean();
+        inbox.request(
+                (core, now) -> core.survey().barrier().await(expectsOthers, answer, now),
+                reason -> answer.completeExceptionally(new UnavailableException(reason)));
+        return answer;
     }
 
     /// How long ago another peer was last heard, by this peer or by one that reported it.
@@ -350,8 +371,9 @@ public final class Gossip implements AutoCloseable {
                 tickAt = replica.nextTick(now);
                 heardAt = replica.heardAt();
                 membership = replica.membershipStatistics();
-                carryOut(replica.ready(), now);
+                carryOut(replica.ready());
                 hasCaughtUp = replica.hasCaughtUp(); // only now is that state published
+                replica.survey().completeFinished(now);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -367,7 +389,7 @@ public final class Gossip implements AutoCloseable {
         progress.waiting();
     }
 
-    private void carryOut(Ready ready, long now) {
+    private void carryOut(Ready ready) {
         journal.ifPresent(disk -> {
             ready.remoteRecords().forEach(record -> disk.remote(record.unsafeArray()));
             // Before the batch, since batches may follow each other without a pause.
@@ -396,7 +418,6 @@ public final class Gossip implements AutoCloseable {
                     listener.published(publication.snapshot(), publication.changes());
                 });
         ready.answers().forEach(this::answer);
-        replica.survey().completeFinished(now);
         if (ready.identityTaken()) {
             listener.identityTaken();
             stopped = true;

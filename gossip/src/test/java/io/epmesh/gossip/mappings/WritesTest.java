@@ -119,7 +119,7 @@ class WritesTest {
     void remove_ofNothing_isDoneWithoutTheDisk() {
         remove(1, A);
         assertThat(writes.stage(mappings)).isEmpty();
-        assertThat(writes.drainAnswers()).containsExactly(new Answer(1, new Done()));
+        assertThat(writes.drainAnswers()).containsExactly(new Answer(1, new Done(false)));
     }
 
     @Test
@@ -265,7 +265,7 @@ class WritesTest {
         submit(3, MappingChange.end(A, Set.of(old)));
         writes.drainAnswers();
         assertThat(writes.stage(mappings)).isEmpty();
-        assertThat(writes.drainAnswers()).containsExactly(new Answer(3, new Done()));
+        assertThat(writes.drainAnswers()).containsExactly(new Answer(3, new Done(false)));
     }
 
     @Test

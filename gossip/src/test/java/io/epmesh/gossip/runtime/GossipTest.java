@@ -86,7 +86,7 @@ class GossipTest {
         two.await(shown -> shown.mappings().containsKey(A));
         assertThat(await(two.gossip.remove(A))).isEqualTo(new Done());
         one.await(shown -> !shown.mappings().containsKey(A));
-        assertThat(await(one.gossip.remove(A))).as("of nothing").isEqualTo(new Done());
+        assertThat(await(one.gossip.remove(A))).as("of nothing").isEqualTo(new Done(false));
     }
 
     @Test

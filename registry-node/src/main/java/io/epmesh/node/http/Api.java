@@ -64,6 +64,31 @@ final class Api {
                                         String.join(" or ", allowed))
                                 .with(HttpHeaderNames.ALLOW, String.join(", ", allowed)));
             }
+            if (!needsMesh(path, query.parameters())) {
+                return perform(method, query, headers, body);
+            }
+            var caughtUp = mesh.catchUp().toCompletableFuture();
+            return caughtUp.thenComposeAsync(
+                    warning ->
+                            perform(method, query, headers, body)
+                                    .thenApply(reply -> warning.map(reply::with).orElse(reply)),
+                    caughtUp.isDone() ? Runnable::run : WRITER);
+        } catch (IllegalArgumentException e) {
+            return badRequest(e);
+        }
+    }
+
+    /// Whether the answer depends on what other peers have written, so that it waits for them.
+    private static boolean needsMesh(String path, Map<String, List<String>> query) {
+        return path.startsWith("/api/v1/mappings")
+                || path.startsWith("/api/v1/cables")
+                || (path.equals("/api/v1/names") && scope(query) == Scope.MESH);
+    }
+
+    private CompletionStage<Reply> perform(
+            HttpMethod method, QueryStringDecoder query, HttpHeaders headers, String body) {
+        String path = query.path();
+        try {
             if (method.equals(HttpMethod.GET)) {
                 return get(path, query.parameters());
             }
@@ -74,9 +99,12 @@ final class Api {
                 default -> orders.post(path, body);
             };
         } catch (IllegalArgumentException e) {
-            return done(
-                    Reply.error(HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage())));
+            return badRequest(e);
         }
+    }
+
+    private static CompletionStage<Reply> badRequest(IllegalArgumentException e) {
+        return done(Reply.error(HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage())));
     }
 
     static boolean takesBody(HttpMethod method) {
@@ -191,7 +219,7 @@ final class Api {
     }
 
     private Reply names(Map<String, List<String>> query) {
-        Scope scope = parameter(query, "scope").map(Api::scope).orElse(Scope.MESH);
+        Scope scope = scope(query);
         Optional<Glob> glob = parameter(query, "match").map(Glob::parse);
         return Reply.list(
                 "names",
@@ -212,7 +240,8 @@ final class Api {
                 .orElseGet(() -> error(HttpResponseStatus.NOT_FOUND, node, "a node of the mesh"));
     }
 
-    private static Scope scope(String text) {
+    private static Scope scope(Map<String, List<String>> query) {
+        String text = parameter(query, "scope").orElse("mesh");
         for (Scope scope : Scope.values()) {
             if (scope.name().toLowerCase(Locale.ROOT).equals(text)) {
                 return scope;

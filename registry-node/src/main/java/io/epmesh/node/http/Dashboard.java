@@ -36,6 +36,7 @@ final class Dashboard {
                     Map.entry("/shared.js", SCRIPT),
                     Map.entry("/conditions.js", SCRIPT),
                     Map.entry("/joining.js", SCRIPT),
+                    Map.entry("/warning.js", SCRIPT),
                     Map.entry("/unwritten.js", SCRIPT),
                     Map.entry("/counts.js", SCRIPT),
                     Map.entry("/words.js", SCRIPT),

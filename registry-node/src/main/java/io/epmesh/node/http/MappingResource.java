@@ -63,18 +63,24 @@ final class MappingResource {
                         Optional.empty(),
                         body.port("port"),
                         body.flag("override"));
-        return enqueue(request.node(), Precondition.of(headers), () -> mesh.addMapping(request));
+        return enqueue(
+                request.node(),
+                Precondition.of(headers),
+                () -> mesh.addMapping(request).thenApply(MappingResource::reply));
     }
 
     /// @throws IllegalArgumentException if the name or a condition is not valid
     CompletionStage<Reply> delete(String path, HttpHeaders headers) {
         FullName node = node(path);
-        return enqueue(node, Precondition.of(headers), () -> mesh.removeMapping(node.toString()));
+        return enqueue(
+                node,
+                Precondition.of(headers),
+                () -> mesh.removeMapping(node.toString()).thenApply(MappingResource::removal));
     }
 
     /// Serializes the writes to one name, so that none runs between a precondition and its write.
     private CompletionStage<Reply> enqueue(
-            FullName node, Precondition condition, Supplier<CompletionStage<WriteOutcome>> write) {
+            FullName node, Precondition condition, Supplier<CompletionStage<Reply>> write) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         return Objects.requireNonNullElse(lastWrites.put(node, ended), IDLE)
                 .thenComposeAsync(_ -> writeIfAllowed(node, condition, write), WRITER)
@@ -85,14 +91,14 @@ final class MappingResource {
     }
 
     private CompletionStage<Reply> writeIfAllowed(
-            FullName node, Precondition condition, Supplier<CompletionStage<WriteOutcome>> write) {
+            FullName node, Precondition condition, Supplier<CompletionStage<Reply>> write) {
         Optional<String> violation = condition.violation(find(node).isPresent());
         if (violation.isPresent()) {
             String text = "the mapping of %s %s".formatted(node, violation.get());
             return CompletableFuture.completedStage(
                     Reply.error(HttpResponseStatus.PRECONDITION_FAILED, text));
         }
-        return write.get().thenApply(MappingResource::reply);
+        return write.get();
     }
 
     private Optional<MappingEntry> find(FullName node) {
@@ -101,6 +107,12 @@ final class MappingResource {
 
     private static FullName node(String path) {
         return FullName.parse(path.substring(PREFIX.length()));
+    }
+
+    private static Reply removal(WriteOutcome result) {
+        return result instanceof WriteOutcome.Done done
+                ? Reply.ok(out -> MeshJson.removal(out, done))
+                : reply(result);
     }
 
     private static Reply reply(WriteOutcome result) {

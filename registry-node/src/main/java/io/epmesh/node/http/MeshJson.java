@@ -2,12 +2,14 @@ package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NameUpdate;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.Setting;
+import io.epmesh.node.mesh.Staleness;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -82,6 +84,29 @@ public final class MeshJson {
             for (Map.Entry<String, String> field : fields.entrySet()) {
                 json.writeStringField(field.getKey(), field.getValue());
             }
+            json.writeEndObject();
+        }
+    }
+
+    /// Writes the result of a removal that has succeeded.
+    public static void removal(OutputStream out, WriteOutcome.Done done) throws IOException {
+        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+            json.writeStartObject();
+            json.writeStringField("result", "done");
+            json.writeBooleanField("removed", done.changed());
+            json.writeEndObject();
+        }
+    }
+
+    /// Writes `{"warning":{"caughtUp","unreached":[…],"text"}}`.
+    static void warning(OutputStream out, Staleness warning) throws IOException {
+        try (JsonGenerator json = FACTORY.createGenerator(out)) {
+            json.writeStartObject();
+            json.writeObjectFieldStart("warning");
+            json.writeBooleanField("caughtUp", warning.caughtUp());
+            array(json, "unreached", warning.unreached(), JsonGenerator::writeString);
+            json.writeStringField("text", warning.sentence());
+            json.writeEndObject();
             json.writeEndObject();
         }
     }

@@ -1,6 +1,7 @@
 package io.epmesh.node.http;
 
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.node.mesh.Staleness;
 import io.epmesh.node.session.ListParts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -54,13 +55,17 @@ record Reply(HttpResponseStatus status, Content content, Map<String, String> hea
     }
 
     static Reply of(HttpResponseStatus status, Body body) {
+        return of(status, bytes(body), "application/json");
+    }
+
+    private static byte[] bytes(Body body) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             body.write(bytes);
         } catch (IOException e) {
             throw new UncheckedIOException("writing to memory", e);
         }
-        return of(status, bytes.toByteArray(), "application/json");
+        return bytes.toByteArray();
     }
 
     static Reply of(HttpResponseStatus status, byte[] body, String type) {
@@ -102,6 +107,26 @@ record Reply(HttpResponseStatus status, Content content, Map<String, String> hea
         Map<String, String> more = new HashMap<>(headers);
         more.put(header.toString(), value);
         return new Reply(status, content, more);
+    }
+
+    /// Returns a copy whose body begins with the field `warning`. The body must be a JSON object
+    /// with at least one field.
+    Reply with(Staleness warning) {
+        byte[] first = bytes(out -> MeshJson.warning(out, warning));
+        return new Reply(
+                status,
+                switch (content) {
+                    case Content.Whole(ByteBuf bytes) -> new Content.Whole(merged(first, bytes));
+                    case Content.Parts(ByteBuf bytes, var rest) ->
+                            new Content.Parts(merged(first, bytes), rest);
+                },
+                headers);
+    }
+
+    /// Makes `{a,b}` of `{a}` and `{b}`, without parsing a body that may still be incomplete.
+    private static ByteBuf merged(byte[] first, ByteBuf second) {
+        return Unpooled.wrappedBuffer(
+                Unpooled.wrappedBuffer(first).setByte(first.length - 1, ','), second.skipBytes(1));
     }
 
     interface Body {

@@ -51,6 +51,12 @@ public interface Mesh {
     /// @return completes within 1.5 s, when the lookup can be answered; empty if it can be now
     Optional<CompletionStage<Void>> pendingName(String node);
 
+    /// Call this before a write or a listing of mappings, rules or the mesh's names, and pass its
+    /// warning on to the client. Lookups and registrations never call it.
+    ///
+    /// @return completes within 3 s; empty if this peer has what all other members have
+    CompletionStage<Optional<Staleness>> catchUp();
+
     /// {@return all known peers, including this one; last come those that only an earlier run knew}
     Iterator<PeerEntry> peers();
 
@@ -77,7 +83,8 @@ public interface Mesh {
     /// to now.
     CompletionStage<WriteOutcome> addMapping(MappingRequest request);
 
-    /// Removes a mapping. If there is none, that is [WriteOutcome.Done] too.
+    /// Removes a mapping. If there is none, that is [WriteOutcome.Done] without a change, or
+    /// refused if this peer has not caught up since its start.
     ///
     /// @param node a valid full node name
     CompletionStage<WriteOutcome> removeMapping(String node);

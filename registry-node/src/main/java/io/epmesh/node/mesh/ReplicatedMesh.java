@@ -14,6 +14,7 @@ import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NameHistory;
 import io.epmesh.names.NameTable;
+import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
@@ -31,6 +32,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -132,6 +134,49 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
+    public CompletionStage<Optional<Staleness>> catchUp() {
+        if (isAlone()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return gossip.get()
+                .catchUp(() -> !published.absent().get().isEmpty())
+                // It fails if gossip is overloaded, or restarts under a new identity.
+                .exceptionally(_ -> table().snapshot().livingOthers())
+                .thenApply(this::staleness);
+    }
+
+    private Optional<Staleness> staleness(Set<PeerId> unconfirmed) {
+        List<String> hosts =
+                Stream.concat(
+                                unconfirmed.stream().map(this::host),
+                                published.absent().get().stream()
+                                        .map(it -> it.description().hosts().getFirst()))
+                        .distinct()
+                        .sorted(NaturalOrder.TEXTS)
+                        .toList();
+        boolean caughtUp = hasCaughtUp();
+        return caughtUp && hosts.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Staleness(caughtUp, hosts));
+    }
+
+    private String host(PeerId peer) {
+        return table().description(peer).map(it -> it.hosts().getFirst()).orElse(peer.toString());
+    }
+
+    /// To have joined is not enough, since a restarted peer joins alone after some seconds.
+    private boolean hasCaughtUp() {
+        Gossip now = gossip.get();
+        return now.hasCaughtUp() || (now.hasJoined() && published.absent().get().isEmpty());
+    }
+
+    private boolean isAlone() {
+        return table().snapshot().owners().size() == 1
+                && published.absent().get().isEmpty()
+                && gossip.get().hasJoined();
+    }
+
+    @Override
     public Iterator<PeerEntry> peers() {
         // Read last, so that a peer that is met meanwhile is not listed twice.
         Stream<PeerEntry> absent =
@@ -187,7 +232,19 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public CompletionStage<WriteOutcome> removeMapping(String node) {
-        return write(MappingChanges.remove(FullName.parse(node), table()));
+        boolean knowsMesh = hasCaughtUp();
+        return write(MappingChanges.remove(FullName.parse(node), table()))
+                .thenApply(outcome ->
+                        outcome instanceof WriteOutcome.Done done && !done.changed() && !knowsMesh
+                                ? notCaughtUp(node)
+                                : outcome);
+    }
+
+    private static WriteOutcome notCaughtUp(String node) {
+        return new WriteOutcome.Refused(
+                ("this peer has no mapping of %s, but has not caught up with its mesh since it"
+                                + " started. Try again when it has, or on another host")
+                        .formatted(node));
     }
 
     @Override

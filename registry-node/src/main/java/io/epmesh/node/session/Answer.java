@@ -9,6 +9,7 @@ import io.epmesh.names.cuts.CutResult;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.mesh.Staleness;
 import io.epmesh.node.mesh.Status;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,14 @@ sealed interface Answer {
 
     /// Where to connect; empty if no such node exists or is reachable.
     record Route(Optional<Endpoint> route) implements Answer {}
+
+    /// A removal has succeeded.
+    ///
+    /// @param existed whether there was a mapping; older peers do not say, which reads as true
+    record Removed(boolean existed) implements Answer {}
+
+    /// Comes before the answer of a peer that may be behind.
+    record Warning(Staleness staleness) implements Answer {}
 
     /// Success without further data.
     record Done() implements Answer {}

@@ -19,6 +19,7 @@ import io.epmesh.node.cables.CableList;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.mesh.Staleness;
 import io.epmesh.node.mesh.Status;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -48,6 +49,7 @@ public final class MeshClient implements AutoCloseable {
     private Optional<Long> deadline;
     private final Welcome welcome;
     private long lastRequest;
+    private Optional<Staleness> warning = Optional.empty();
 
     private MeshClient(String where, Socket socket, long deadline, String token)
             throws IOException, MeshClientException {
@@ -113,6 +115,11 @@ public final class MeshClient implements AutoCloseable {
 
     public Welcome welcome() {
         return welcome;
+    }
+
+    /// {@return the last warning that came with a write or a listing of this session}
+    public Optional<Staleness> warning() {
+        return warning;
     }
 
     /// Lists the nodes that match a pattern.
@@ -244,7 +251,10 @@ public final class MeshClient implements AutoCloseable {
 
     /// Removes the mapping of a full name.
     public WriteOutcome removeMapping(String node) {
-        return write(new Request.RemoveMapping(node));
+        List<Answer.Removed> answers = new ArrayList<>();
+        WriteOutcome outcome =
+                write(new Request.RemoveMapping(node), only(Answer.Removed.class, answers));
+        return answers.isEmpty() ? outcome : new WriteOutcome.Done(answers.getFirst().existed());
     }
 
     /// Forgets a peer.
@@ -352,12 +362,7 @@ public final class MeshClient implements AutoCloseable {
     }
 
     private WriteOutcome write(Request request) {
-        return write(
-                request,
-                answer -> {
-                    var _ = expect(Answer.Done.class, answer);
-                    return false;
-                });
+        return write(request, only(Answer.Done.class, new ArrayList<>()));
     }
 
     private WriteOutcome write(Request request, Predicate<Answer> parts) {
@@ -376,13 +381,16 @@ public final class MeshClient implements AutoCloseable {
     private <A extends Answer> A queryOne(Request request, Class<A> type)
             throws MeshClientException {
         List<A> answers = new ArrayList<>();
-        query(
-                request,
-                answer -> {
-                    answers.add(expect(type, answer));
-                    return false;
-                });
+        query(request, only(type, answers));
         return answers.getFirst();
+    }
+
+    /// Takes an answer that has one part.
+    private static <A extends Answer> Predicate<Answer> only(Class<A> type, List<A> answers) {
+        return answer -> {
+            answers.add(expect(type, answer));
+            return false;
+        };
     }
 
     /// Requests a list, and joins its parts.
@@ -434,7 +442,9 @@ public final class MeshClient implements AutoCloseable {
             if (answer instanceof Answer.Failure failure) {
                 return Optional.of(failure);
             }
-            if (!more.test(answer)) {
+            if (answer instanceof Answer.Warning(Staleness it)) {
+                warning = Optional.of(it);
+            } else if (!more.test(answer)) {
                 return Optional.empty();
             }
         }

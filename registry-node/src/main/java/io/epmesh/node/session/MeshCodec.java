@@ -7,6 +7,7 @@ import io.epmesh.names.NameUpdate;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.cables.Endpoint;
+import io.epmesh.node.mesh.Staleness;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -229,6 +230,13 @@ final class MeshCodec {
             case Answer.Cables(var more, var rows) -> body.bool(more).list(rows, CableCodec::row);
             case Answer.Route(var route) ->
                     body.optional(route, (out, it) -> out.string(it.address()).u16(it.port()));
+            case Answer.Removed(boolean existed) -> body.bool(existed);
+            case Answer.Warning(Staleness it) -> {
+                type = MessageType.WARNING;
+                body.bool(it.caughtUp())
+                        .list(it.unreached(), FieldWriter::string)
+                        .string(it.sentence());
+            }
             case Answer.Done _ -> {}
             case Answer.Failure(int code, boolean definite, String text) -> {
                 type = MessageType.ERROR;
@@ -287,13 +295,22 @@ final class MeshCodec {
                                     f -> new Endpoint(f.string("address"), f.u16("port"))));
             case MessageType.ANSWER + MessageType.ADD_MAPPING,
                     MessageType.ANSWER + MessageType.OVERRIDE_MAPPING,
-                    MessageType.ANSWER + MessageType.REMOVE_MAPPING,
                     MessageType.ANSWER + MessageType.CONNECT,
                     MessageType.ANSWER + MessageType.FORGET,
                     MessageType.ANSWER + MessageType.LEAVE,
                     MessageType.ANSWER + MessageType.PING,
                     MessageType.ANSWER + MessageType.UNWATCH ->
                     new Answer.Done();
+            case MessageType.ANSWER + MessageType.REMOVE_MAPPING ->
+                    new Answer.Removed(!fields.hasMore() || fields.bool("existed"));
+            case MessageType.WARNING -> {
+                Staleness it =
+                        new Staleness(
+                                fields.bool("caughtUp"),
+                                fields.list("unreached", f -> f.string("host")));
+                var _ = fields.string("text"); // for clients that have no words of their own
+                yield new Answer.Warning(it);
+            }
             case MessageType.ERROR ->
                     new Answer.Failure(
                             fields.u16("code"), fields.bool("definite"), fields.string("text"));

@@ -1,9 +1,14 @@
 package io.epmesh.node.session;
 
+import static io.epmesh.node.session.Answers.answer;
+import static io.epmesh.node.session.Answers.bug;
+import static io.epmesh.node.session.Answers.failed;
+import static io.epmesh.node.session.Answers.one;
+import static io.epmesh.node.session.Answers.parts;
+
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.RegistrationHolder;
-import io.epmesh.gossip.UnavailableException;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
@@ -22,11 +27,9 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -58,6 +61,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     private final Registrar registrar;
     private final SessionOutput output;
     private final Watches watches;
+    private final HeldRequests held;
     private final SessionOrders orders;
 
     /// The client's registration, granted or pending.
@@ -89,6 +93,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         this.nodes = nodes;
         this.registrar = registrar;
         this.output = output;
+        this.held = new HeldRequests(mesh, output);
         this.watches = new Watches(notifier, output);
     }
 
@@ -133,8 +138,16 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         }
     }
 
-    /// The lookup of a new node waits for its name, while later requests go on.
+    /// A write or a listing waits for other peers, and the lookup of a new node for its name. Later
+    /// requests go on meanwhile.
     private void startWhenKnown(ChannelHandlerContext ctx, Frame frame, Request request) {
+        if (request.needsMesh()) {
+            held.add(
+                    frame,
+                    () -> start(ctx, frame, request),
+                    () -> ctx.executor().execute(() -> resume(ctx)));
+            return;
+        }
         Optional<CompletionStage<Void>> pending =
                 request instanceof Request.ForNode it
                         ? mesh.pendingName(it.node())
@@ -188,21 +201,21 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             ctx,
                             frame,
                             parts(settings.iterator(), OTHERS_PER_PART, Answer.Settings::new));
-            case Request.AddMapping add -> await(ctx, frame, add(add), MeshSessionHandler::answer);
+            case Request.AddMapping add -> await(ctx, frame, add(add), Answers::answer);
             case Request.RemoveMapping(String node) ->
                     await(
                             ctx,
                             frame,
                             mesh.removeMapping(FullName.parse(node).toString()),
-                            MeshSessionHandler::answer);
+                            Answers::removal);
             case Request.Forget(String peer) -> {
                 if (peer.isBlank()) {
                     throw new IllegalArgumentException(
                             "peer: '' (expected: an id, a prefix of an id, or a host name)");
                 }
-                await(ctx, frame, mesh.forget(peer), MeshSessionHandler::answer);
+                await(ctx, frame, mesh.forget(peer), Answers::answer);
             }
-            case Request.Leave _ -> await(ctx, frame, mesh.leave(), MeshSessionHandler::answer);
+            case Request.Leave _ -> await(ctx, frame, mesh.leave(), Answers::answer);
             // The status of a large mesh is long, so it is sent only when the socket has room.
             case Request.GetStatus _ ->
                     awaitRetained(
@@ -277,25 +290,6 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                                 : one(answer(result.outcome())));
     }
 
-    private static <T> Supplier<Optional<Answer>> parts(
-            Iterator<T> all, int max, BiFunction<Boolean, List<T>, Answer> answer) {
-        return new ListParts<>(all, _ -> true, max, answer);
-    }
-
-    private static Supplier<Optional<Answer>> one(Answer answer) {
-        return parts(List.of(answer).iterator(), 1, (_, only) -> only.getFirst());
-    }
-
-    private static Answer answer(WriteOutcome result) {
-        return switch (result) {
-            case WriteOutcome.Done _ -> new Answer.Done();
-            case WriteOutcome.Refused(String reason) ->
-                    Answer.Failure.of(ErrorCode.REFUSED, reason);
-            case WriteOutcome.Unknown(String reason) ->
-                    Answer.Failure.of(ErrorCode.OUTCOME_UNKNOWN, reason);
-        };
-    }
-
     /// Answers when the mesh is done: always through the loop's queue, never inside [#decode], even
     /// if the stage is already complete.
     private <T> void await(
@@ -349,17 +343,6 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                                 output.send(frame, one(failed(failure)), sent);
                             }
                         }));
-    }
-
-    private static Answer failed(Throwable failure) {
-        return UnavailableException.reason(failure)
-                .<Answer>map(reason -> Answer.Failure.of(ErrorCode.REFUSED, reason))
-                .orElseGet(() -> bug(failure));
-    }
-
-    private static Answer bug(Throwable failure) {
-        LOG.log(Level.ERROR, "mesh session: a request failed", failure);
-        return Answer.Failure.of(ErrorCode.INTERNAL, "internal error in the peer; see its log");
     }
 
     /// Answers with a list, in parts.
@@ -422,18 +405,25 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     }
 
     private boolean isFull(ChannelHandlerContext ctx) {
+        return isBusy(ctx) || held.isFull();
+    }
+
+    private boolean isBusy(ChannelHandlerContext ctx) {
         return inFlight >= MAX_IN_FLIGHT || !ctx.channel().isWritable();
     }
 
-    /// Decodes the buffered requests and resumes reading, if there is room again.
+    /// Starts held requests, decodes buffered ones and resumes reading, if there is room again.
     private void resume(ChannelHandlerContext ctx) {
-        if (!ended && !isFull(ctx) && !ctx.channel().config().isAutoRead()) {
-            ctx.channel().config().setAutoRead(true);
-            try {
-                super.channelRead(ctx, Unpooled.EMPTY_BUFFER);
-            } catch (Exception e) {
-                exceptionCaught(ctx, e);
+        try {
+            while (!ended && !isBusy(ctx) && held.hasReady()) {
+                held.startNext();
             }
+            if (!ended && !isFull(ctx) && !ctx.channel().config().isAutoRead()) {
+                ctx.channel().config().setAutoRead(true);
+                super.channelRead(ctx, Unpooled.EMPTY_BUFFER);
+            }
+        } catch (Exception e) {
+            exceptionCaught(ctx, e);
         }
     }
 

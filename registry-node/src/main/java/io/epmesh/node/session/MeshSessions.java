@@ -162,7 +162,9 @@ public final class MeshSessions {
                                 notifier,
                                 registrar,
                                 new SessionOutput(
-                                        channel, isLocal ? localScheduler : remoteScheduler)));
+                                        channel,
+                                        isLocal ? localScheduler : remoteScheduler,
+                                        hello)));
         Frame answer = MeshCodec.encodeWelcome(nodes.withFeatures(welcome.get()));
         channel.writeAndFlush(Unpooled.wrappedBuffer(answer.encode()))
                 .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);

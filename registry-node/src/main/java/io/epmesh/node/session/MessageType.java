@@ -28,6 +28,7 @@ final class MessageType {
 
     static final int ANSWER = 128;
     static final int WELCOME = 128;
+    static final int WARNING = 254;
     static final int ERROR = 255;
 
     private MessageType() {}

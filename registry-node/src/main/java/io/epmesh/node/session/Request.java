@@ -169,6 +169,27 @@ sealed interface Request {
         };
     }
 
+    /// Whether its answer depends on what other peers have written, so that it waits for them.
+    default boolean needsMesh() {
+        return switch (this) {
+            case Names names -> names.scope() == Scope.MESH;
+            case Mappings _, AddMapping _, RemoveMapping _, Cables _, Cut _, Fix _, Slow _ -> true;
+            case ForNode _,
+                    Peers _,
+                    GetStatus _,
+                    GetReadiness _,
+                    Forget _,
+                    Leave _,
+                    ShowConfig _,
+                    Ping _,
+                    Watch _,
+                    Events _,
+                    Unwatch _,
+                    Register _ ->
+                    false;
+        };
+    }
+
     /// Whether it changes the mesh. If the answer is lost, its outcome is unknown.
     default boolean isWrite() {
         return switch (this) {

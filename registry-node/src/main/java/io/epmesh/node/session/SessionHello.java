@@ -6,10 +6,17 @@ package io.epmesh.node.session;
 /// @param maxVersion highest protocol version that it speaks, 0..65535
 /// @param node its full node name; empty: not a node
 /// @param token proof that it may write; empty: none
-/// @param features reserved bits, 0 in this version
+/// @param features bits: [#WARNINGS]
 record SessionHello(int minVersion, int maxVersion, String node, String token, long features) {
+    /// The client reads frames with an [Answer.Warning].
+    private static final long WARNINGS = 1;
+
     static SessionHello of(String token) {
-        return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, 0);
+        return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, WARNINGS);
+    }
+
+    boolean takesWarnings() {
+        return (features & WARNINGS) != 0;
     }
 
     /// Without the token, which is a secret.

@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import io.epmesh.node.mesh.Staleness;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -14,6 +15,7 @@ import java.util.function.Supplier;
 final class SessionOutput {
     private final Channel channel;
     private final SendScheduler scheduler;
+    private final SessionHello hello;
     private final Queue<PendingAnswer> queue = new ArrayDeque<>();
     private boolean scheduled;
     private boolean ended;
@@ -28,9 +30,10 @@ final class SessionOutput {
             Runnable sent) {}
 
     /// @param scheduler shared by the sessions that have a common limit
-    SessionOutput(Channel channel, SendScheduler scheduler) {
+    SessionOutput(Channel channel, SendScheduler scheduler, SessionHello hello) {
         this.channel = channel;
         this.scheduler = scheduler;
+        this.hello = hello;
     }
 
     /// Queues an answer in parts. No part is sent before this method returns.
@@ -119,6 +122,13 @@ final class SessionOutput {
         scheduler.sent(bytes.length, written);
         written.addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
         return fits;
+    }
+
+    /// Sends a warning ahead of the answer, unless the client is too old to read it.
+    void warn(Frame request, Staleness staleness) {
+        if (hello.takesWarnings()) {
+            write(request, new Answer.Warning(staleness));
+        }
     }
 
     /// Sends a final error, and closes the channel.

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.session.MeshClient;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +60,30 @@ class MappingsPageTest {
                 other.addMapping("b@here", Optional.empty(), 9003);
             }
             awaitText(browser, "b@here");
+            assertThat(browser.complaints()).isEmpty();
+        }
+    }
+
+    @Test
+    void peerThatHasNotCaughtUp_warnsOnListsAndChanges() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
+                RunningPeer peer =
+                        RunningPeer.start(
+                                temp.resolve("data"),
+                                Map.of(
+                                        ConfigurationKey.GOSSIP_ADDRESS,
+                                        "127.0.0.1",
+                                        ConfigurationKey.JOIN,
+                                        "127.0.0.1:" + silent.getLocalPort()));
+                Browser browser = Browser.startOrSkip(temp)) {
+            browser.open("http://127.0.0.1:%d/#/mappings".formatted(peer.httpPort()));
+            awaitText(browser, "Warning: this peer has not caught up");
+
+            add(browser, "9001");
+            awaitText(browser, "Changes on other hosts may still win.");
+
+            browser.eval("location.hash = '#/'");
+            browser.until("document.querySelector('.warning:not([hidden]) ~ .columns')");
             assertThat(browser.complaints()).isEmpty();
         }
     }

@@ -77,6 +77,10 @@ public final class FakeMesh implements Mesh, Cuts {
     public volatile Function<Optional<String>, Readiness> readiness =
             _ -> new Readiness(true, List.of(), false, 0);
 
+    /// The result of [#catchUp()].
+    public volatile CompletionStage<Optional<Staleness>> caughtUp =
+            CompletableFuture.completedFuture(Optional.empty());
+
     /// Creates a mesh with the samples.
     public FakeMesh() {}
 
@@ -129,6 +133,11 @@ public final class FakeMesh implements Mesh, Cuts {
     @Override
     public Optional<CompletionStage<Void>> pendingName(String node) {
         return Optional.empty();
+    }
+
+    @Override
+    public CompletionStage<Optional<Staleness>> catchUp() {
+        return caughtUp;
     }
 
     @Override

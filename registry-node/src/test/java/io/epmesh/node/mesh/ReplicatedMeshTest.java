@@ -275,7 +275,9 @@ class ReplicatedMeshTest {
                         "a@h2 10.0.0.2 Optional.empty",
                         "b@h2 10.0.0.9 Optional[10.0.0.9]");
         assertDone(view.removeMapping("a@h2"));
-        assertDone(view.removeMapping("a@h2"));
+        assertThat(view.removeMapping("a@h2").toCompletableFuture().join())
+                .as("of nothing, on a peer that has not met its mesh")
+                .isInstanceOf(WriteOutcome.Refused.class);
         assertThat(list(written.mappings())).hasSize(2);
     }
 

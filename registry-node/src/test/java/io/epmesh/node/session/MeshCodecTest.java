@@ -476,14 +476,14 @@ class MeshCodecTest {
         }
     }
 
-    private static Frame frame(byte[] bytes) {
+    static Frame frame(byte[] bytes) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         assertThat(buffer.getInt()).isEqualTo(buffer.remaining());
         return Frame.decode(buffer);
     }
 
     /// Reads a golden file: hex digits with white space between, and comments after `#`.
-    private static byte[] golden(String name, byte[] actual) throws IOException {
+    static byte[] golden(String name, byte[] actual) throws IOException {
         String file = "/golden/session/" + name + ".hex";
         try (InputStream in = MeshCodecTest.class.getResourceAsStream(file)) {
             assertThat(in)

@@ -197,7 +197,8 @@ class MeshSessionHandlerTest extends SessionFixture {
         send(5, new Request.Leave());
 
         for (long request = 1; request <= 5; request++) {
-            assertThat(answer(request)).isEqualTo(new Answer.Done());
+            assertThat(answer(request))
+                    .isEqualTo(request == 3 ? new Answer.Removed(true) : new Answer.Done());
         }
         assertThat(mesh.writes)
                 .containsExactly(
@@ -349,7 +350,7 @@ class MeshSessionHandlerTest extends SessionFixture {
         List<Long> answered = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             Frame frame = read();
-            assertThat(MeshCodec.decodeAnswer(frame)).isEqualTo(new Answer.Done());
+            assertThat(MeshCodec.decodeAnswer(frame)).isEqualTo(new Answer.Removed(true));
             answered.add(frame.request());
         }
         assertThat(answered).doesNotHaveDuplicates();

@@ -93,8 +93,8 @@ class UnreadSessionTest {
         SendScheduler turns = new SendScheduler(1_000);
         StalledClient other = new StalledClient("192.0.2.2");
         other.takeAll();
-        SessionOutput first = new SessionOutput(client, turns);
-        SessionOutput second = new SessionOutput(other, turns);
+        SessionOutput first = new SessionOutput(client, turns, SessionHello.of(""));
+        SessionOutput second = new SessionOutput(other, turns, SessionHello.of(""));
         first.write(frame(), new Answer.Nodes(false, FakeMesh.many(100)));
         List<String> sent = new ArrayList<>();
         second.send(frame(), () -> Optional.<Answer>empty(), () -> sent.add("second"));
@@ -112,14 +112,14 @@ class UnreadSessionTest {
     @Test
     void answers_heldWhole_areFewUntilTheirClientsReadThem() {
         SendScheduler turns = new SendScheduler(Long.MAX_VALUE);
-        SessionOutput unread = new SessionOutput(client, turns);
+        SessionOutput unread = new SessionOutput(client, turns, SessionHello.of(""));
         unread.write(frame(), new Answer.Nodes(false, FakeMesh.many(2_000)));
         for (int i = 0; i < SendScheduler.MAX_RETAINED; i++) {
             unread.send(frame(), new Object(), Optional::empty, () -> {});
         }
         StalledClient other = new StalledClient("192.0.2.2");
         other.takeAll();
-        SessionOutput output = new SessionOutput(other, turns);
+        SessionOutput output = new SessionOutput(other, turns, SessionHello.of(""));
         List<String> sent = new ArrayList<>();
 
         output.send(frame(), new Object(), Optional::empty, () -> sent.add("refused"));
@@ -141,9 +141,9 @@ class UnreadSessionTest {
         open(client);
         SendScheduler turns = new SendScheduler(1_000);
         List<String> sent = new ArrayList<>();
-        SessionOutput broken = new SessionOutput(client, turns);
+        SessionOutput broken = new SessionOutput(client, turns, SessionHello.of(""));
         StalledClient bystander = new StalledClient("192.0.2.2");
-        SessionOutput other = new SessionOutput(bystander, turns);
+        SessionOutput other = new SessionOutput(bystander, turns, SessionHello.of(""));
         broken.send(
                 frame(),
                 () -> {

@@ -1,0 +1,272 @@
+package io.epmesh.gossip.replica;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.UnavailableException;
+import io.epmesh.gossip.entries.Owner;
+import io.epmesh.gossip.entries.Owners;
+import io.epmesh.gossip.mappings.MappingReplica;
+import io.epmesh.gossip.membership.MemberState;
+import io.epmesh.gossip.membership.Neighbours;
+import io.epmesh.gossip.wire.Message.Summary;
+import io.epmesh.gossip.wire.Message.WriterLine;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
+
+/// A read barrier: holds a request until this peer has the mappings that the other members have,
+/// and names the members for which it cannot confirm that. Owned by the gossip thread.
+///
+/// A write supersedes only what its peer has seen, and membership notices a partition only after
+/// seconds. So the members are asked for their digests, with the messages of a [Survey]. An answer
+/// confirms its member if this peer has had the same mappings. Otherwise the member is asked
+/// directly. Both peers then pull, and the member's pull shows which writes to wait for.
+public final class Barrier {
+    /// How long after its question an answer counts. However many requests there are, members that
+    /// answer are asked no more often than this.
+    public static final long VALID_NANOS = 500_000_000L;
+
+    /// A poll costs each member some messages, so a larger mesh asks only the neighbours.
+    private static final int MAX_POLLED = 32;
+
+    private static final long WAIT_NANOS = 1_000_000_000L;
+    private static final long RETRY_NANOS = 200_000_000L;
+
+    /// After a request has waited in vain for a member, no other waits for it during this time.
+    private static final long OVERDUE_NANOS = 2_000_000_000L;
+
+    /// The first request waits [#FIRST_WAIT_NANOS] if it comes this soon after the start.
+    private static final long STARTING_NANOS = 10_000_000_000L;
+
+    /// Clients wait 5 s for all requests of a session, so later requests share this deadline.
+    private static final long FIRST_WAIT_NANOS = 3_000_000_000L;
+
+    private static final int MAX_FINGERPRINTS = 1_024;
+
+    private final Owners owners;
+    private final Neighbours neighbours;
+    private final MappingReplica mappings;
+    private final Polls polls;
+    private final ObjLongConsumer<PeerId> askDirectly;
+    private final long startedAt;
+
+    /// Invariant: oldest first. Each client bounds its own requests.
+    private final Deque<Request> waiting = new ArrayDeque<>();
+
+    private final Map<PeerId, Progress> progress = new HashMap<>();
+
+    /// Fingerprints of states whose writes this peer all knows, oldest first.
+    private final LinkedHashSet<Long> covered = new LinkedHashSet<>();
+
+    private long askedAt;
+
+    /// Until then requests wait for peers that are not members yet. It is `startedAt` before the
+    /// first request.
+    private long firstDeadline;
+
+    private record Request(
+            long at, BooleanSupplier expectsOthers, CompletableFuture<Set<PeerId>> result) {}
+
+    /// What one member has answered. All times are those of this peer's questions.
+    private static final class Progress {
+        /// This peer has all that the member had at that time.
+        long confirmedAt;
+
+        long overdueUntil;
+
+        /// Answers that are not covered yet, by fingerprint. Cleared when no request waits.
+        final Map<Long, Long> answers = new HashMap<>();
+
+        /// The lines of its pulls that are not covered yet, oldest first. Cleared likewise.
+        final Deque<List<WriterLine>> pulls = new ArrayDeque<>();
+
+        Progress(long never) {
+            confirmedAt = never;
+            overdueUntil = never;
+        }
+    }
+
+    /// @param askDirectly sends a survey's question to a member, at the given time
+    Barrier(
+            Owners owners,
+            Neighbours neighbours,
+            MappingReplica mappings,
+            Polls polls,
+            ObjLongConsumer<PeerId> askDirectly,
+            long now) {
+        this.owners = owners;
+        this.neighbours = neighbours;
+        this.mappings = mappings;
+        this.polls = polls;
+        this.askDirectly = askDirectly;
+        this.startedAt = now;
+        this.askedAt = now - RETRY_NANOS;
+        this.firstDeadline = now;
+    }
+
+    /// Holds a request for up to a second, or three just after the start.
+    ///
+    /// @param expectsOthers whether peers that are not members yet should appear soon
+    /// @param result gets the members whose writes this peer may lack, the dead ones included;
+    ///   completed by [Survey#completeFinished] or [Survey#abandon]
+    public void await(
+            BooleanSupplier expectsOthers, CompletableFuture<Set<PeerId>> result, long now) {
+        if (firstDeadline == startedAt && now - startedAt < STARTING_NANOS) {
+            firstDeadline = now + FIRST_WAIT_NANOS;
+        }
+        waiting.add(new Request(now, expectsOthers, result));
+        tick(now);
+    }
+
+    /// A direct question makes both peers pull while writes are in flight, so a poll comes first.
+    void tick(long now) {
+        if (waiting.isEmpty() || now - askedAt < RETRY_NANOS) {
+            return;
+        }
+        List<PeerId> members = unconfirmed(waiting.getLast());
+        if (members.isEmpty()) {
+            return;
+        }
+        boolean isRetry = askedAt - waiting.getFirst().at() >= 0;
+        askedAt = now;
+        if (isSmall()) {
+            polls.send(now, members);
+        }
+        members.stream()
+                .filter(it -> isRetry || !isSmall() || neighbours.passive().contains(it))
+                .filter(it -> !neighbours.unreachable().contains(it))
+                .forEach(it -> askDirectly.accept(it, now));
+    }
+
+    long nextTickIn() {
+        return waiting.isEmpty() ? Long.MAX_VALUE : AntiEntropy.SOON_NANOS;
+    }
+
+    /// Peers of version 1 may not return the question, so any digest counts as their answer.
+    void answered(PeerId member, Summary theirs, long now) {
+        Progress it = progress.get(member);
+        long question = theirs.question().orElse(askedAt);
+        boolean isAnswer = theirs.question().isPresent() || neighbours.passive().contains(member);
+        if (it != null && isAnswer && now - question >= 0) {
+            it.overdueUntil = now;
+            if (!waiting.isEmpty()) {
+                it.answers.merge(theirs.digest().mappings(), question, Barrier::later);
+            }
+        }
+    }
+
+    void pulled(PeerId member, List<WriterLine> lines) {
+        Progress it = progress.get(member);
+        if (it != null && !waiting.isEmpty()) {
+            it.pulls.add(lines);
+        }
+    }
+
+    /// Call after each step, once its state is published.
+    void completeFinished(long now) {
+        cover(mappings.now().fingerprint());
+        if (waiting.isEmpty()) {
+            return;
+        }
+        progress.keySet().removeIf(member -> !owners.members().state(member).isUp());
+        progress.values().forEach(this::confirm);
+        while (!waiting.isEmpty() && !mustWait(waiting.element(), now)) {
+            complete(waiting.remove(), now);
+        }
+        if (waiting.isEmpty()) {
+            progress.values().forEach(Barrier::dropPending);
+        }
+    }
+
+    void abandon(String reason) {
+        waiting.forEach(it -> it.result().completeExceptionally(new UnavailableException(reason)));
+        waiting.clear();
+    }
+
+    private void confirm(Progress member) {
+        while (!member.pulls.isEmpty()
+                && mappings.now().difference(member.pulls.element()).ahead() == 0) {
+            cover(member.pulls.remove().stream().mapToLong(WriterLine::hash).sum());
+        }
+        member.answers.forEach((fingerprint, question) -> {
+            if (covered.contains(fingerprint)) {
+                member.confirmedAt = later(member.confirmedAt, question);
+            }
+        });
+        member.answers.values().removeIf(question -> member.confirmedAt - question >= 0);
+    }
+
+    private void cover(long fingerprint) {
+        covered.addLast(fingerprint);
+        if (covered.size() > MAX_FINGERPRINTS) {
+            covered.removeFirst();
+        }
+    }
+
+    private boolean mustWait(Request request, long now) {
+        boolean isStarting = firstDeadline - now > 0;
+        if (isStarting && request.expectsOthers().getAsBoolean()) {
+            return true;
+        }
+        return (isStarting || now - request.at() < WAIT_NANOS)
+                && unconfirmed(request).stream().anyMatch(it -> now - of(it).overdueUntil >= 0);
+    }
+
+    private void complete(Request request, long now) {
+        List<PeerId> unconfirmed = unconfirmed(request);
+        for (PeerId member : unconfirmed) {
+            Progress it = of(member);
+            if (now - it.overdueUntil >= 0) {
+                it.overdueUntil = now + OVERDUE_NANOS;
+                dropPending(it);
+            }
+        }
+        request.result()
+                .complete(
+                        owners.all().stream()
+                                .filter(it -> unconfirmed.contains(it.id()) || isDown(it))
+                                .map(Owner::id)
+                                .collect(Collectors.toUnmodifiableSet()));
+    }
+
+    /// Where not all members are asked, a suspicion is the earliest sign.
+    private boolean isDown(Owner owner) {
+        return switch (owners.members().state(owner.id())) {
+            case MemberState.Dead _ -> owner.isOrphaned();
+            case MemberState.Suspect _ -> !isSmall();
+            case MemberState.Alive _, MemberState.Left _ -> false;
+        };
+    }
+
+    private List<PeerId> unconfirmed(Request request) {
+        return (isSmall() ? owners.all().stream().map(Owner::id) : neighbours.all().stream())
+                .filter(it -> owners.members().state(it).isUp())
+                .filter(it -> request.at() - of(it).confirmedAt > VALID_NANOS)
+                .sorted()
+                .toList();
+    }
+
+    private boolean isSmall() {
+        return owners.members().upCount() <= MAX_POLLED;
+    }
+
+    private Progress of(PeerId member) {
+        return progress.computeIfAbsent(member, _ -> new Progress(startedAt - VALID_NANOS - 1));
+    }
+
+    private static void dropPending(Progress member) {
+        member.answers.clear();
+        member.pulls.clear();
+    }
+
+    private static long later(long one, long other) {
+        return one - other > 0 ? one : other;
+    }
+}
