@@ -6,10 +6,11 @@
 
 -export([add_node/2, add_node/3, remove_node/1, list_nodes/0]).
 -export([names/0, lookup/1, subscribe/0, unsubscribe/1, info/0, diagnose/1]).
--export([cut_cables/2, cut_cables/3, slow_cables/3, fix_cables/2, fix_cables/0, cables/0]).
+-export([cut_cables/2, cut_cables/3, partition/1, partition/2, slow_cables/2, slow_cables/3]).
+-export([fix_rule/1, fix_cables/2, fix_cables/0, cables/0]).
 
 -export_type([name/0, entry/0, mapping/0, event/0, reason/0]).
--export_type([side/0, cut_options/0, slow_options/0]).
+-export_type([side/0, cut_options/0, slow_options/0, rule_id/0, rule_result/0]).
 
 -define(ASK_MS, 5000).
 
@@ -23,17 +24,31 @@
 %% "*" alone is all nodes that are not on the other side.
 -type side() :: atom() | binary() | [name()].
 -type cut_options() ::
-    #{one_way => boolean(), treatment => stall | reset, for => duration()} | proplists:proplist().
+    #{one_way => boolean(), treatment => stall | reset, for => duration(), with_id => boolean()}
+    | proplists:proplist().
 %% Latency and jitter are in milliseconds.
 -type slow_options() ::
-    #{latency => 0..60000, jitter => 0..60000, one_way => boolean(), for => duration()}
+    #{
+        latency => 0..60000,
+        jitter => 0..60000,
+        one_way => boolean(),
+        for => duration(),
+        with_id => boolean()
+    }
     | proplists:proplist().
-%% Milliseconds, 10 minutes by default; or until the calling process ends.
+%% At least 100 milliseconds, 10 minutes by default; or until the calling process ends.
 -type duration() :: pos_integer() | ever | caller.
+
+%% none is the id of a partition that separates no nodes, and so makes no rule.
+-type rule_id() :: binary() | none.
+%% It has the id if the option with_id is true.
+-type rule_result() ::
+    {ok, [epmesh_codec:remark()]} | {ok, rule_id(), [epmesh_codec:remark()]} | {error, reason()}.
 
 -type reason() ::
     {bad_name, term()}
     | {bad_option, term()}
+    | {bad_rule, term()}
     | {bad_port, term()}
     | {bad_host, term()}
     %% The peer cannot resolve the node's host.
@@ -131,107 +146,49 @@ flush(Ref) ->
 cut_cables(Left, Right) ->
     cut_cables(Left, Right, #{}).
 
--spec cut_cables(side(), side(), cut_options()) ->
-    {ok, [epmesh_codec:remark()]} | {error, reason()}.
+-spec cut_cables(side(), side(), cut_options()) -> rule_result().
 cut_cables(Left, Right, Options) ->
-    with_options(Options, #{treatment => stall}, fun(All) ->
-        #{one_way := OneWay, treatment := Treatment, for := For} = All,
-        with_sides(Left, Right, fun(Sides) ->
-            order(Sides, For, {cut, Sides, OneWay, Treatment, millis(For)})
-        end)
-    end).
+    outcome(epmesh_rules:cut(Left, Right, Options)).
+
+%% @doc Cuts the cables between all listed nodes that share no group, for ten minutes. It replaces
+%% the last partition of these nodes. Unlisted nodes keep their connections.
+-spec partition([side()]) -> {ok, [epmesh_codec:remark()]} | {error, reason()}.
+partition(Groups) ->
+    partition(Groups, #{}).
+
+-spec partition([side()], cut_options()) -> rule_result().
+partition(Groups, Options) ->
+    outcome(epmesh_rules:partition(Groups, Options)).
+
+%% @doc Delays all cables within a group of nodes, or with "*" those of all nodes.
+-spec slow_cables(side(), slow_options()) -> rule_result().
+slow_cables(Group, Options) ->
+    slow_cables(Group, Group, Options).
 
 %% @doc Delays what the nodes of two sides send to each other, in each direction.
--spec slow_cables(side(), side(), slow_options()) ->
-    {ok, [epmesh_codec:remark()]} | {error, reason()}.
+-spec slow_cables(side(), side(), slow_options()) -> rule_result().
 slow_cables(Left, Right, Options) ->
-    with_options(Options, #{latency => 0, jitter => 0}, fun
-        (#{latency := 0, jitter := 0}) ->
-            {error, {bad_option, Options}};
-        (#{one_way := OneWay, latency := Latency, jitter := Jitter, for := For}) ->
-            with_sides(Left, Right, fun(Sides) ->
-                order(Sides, For, {cut, Sides, OneWay, {slow, Latency, Jitter}, millis(For)})
-            end)
-    end).
+    outcome(epmesh_rules:slow(Left, Right, Options)).
 
-with_options(Options, Defaults, Do) ->
-    case options(Options, Defaults#{one_way => false, for => 600000}) of
-        {ok, All} -> Do(All);
-        error -> {error, {bad_option, Options}}
-    end.
+%% @doc Ends one rule and no other. It is not an error if the rule has ended already.
+-spec fix_rule(rule_id() | string()) -> ok | {error, reason()}.
+fix_rule(Id) ->
+    outcome(epmesh_rules:fix_rule(Id)).
 
-%% The first of two values counts, as usual in keyword lists.
-options(Options, Defaults) when is_map(Options) ->
-    options(maps:to_list(Options), Defaults);
-options([], Defaults) ->
-    {ok, Defaults};
-options([Flag | Rest], Defaults) when is_atom(Flag) ->
-    options([{Flag, true} | Rest], Defaults);
-options([{Key, Value} | Rest], Defaults) when is_map_key(Key, Defaults) ->
-    case is_valid(Key, Value) andalso options(Rest, Defaults) of
-        {ok, All} -> {ok, All#{Key := Value}};
-        _ -> error
-    end;
-options(_Other, _Defaults) ->
-    error.
-
-is_valid(one_way, Value) -> is_boolean(Value);
-is_valid(treatment, Value) -> Value =:= stall orelse Value =:= reset;
-is_valid(for, Value) when is_integer(Value) -> Value > 0 andalso Value < 1 bsl 63;
-is_valid(for, Value) -> Value =:= ever orelse Value =:= caller;
-is_valid(_Delay, Value) -> is_integer(Value) andalso Value >= 0 andalso Value =< 60000.
-
-millis(ever) -> undefined;
-millis(caller) -> 0;
-millis(Millis) -> Millis.
-
-%% @doc Fixes what was cut or slowed between two sides. It cannot fix a part of a larger cut.
+%% @doc Ends the rules between two sides, and logs the wider rules that remain.
 -spec fix_cables(side(), side()) -> ok | {error, reason()}.
 fix_cables(Left, Right) ->
-    with_sides(Left, Right, fun(Sides) -> fix(Sides) end).
+    outcome(epmesh_rules:fix(Left, Right)).
 
-%% @doc Fixes everything that was cut or slowed.
+%% @doc Ends all rules, including those of other callers.
 -spec fix_cables() -> ok | {error, reason()}.
 fix_cables() ->
-    fix(undefined).
+    outcome(epmesh_rules:fix_all()).
 
 %% @doc Lists what is cut or slowed, and the cables of the mesh.
 -spec cables() -> [epmesh_codec:row()] | {error, reason()}.
 cables() ->
     ask_list(cables).
-
-fix(Sides) ->
-    case order({fix, Sides}) of
-        {ok, _} -> epmesh_held:release(Sides);
-        {error, _} = Error -> Error
-    end.
-
-with_sides(Left, Right, Do) ->
-    case {side(Left), side(Right)} of
-        {{ok, Ours}, {ok, Theirs}} -> Do({Ours, Theirs});
-        {{error, _} = Error, _} -> Error;
-        {_, Error} -> Error
-    end.
-
-%% A string is one name, any other list is several.
-side([Char | _] = Name) when is_integer(Char) -> side([Name]);
-side(Name) when not is_list(Name) -> side([Name]);
-side(Names) -> side(Names, []).
-
-side([], Texts) ->
-    {ok, lists:reverse(Texts)};
-side([Name | Names], Texts) ->
-    case text(Name) of
-        {ok, Text} -> side(Names, [Text | Texts]);
-        error -> {error, {bad_name, Name}}
-    end;
-side(Other, _Texts) ->
-    {error, {bad_name, Other}}.
-
-order(Sides, caller, Request) -> outcome(epmesh_held:order(Sides, Request, ?ASK_MS));
-order(_Sides, _For, Request) -> order(Request).
-
-order(Request) -> outcome(epmesh_operator:write(Request, ?ASK_MS)).
 
 %% @doc The state of the client: link, peer, registration.
 -spec info() -> #{atom() => term()}.

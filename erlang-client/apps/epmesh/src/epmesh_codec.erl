@@ -11,10 +11,10 @@
 
 -export_type([request/0, message/0, node_record/0, node_info/0, mapping/0, peer/0]).
 -export_type([answer/0, version/0, registration/0, raw/0]).
--export_type([sides/0, remark/0, row/0, effect/0]).
+-export_type([welcome/0, remark/0, row/0, effect/0]).
 
 -import(epmesh_fields, [record/1, string_field/1, optional_field/2, list/2, choice/2, bool/1]).
--import(epmesh_fields, [u8/1, u16/1, u32/1, i64/1, malformed/2]).
+-import(epmesh_fields, [u8/1, u16/1, u32/1, i64/1, malformed/2, string/1, optional/2]).
 
 -define(OPCODE, 77).
 -define(VERSION, 1).
@@ -27,6 +27,7 @@
 %% Features in the welcome.
 -define(ASK_FOR_ROUTES, 1).
 -define(CONNECT_THROUGH_PEER, 2).
+-define(RULES, 8).
 
 %% EPMD's NodeType of Erlang nodes, including hidden ones.
 -define(NORMAL, 77).
@@ -44,13 +45,7 @@
     | {route, Node :: binary(), inet | inet6}
     | {connect, Node :: binary()}
     | {register, registration()}
-    | cables
-    | {cut, sides(), OneWay :: boolean(), effect(), Millis :: non_neg_integer() | undefined}
-    %% undefined: all.
-    | {fix, sides() | undefined}.
-
-%% Full names, patterns or hosts.
--type sides() :: {Left :: [binary()], Right :: [binary()]}.
+    | epmesh_cable_codec:request().
 
 %% A position in the changes that one run of a peer has sent.
 -type version() :: {Run :: integer(), Number :: integer()}.
@@ -99,16 +94,18 @@
     id := binary(), hosts := [binary()], advertise := [binary()], state := atom(), self := boolean()
 }.
 
-%% What a cut does not affect yet.
+%% What a rule does not affect yet.
 -type remark() ::
     {no_cable, One :: binary(), Other :: binary()}
     | {unattributed, Source :: binary(), Target :: binary()}
-    | {silent, Peer :: binary()}.
+    | {silent | old_relay, Peer :: binary()}.
 
 -type effect() :: open | stall | reset | {slow, LatencyMs :: integer(), JitterMs :: integer()}.
 
 -type row() ::
     {cut, #{
+        %% An older peer has no ids.
+        rule => binary(),
         low := binary(),
         high := binary(),
         low_to_high := effect(),
@@ -130,15 +127,18 @@
     }}
     | {silent, Peer :: binary()}.
 
+-type welcome() :: #{
+    version := 1..65535,
+    peer := binary(),
+    mesh := binary(),
+    software := binary(),
+    ask_for_routes := boolean(),
+    through_peer := boolean(),
+    rules := boolean()
+}.
+
 -type message() ::
-    {welcome, #{
-        version := 1..65535,
-        peer := binary(),
-        mesh := binary(),
-        software := binary(),
-        ask_for_routes := boolean(),
-        through_peer := boolean()
-    }}
+    {welcome, welcome()}
     | {answer, Request :: non_neg_integer(), answer()}
     | {error, Request :: non_neg_integer(), Code :: atom() | integer(), Text :: binary()}
     %% Before the answer of a peer that may be behind.
@@ -148,7 +148,8 @@
 -type answer() ::
     ok
     | {found, node_record() | undefined}
-    | {part, More :: boolean(), [node_record()] | [peer()] | [mapping()] | [remark()] | [row()]}
+    | {part, More :: boolean(), [node_record()] | [peer()] | [mapping()] | [row()]}
+    | {part, More :: boolean(), [epmesh_cable_codec:outcome()]}
     | {watched, changes | snapshot, More :: boolean(), version(), [node_record()], [binary()]}
     | {route, {inet:ip_address() | string(), inet:port_number()} | undefined}
     | {registered, Creation :: non_neg_integer(), Resume :: binary()}.
@@ -180,25 +181,13 @@ body(peers) ->
 body(mappings) ->
     {4, <<>>};
 body({add_mapping, Node, Host, Port}) ->
-    {5, <<(string(Node))/binary, (optional(Host, fun string/1))/binary, Port:16>>};
+    {5, <<(string(Node))/binary, (optional_string(Host))/binary, Port:16>>};
 body({remove_mapping, Node}) ->
     {6, string(Node)};
 body(ping) ->
     {11, <<>>};
-body({cut, Sides, OneWay, Effect, Millis}) ->
-    {Type, Treatment} =
-        case Effect of
-            {slow, Latency, Jitter} -> {50, <<Latency:32, Jitter:32>>};
-            _ -> {48, <<(bit(Effect =:= reset)):8>>}
-        end,
-    Lasts = optional(Millis, fun(Ms) -> <<Ms:64>> end),
-    {Type, <<(sides(Sides))/binary, (bit(OneWay)):8, Treatment/binary, Lasts/binary>>};
-body({fix, Sides}) ->
-    {49, optional(Sides, fun sides/1)};
-body(cables) ->
-    {51, <<>>};
 body({watch, Glob, Since}) ->
-    {32, <<(optional(Glob, fun string/1))/binary, (optional(Since, fun point/1))/binary>>};
+    {32, <<(optional_string(Glob))/binary, (optional(Since, fun point/1))/binary>>};
 body({unwatch, Watch}) ->
     {33, <<Watch:32>>};
 body({route, Node, inet}) ->
@@ -217,26 +206,15 @@ body({register, #{node := Node, port := Port, highest := Highest, lowest := Lowe
         Lowest:16,
         0,
         (optional(Creation, fun(Value) -> <<Value:32>> end))/binary,
-        (optional(Resume, fun string/1))/binary
-    >>}.
+        (optional_string(Resume))/binary
+    >>};
+body(Request) ->
+    epmesh_cable_codec:body(Request).
 
-sides({Left, Right}) ->
-    <<(strings(Left))/binary, (strings(Right))/binary>>.
-
-strings(Texts) ->
-    <<(length(Texts)):32, <<<<(string(Text))/binary>> || Text <- Texts>>/binary>>.
-
-bit(false) -> 0;
-bit(true) -> 1.
+optional_string(Text) -> optional(Text, fun epmesh_fields:string/1).
 
 point({Run, Number}) ->
     <<Run:64, Number:64>>.
-
-string(Text) when byte_size(Text) =< 16#ffff ->
-    <<(byte_size(Text)):16, Text/binary>>.
-
-optional(undefined, _Write) -> <<0>>;
-optional(Value, Write) -> <<1, (Write(Value))/binary>>.
 
 %% Takes the first frame from the received bytes.
 -spec split(binary()) -> {ok, Frame :: binary(), Rest :: binary()} | more | {malformed, binary()}.
@@ -269,7 +247,8 @@ message(?ANSWER, 0, Body) ->
         mesh => Mesh,
         software => Software,
         ask_for_routes => Features band ?ASK_FOR_ROUTES =/= 0,
-        through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0
+        through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0,
+        rules => Features band ?RULES =/= 0
     }};
 message(254, _Number, Body) ->
     {_CaughtUp, B1} = bool(Body),
@@ -304,10 +283,10 @@ answer(32, Body) ->
     {Nodes, B5} = list(B4, fun node_record/1),
     {Gone, _} = list(B5, fun epmesh_fields:string_field/1),
     {watched, Kind, More, {Run, Number}, Nodes, Gone};
-answer(Order, Body) when Order =:= 48; Order =:= 49; Order =:= 50 ->
-    part(Body, fun remark/1);
+answer(Type, Body) when Type >= 48, Type =< 50; Type =:= 54; Type =:= 55 ->
+    epmesh_cable_codec:outcome(Body);
 answer(51, Body) ->
-    part(Body, fun row/1);
+    part(Body, fun epmesh_cable_codec:row/1);
 answer(40, Body) ->
     {Creation, B1} = u32(Body),
     {Resume, _} = string_field(B1),
@@ -429,82 +408,6 @@ rival_fields(Bytes) ->
     {Writer, R3} = optional_field(R2, fun epmesh_fields:string_field/1),
     {When, R4} = i64(R3),
     {#{address => address(Address), port => Port, writer => Writer, since => When}, R4}.
-
-remark(Bytes) ->
-    {Record, Rest} = record(Bytes),
-    {Kind, R1} = choice(Record, [no_cable, unattributed, silent]),
-    {One, R2} = string_field(R1),
-    {Other, _} = string_field(R2),
-    {
-        case Kind of
-            silent -> {silent, One};
-            _ -> {Kind, One, Other}
-        end,
-        Rest
-    }.
-
-row(Bytes) ->
-    {Kind, R0} = choice(Bytes, [cut, cable, silent]),
-    {Record, Rest} = record(R0),
-    {row(Kind, Record), Rest}.
-
-row(cut, Record) ->
-    {Low, R1} = string_field(Record),
-    {High, R2} = string_field(R1),
-    {Up, R3} = effect(R2),
-    {Down, R4} = effect(R3),
-    {Remaining, R5} = optional_field(R4, fun epmesh_fields:i64/1),
-    {Writer, R6} = string_field(R5),
-    {When, _} = i64(R6),
-    {cut, #{
-        low => Low,
-        high => High,
-        low_to_high => Up,
-        high_to_low => Down,
-        remaining =>
-            case Remaining of
-                undefined -> ever;
-                _ -> Remaining
-            end,
-        writer => Writer,
-        since => When
-    }};
-row(cable, Record) ->
-    {Relay, R1} = string_field(Record),
-    {Source, R2} = string_field(R1),
-    {Target, R3} = string_field(R2),
-    {State, R4} = choice(R3, [waiting, joined, broken]),
-    {ToTarget, R5} = effect(R4),
-    {ToSource, R6} = effect(R5),
-    {Age, R7} = i64(R6),
-    {BytesTo, R8} = i64(R7),
-    {BytesFrom, _} = i64(R8),
-    {cable, #{
-        relay => Relay,
-        source => Source,
-        target => Target,
-        state => State,
-        to_target => ToTarget,
-        to_source => ToSource,
-        age => Age,
-        bytes_to_target => BytesTo,
-        bytes_to_source => BytesFrom
-    }};
-row(silent, Record) ->
-    {Peer, _} = string_field(Record),
-    {silent, Peer}.
-
-effect(Bytes) ->
-    {Code, R1} = choice(Bytes, [open, slow, stall, reset]),
-    {Latency, R2} = u32(R1),
-    {Jitter, Rest} = u32(R2),
-    {
-        case Code of
-            slow -> {slow, Latency, Jitter};
-            _ -> Code
-        end,
-        Rest
-    }.
 
 %% An address literal as an inet address, otherwise the host name that the peer sent instead.
 address(Text) ->

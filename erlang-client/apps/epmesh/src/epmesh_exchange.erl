@@ -3,12 +3,17 @@
 %% nodes, or not yet.
 -module(epmesh_exchange).
 
--export([ask/3, hold/3, connect/2]).
+-export([ask/3, hold/4, connect/2]).
+
+-export_type([check/0]).
+
+%% Decides by the peer's welcome whether the request is sent.
+-type check() :: fun((epmesh_codec:welcome()) -> ok | {error, epmesh_session:failure()}).
 
 -spec ask(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
     {ok, term()} | {error, epmesh_session:failure()}.
 ask(Token, Request, Timeout) ->
-    case exchange(<<>>, Token, Request, Timeout) of
+    case exchange(<<>>, Token, Request, fun any_peer/1, Timeout) of
         {ok, Socket, Answer, _Rest} ->
             ok = gen_tcp:close(Socket),
             {ok, Answer};
@@ -17,10 +22,10 @@ ask(Token, Request, Timeout) ->
     end.
 
 %% Like ask/3, but the connection stays open, and belongs to the caller.
--spec hold(Token :: binary(), epmesh_codec:request(), Timeout :: pos_integer()) ->
+-spec hold(Token :: binary(), epmesh_codec:request(), check(), Timeout :: pos_integer()) ->
     {ok, gen_tcp:socket(), term()} | {error, epmesh_session:failure()}.
-hold(Token, Request, Timeout) ->
-    case exchange(<<>>, Token, Request, Timeout) of
+hold(Token, Request, Check, Timeout) ->
+    case exchange(<<>>, Token, Request, Check, Timeout) of
         {ok, Socket, Answer, _Rest} -> {ok, Socket, Answer};
         Error -> Error
     end.
@@ -30,18 +35,20 @@ hold(Token, Request, Timeout) ->
 -spec connect(Node :: binary(), Timeout :: pos_integer()) ->
     {ok, gen_tcp:socket(), Early :: binary()} | {error, epmesh_session:failure()}.
 connect(Node, Timeout) ->
-    case exchange(epmesh_session:own_name(), <<>>, {connect, Node}, Timeout) of
+    case exchange(epmesh_session:own_name(), <<>>, {connect, Node}, fun any_peer/1, Timeout) of
         {ok, Socket, _Done, Early} -> {ok, Socket, Early};
         Error -> Error
     end.
 
+any_peer(_Welcome) -> ok.
+
 %% The socket stays open only if the request succeeds.
-exchange(Own, Token, Request, Timeout) ->
+exchange(Own, Token, Request, Check, Timeout) ->
     Deadline = erlang:monotonic_time(millisecond) + Timeout,
     {Pid, Mon} = epmesh_connector:start(inet),
     receive
         {'DOWN', Mon, process, Pid, {connected, Socket}} ->
-            case greet(Socket, Own, Token, Request, Deadline) of
+            case greet(Socket, Own, Token, Request, Check, Deadline) of
                 {ok, Answer, Rest} ->
                     {ok, Socket, Answer, Rest};
                 Error ->
@@ -54,7 +61,7 @@ exchange(Own, Token, Request, Timeout) ->
             {error, no_peer}
     end.
 
-greet(Socket, Own, Token, Request, Deadline) ->
+greet(Socket, Own, Token, Request, Check, Deadline) ->
     Shown =
         case is_of_this_host(Socket) of
             true -> Token;
@@ -63,7 +70,7 @@ greet(Socket, Own, Token, Request, Deadline) ->
     case send(Socket, epmesh_codec:hello(Own, Shown)) of
         ok ->
             case frame(Socket, <<>>, Deadline) of
-                {{welcome, _}, Rest} -> ask_now(Socket, Request, Rest, Deadline);
+                {{welcome, It}, Rest} -> ask_now(Check(It), Socket, Request, Rest, Deadline);
                 {{error, 0, Code, Text}, _} -> {error, {Code, Text}};
                 {error, closed} -> {error, plain_epmd};
                 _ -> {error, no_peer}
@@ -80,7 +87,9 @@ is_of_this_host(Socket) ->
         _ -> false
     end.
 
-ask_now(Socket, Request, Rest, Deadline) ->
+ask_now({error, _} = Refusal, _Socket, _Request, _Rest, _Deadline) ->
+    Refusal;
+ask_now(ok, Socket, Request, Rest, Deadline) ->
     case send(Socket, epmesh_codec:request(1, Request)) of
         ok -> answer(Socket, Rest, [], Deadline);
         Error -> Error

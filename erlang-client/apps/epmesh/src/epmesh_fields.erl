@@ -1,9 +1,10 @@
-%% Reads the fields of the mesh session, for epmesh_codec. Each reader returns its value and the
-%% remaining bytes, or throws {malformed, Text}.
+%% The fields of the mesh session, for the codecs. Each reader returns its value and the remaining
+%% bytes, or throws {malformed, Text}.
 -module(epmesh_fields).
 
 -export([record/1, string_field/1, optional_field/2, list/2, choice/2, bool/1]).
 -export([u8/1, u16/1, u32/1, i64/1, malformed/2]).
+-export([string/1, optional/2]).
 
 -type read(T) :: {T, Rest :: binary()}.
 -type reader(T) :: fun((binary()) -> read(T)).
@@ -70,3 +71,13 @@ short(What, Bytes) -> malformed("~s: the body ends ~b bytes on", [What, byte_siz
 
 -spec malformed(string(), [term()]) -> no_return().
 malformed(Format, Values) -> throw({malformed, iolist_to_binary(io_lib:format(Format, Values))}).
+
+%% Writers.
+
+-spec string(binary()) -> binary().
+string(Text) when byte_size(Text) =< 16#ffff ->
+    <<(byte_size(Text)):16, Text/binary>>.
+
+-spec optional(T | undefined, fun((T) -> binary())) -> binary().
+optional(undefined, _Write) -> <<0>>;
+optional(Value, Write) -> <<1, (Write(Value))/binary>>.

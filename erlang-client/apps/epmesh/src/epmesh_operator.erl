@@ -5,7 +5,7 @@
 %% the node's session, with its registration, stays. Runs in the caller's process.
 -module(epmesh_operator).
 
--export([write/2, hold/2]).
+-export([write/2, hold/3]).
 
 -export_type([failure/0]).
 
@@ -26,12 +26,13 @@ write(Request, Timeout) ->
     end.
 
 %% Like write/2, but the session stays open, and belongs to the caller.
--spec hold(epmesh_codec:request(), pos_integer()) ->
+-spec hold(epmesh_codec:request(), epmesh_exchange:check(), pos_integer()) ->
     {ok, gen_tcp:socket(), term()} | {error, epmesh_session:failure() | failure()}.
-hold(Request, Timeout) ->
+hold(Request, Check, Timeout) ->
+    Hold = fun(Token) -> epmesh_exchange:hold(Token, Request, Check, Timeout) end,
     case file() of
-        none -> epmesh_exchange:hold(<<>>, Request, Timeout);
-        {ok, File} -> with_token(File, fun(It) -> epmesh_exchange:hold(It, Request, Timeout) end)
+        none -> Hold(<<>>);
+        {ok, File} -> with_token(File, Hold)
     end.
 
 with_token(File, Do) ->

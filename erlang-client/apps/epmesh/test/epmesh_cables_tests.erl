@@ -1,4 +1,4 @@
-%% Invalid orders for cables are refused without asking a peer. Valid ones fail without a peer.
+%% Invalid rules for cables are refused without asking a peer. Valid ones fail without a peer.
 -module(epmesh_cables_tests).
 
 -include_lib("eunit/include/eunit.hrl").
@@ -20,9 +20,49 @@ slow_invalidOptions_areRefused_test_() ->
      || Bad <- [#{}, 50, [50], [{latency, -1}], [{jitter, 60001}], [{latency, 1}, {treatment, reset}]]
     ].
 
-orders_withoutAPeer_sayThat_test() ->
+rules_withoutAPeer_sayThat_test() ->
     ?assertEqual({error, no_peer}, epmesh:cut_cables("a@h1", <<"b@h2">>)),
     ?assertEqual({error, no_peer}, epmesh:cut_cables([a@h1, "b@h1"], ['*@h2'], #{for => ever})),
     ?assertEqual({error, no_peer}, epmesh:fix_cables([a@h1], [b@h2])),
     ?assertEqual({error, no_peer}, epmesh:fix_cables()),
     ?assertEqual({error, no_peer}, epmesh:cables()).
+
+partition_invalidArguments_areRefused_test() ->
+    ?assertEqual({error, {bad_name, a@h1}}, epmesh:partition(a@h1)),
+    ?assertEqual({error, {bad_name, {x}}}, epmesh:partition([[a@h1], [b@h1, {x}]])),
+    ?assertEqual({error, {bad_option, [{latency, 1}]}}, epmesh:partition([a@h1], [{latency, 1}])),
+    ?assertEqual({error, {bad_option, [{with_id, 1}]}}, epmesh:partition([a@h1], [{with_id, 1}])).
+
+fixRule_invalidId_isRefused_test_() ->
+    [?_assertEqual({error, {bad_rule, Bad}}, epmesh:fix_rule(Bad)) || Bad <- [undefined, 7, {x}]].
+
+%% The server only sends a welcome without features, so a request that is sent has no outcome.
+olderPeer_isNotAskedForWhatItLacks_test_() ->
+    Cut = fun(Options) -> fun() -> epmesh:cut_cables(a@h1, b@h1, Options) end end,
+    [
+        ?_assertMatch({error, {Code, _}}, with_welcome(Version, Call))
+     || {Version, Call, Code} <- [
+            {<<"0.2.0">>, Cut(#{for => caller}), refused},
+            {<<"0.3.0">>, Cut(#{for => caller}), outcome_unknown},
+            {<<"0.3.0">>, Cut(#{for => 999}), refused},
+            {<<"0.3.0">>, Cut([with_id]), refused},
+            {<<"0.3.0">>, fun() -> epmesh:partition([a@h1, b@h1]) end, refused},
+            {<<"0.3.0">>, fun() -> epmesh:slow_cables("*", #{latency => 1}) end, refused},
+            {<<"0.3.0">>, fun() -> epmesh:fix_rule("0123456789abcdef") end, refused}
+        ]
+    ].
+
+with_welcome(Version, Call) ->
+    Welcome = <<128, 0:32, 1:16, 0:16, 0:16, (byte_size(Version)):16, Version/binary, 0:32>>,
+    Port = epmesh_world:listener(fun(Socket) ->
+        {ok, _Hello} = gen_tcp:recv(Socket, 0),
+        ok = gen_tcp:send(Socket, <<(byte_size(Welcome)):32, Welcome/binary>>),
+        _ = gen_tcp:recv(Socket, 0),
+        gen_tcp:close(Socket)
+    end),
+    os:putenv("EPMESH_PEER", "127.0.0.1:" ++ integer_to_list(Port)),
+    try
+        Call()
+    after
+        os:unsetenv("EPMESH_PEER")
+    end.

@@ -86,7 +86,8 @@ welcome_isRead_test() ->
             mesh => <<"epmesh">>,
             software => <<"0.1.0">>,
             ask_for_routes => false,
-            through_peer => false
+            through_peer => false,
+            rules => false
         }},
         decoded("welcome")
     ).
@@ -259,7 +260,9 @@ shortBody_isMalformed_test_() ->
         {File,
             ?_test([
                 ?assertMatch({malformed, _}, epmesh_codec:decode(binary:part(Frame, 0, Length)))
-             || Frame <- [frame(File)], Length <- lists:seq(5, byte_size(Frame) - 1)
+             || Frame <- [frame(File)],
+                Length <- lists:seq(5, byte_size(Frame) - 1),
+                Length =/= end_of_remarks(Frame)
             ])}
      || File <- files("answer-") ++ files("welcome"),
         %% This client skips answers to requests that it never sends.
@@ -273,8 +276,18 @@ shortBody_isMalformed_test_() ->
 longerBody_isRead_test_() ->
     [
         {File, ?_assertEqual(decoded(File), epmesh_codec:decode(<<(frame(File))/binary, 1, 2, 3>>))}
-     || File <- files("answer-") ++ files("welcome")
+     || File <- files("answer-") ++ files("welcome"),
+        byte_size(frame(File)) =/= end_of_remarks(frame(File))
     ].
+
+%% Where an older peer ends its answer to a change of the rules. Known fields follow there.
+end_of_remarks(<<Type, _Number:32, _More, Remarks/binary>> = Frame) when
+    Type >= 176, Type =< 178; Type =:= 182; Type =:= 183
+->
+    {_, Rest} = epmesh_fields:list(Remarks, fun epmesh_fields:record/1),
+    byte_size(Frame) - byte_size(Rest);
+end_of_remarks(_Frame) ->
+    none.
 
 value_outOfRange_isMalformed_test() ->
     <<Before:9/binary, _Present, Rest/binary>> = golden("answer-lookup"),

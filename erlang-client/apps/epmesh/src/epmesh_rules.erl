@@ -1,0 +1,173 @@
+%% Makes and ends the rules that cut or slow cables, for epmesh. Runs in the caller's process.
+-module(epmesh_rules).
+
+-export([cut/3, slow/3, partition/2, fix/2, fix_rule/1, fix_all/0]).
+
+-define(ASK_MS, 5000).
+
+-spec cut(epmesh:side(), epmesh:side(), epmesh:cut_options()) -> epmesh:rule_result().
+cut(Left, Right, Options) ->
+    with_options(Options, #{treatment => stall}, fun(#{treatment := Treatment} = All) ->
+        with_sides([Left, Right], fun([L, R]) -> add(cut, {L, R}, Treatment, All) end)
+    end).
+
+-spec slow(epmesh:side(), epmesh:side(), epmesh:slow_options()) -> epmesh:rule_result().
+slow(Left, Right, Options) ->
+    with_options(Options, #{latency => 0, jitter => 0}, fun
+        (#{latency := 0, jitter := 0}) ->
+            {error, {bad_option, Options}};
+        (#{latency := Latency, jitter := Jitter} = All) ->
+            Delay = {slow, Latency, Jitter},
+            with_sides([Left, Right], fun([L, R]) -> add(cut, {L, R}, Delay, All) end)
+    end).
+
+-spec partition([epmesh:side()], epmesh:cut_options()) -> epmesh:rule_result().
+partition(Groups, Options) ->
+    with_options(Options, #{treatment => stall}, fun(#{treatment := Treatment} = All) ->
+        with_sides(Groups, fun(Texts) -> add(partition, Texts, Treatment, All) end)
+    end).
+
+-spec fix(epmesh:side(), epmesh:side()) -> ok | {error, epmesh:reason()}.
+fix(Left, Right) ->
+    with_sides([Left, Right], fun([L, R]) -> remove({fix, {L, R}}) end).
+
+-spec fix_rule(epmesh:rule_id() | string()) -> ok | {error, epmesh:reason()}.
+fix_rule(none) ->
+    ok;
+fix_rule(Id) ->
+    case epmesh_text:to_binary(Id) of
+        {ok, Text} when not is_atom(Id) -> remove({fix_rule, Text});
+        _ -> {error, {bad_rule, Id}}
+    end.
+
+-spec fix_all() -> ok | {error, epmesh:reason()}.
+fix_all() ->
+    remove({fix, undefined}).
+
+add(Kind, Nodes, Effect, #{one_way := OneWay, for := For, with_id := WithId}) ->
+    Request = {Kind, Nodes, OneWay, Effect, millis(For)},
+    Needs =
+        needs(Request) ++
+            [{rules, "'with_id'"} || WithId] ++
+            [{rules, "a time under 1 s"} || is_integer(For), For >= 100, For < 1000] ++
+            [{held, "'for => caller'"} || For =:= caller],
+    case send(Request, Needs) of
+        {ok, Outcome} when WithId -> {ok, id(Outcome), remarks(Outcome)};
+        {ok, Outcome} -> {ok, remarks(Outcome)};
+        {error, _} = Error -> Error
+    end.
+
+remove(Request) ->
+    case send(Request, needs(Request)) of
+        {ok, Outcome} -> log_remaining([[Id, " ", Text] || {remains, Id, Text} <- Outcome]);
+        {error, _} = Error -> Error
+    end.
+
+log_remaining([]) ->
+    ok;
+log_remaining(Rules) ->
+    logger:notice("epmesh: wider rules remain after the fix: ~ts", [lists:join("; ", Rules)]).
+
+id(Outcome) -> proplists:get_value(rule, Outcome, none).
+
+remarks(Outcome) -> [It || It <- Outcome, not lists:member(element(1, It), [rule, remains])].
+
+%% A request that not every peer can handle has its own session, whose welcome is checked first.
+send(Request, []) ->
+    case epmesh_operator:write(Request, ?ASK_MS) of
+        {ok, Outcome} ->
+            ok = epmesh_held:release(Request),
+            {ok, Outcome};
+        {error, _} = Error ->
+            Error
+    end;
+send(Request, Needs) ->
+    case epmesh_operator:hold(Request, fun(Welcome) -> check(Needs, Welcome) end, ?ASK_MS) of
+        {ok, Socket, Outcome} ->
+            ok = epmesh_held:release(Request),
+            case lists:keymember(held, 1, Needs) of
+                true -> ok = epmesh_held:keep(Socket, Request, id(Outcome));
+                false -> ok = gen_tcp:close(Socket)
+            end,
+            {ok, Outcome};
+        {error, _} = Error ->
+            Error
+    end.
+
+needs({partition, _, _, _, _}) -> [{rules, "partitions"}];
+needs({cut, {Group, Group}, _, {slow, _, _}, _}) -> [{rules, "a delay within a group"}];
+needs({fix_rule, _}) -> [{rules, "ids of rules"}];
+needs(_) -> [].
+
+check(Needs, Welcome) ->
+    case [What || {Feature, What} <- Needs, not has(Feature, Welcome)] of
+        [] ->
+            ok;
+        [What | _] ->
+            Text = ["the peer is too old for ", What, ". Upgrade it"],
+            {error, {refused, iolist_to_binary(Text)}}
+    end.
+
+has(_Feature, #{rules := true}) -> true;
+%% 0.3.0 holds a rule for a session, but has no feature bit that says so.
+has(held, #{software := <<"0.3.", _/bits>>}) -> true;
+has(_Feature, _Welcome) -> false.
+
+with_options(Options, Defaults, Do) ->
+    case options(Options, Defaults#{one_way => false, for => 600000, with_id => false}) of
+        {ok, All} -> Do(All);
+        error -> {error, {bad_option, Options}}
+    end.
+
+%% The first of two values counts, as usual in keyword lists.
+options(Options, Defaults) when is_map(Options) ->
+    options(maps:to_list(Options), Defaults);
+options([], Defaults) ->
+    {ok, Defaults};
+options([Flag | Rest], Defaults) when is_atom(Flag) ->
+    options([{Flag, true} | Rest], Defaults);
+options([{Key, Value} | Rest], Defaults) when is_map_key(Key, Defaults) ->
+    case is_valid(Key, Value) andalso options(Rest, Defaults) of
+        {ok, All} -> {ok, All#{Key := Value}};
+        _ -> error
+    end;
+options(_Other, _Defaults) ->
+    error.
+
+is_valid(one_way, Value) -> is_boolean(Value);
+is_valid(with_id, Value) -> is_boolean(Value);
+is_valid(treatment, Value) -> Value =:= stall orelse Value =:= reset;
+is_valid(for, Value) when is_integer(Value) -> Value > 0 andalso Value < 1 bsl 63;
+is_valid(for, Value) -> Value =:= ever orelse Value =:= caller;
+is_valid(_Delay, Value) -> is_integer(Value) andalso Value >= 0 andalso Value =< 60000.
+
+millis(ever) -> undefined;
+millis(caller) -> 0;
+millis(Millis) -> Millis.
+
+with_sides(Sides, Do) -> with_sides(Sides, [], Do).
+
+with_sides([], Read, Do) ->
+    Do(lists:reverse(Read));
+with_sides([Side | Sides], Read, Do) ->
+    case side(Side) of
+        {ok, Texts} -> with_sides(Sides, [Texts | Read], Do);
+        {error, _} = Error -> Error
+    end;
+with_sides(Other, _Read, _Do) ->
+    {error, {bad_name, Other}}.
+
+%% A string is one name, any other list is several.
+side([Char | _] = Name) when is_integer(Char) -> side([Name]);
+side(Name) when not is_list(Name) -> side([Name]);
+side(Names) -> side(Names, []).
+
+side([], Texts) ->
+    {ok, lists:reverse(Texts)};
+side([Name | Names], Texts) ->
+    case epmesh_text:to_binary(Name) of
+        {ok, Text} -> side(Names, [Text | Texts]);
+        error -> {error, {bad_name, Name}}
+    end;
+side(Other, _Texts) ->
+    {error, {bad_name, Other}}.
