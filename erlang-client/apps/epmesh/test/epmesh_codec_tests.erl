@@ -265,6 +265,8 @@ shortBody_isMalformed_test_() ->
                 Length =/= end_of_remarks(Frame)
             ])}
      || File <- files("answer-") ++ files("welcome"),
+        %% Without its only field, this is the answer of an older peer.
+        File =/= "answer-removed",
         %% This client skips answers to requests that it never sends.
         not lists:any(
             fun(Prefix) -> is_prefix(Prefix, File) end,
