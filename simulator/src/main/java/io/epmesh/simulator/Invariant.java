@@ -11,6 +11,9 @@ enum Invariant {
     MONOTONIC,
     /// An acknowledged write survives every fault that the promise covers.
     ACKNOWLEDGED,
+    /// Before a removal, a peer has all writes that a member had half a second before the request,
+    /// or it warns about that member. So without a warning, the removal supersedes them.
+    WARNS_IF_BEHIND,
     /// What a peer knows is soon on its own disk.
     KEPT_EVERYWHERE,
     /// Nothing is sent, shown or acknowledged before it is on its writer's disk.

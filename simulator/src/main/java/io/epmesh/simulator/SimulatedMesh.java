@@ -18,12 +18,16 @@ import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.wire.Packet;
 import io.epmesh.names.cuts.KnownCuts;
 import io.epmesh.simulator.SharedProcessor.Work;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -62,6 +66,9 @@ final class SimulatedMesh {
 
     /// Whether the oracles check what happens.
     private final boolean isWatched;
+
+    /// What futures have left to do. They would swallow a [Violation].
+    private final Queue<Runnable> afterStep = new ArrayDeque<>();
 
     private long tickets;
 
@@ -256,6 +263,18 @@ final class SimulatedMesh {
         step(peer, replica -> replica.write(request));
     }
 
+    /// Passes the result of the peer's barrier to `then`, unless the peer ends first.
+    void catchUp(SimulatedPeer peer, Consumer<Set<PeerId>> then) {
+        CompletableFuture<Set<PeerId>> result = new CompletableFuture<>();
+        var _ = result.thenAccept(warned -> afterStep.add(() -> then.accept(warned)));
+        step(
+                peer,
+                core ->
+                        core.survey()
+                                .barrier()
+                                .await(() -> !core.hasCaughtUp(), result, peer.gossipClock(now())));
+    }
+
     /// Milliseconds since 1970 on a peer's clock.
     long wall(SimulatedPeer peer) {
         return (EPOCH_MICROS + now() / 1_000) / 1_000 + peer.wallSkewMillis;
@@ -364,6 +383,11 @@ final class SimulatedMesh {
         }
         if (ready.identityTaken()) {
             renew(peer);
+            return;
+        }
+        replica.survey().completeFinished(clock);
+        while (!afterStep.isEmpty()) {
+            afterStep.remove().run();
         }
     }
 

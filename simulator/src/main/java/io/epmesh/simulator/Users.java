@@ -4,6 +4,8 @@ import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.replica.Barrier;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodeEntry.HostIs;
@@ -19,6 +21,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -71,7 +75,7 @@ final class Users {
                                 "h" + peer.number);
                 mesh.write(peer, NodeMapping.key(node), Optional.of(mapping.encode()));
             }
-            case REMOVE -> mesh.write(peer, NodeMapping.key(node), Optional.empty());
+            case REMOVE -> remove(peer, NodeMapping.key(node));
             case CUT -> order(operation, peer, Effect.stall());
             case SLOW -> order(operation, peer, SLOW);
             case FIX -> {
@@ -96,6 +100,19 @@ final class Users {
         CutRequest request =
                 new CutRequest(sides(operation), effect, operation.port() % 5 == 0, lasts);
         mesh.write(peer, request.changes("h" + peer.number));
+    }
+
+    /// Waits for the other members first, as the daemon does.
+    private void remove(SimulatedPeer peer, Key key) {
+        WarningOracle oracle = new WarningOracle(mesh.peers);
+        Consumer<Set<PeerId>> write =
+                warned -> {
+                    oracle.check(peer, warned);
+                    mesh.network.traffic.hit(
+                            warned.isEmpty() ? "removal in step" : "removal with a warning");
+                    mesh.write(peer, key, Optional.empty());
+                };
+        mesh.time.after(Barrier.VALID_NANOS + 1, () -> mesh.catchUp(peer, write));
     }
 
     /// One node or two.
