@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Adds and removes mappings at its host's peer, for its own keys, one after another, and for keys
 /// that all writers share. It leaves its current key after some writes, usually with a removal, and
-/// after a write of unknown outcome. Records `put` (`key`, `value`) and `remove` (`key`).
+/// after a write of unknown outcome. Records `put` (`key`, `value`) and `remove` (`key`), each with
+/// the peer's `warning`.
 final class MappingWriter {
     private static final int WRITES_A_KEY = 16;
     private static final int SHARED_KEYS = 4;
@@ -78,6 +79,7 @@ final class MappingWriter {
         long start = clients.history().now();
         Outcome outcome = Outcome.FAIL;
         String error = "";
+        String warning = "";
         try {
             MeshSession open = session();
             outcome = Outcome.INFO; // from here on it may take effect
@@ -88,6 +90,7 @@ final class MappingWriter {
                 open.add(key, address, 8001);
             }
             outcome = Outcome.OK;
+            warning = open.warning();
         } catch (MeshSession.RefusedException refused) {
             outcome = Outcome.FAIL;
             error = refused.getMessage();
@@ -102,8 +105,16 @@ final class MappingWriter {
                         outcome,
                         start,
                         remove
-                                ? Map.of("key", key, "error", error)
-                                : Map.of("key", key, "value", address + ":8001", "error", error));
+                                ? Map.of("key", key, "error", error, "warning", warning)
+                                : Map.of(
+                                        "key",
+                                        key,
+                                        "value",
+                                        address + ":8001",
+                                        "error",
+                                        error,
+                                        "warning",
+                                        warning));
         return outcome;
     }
 

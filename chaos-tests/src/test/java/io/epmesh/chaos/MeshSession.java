@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class MeshSession implements AutoCloseable {
     private static final int PORT = 4369;
     private static final int TIMEOUT_MILLIS = 5_000;
+    private static final int TAKES_WARNINGS = 1;
     private static final int ADD_MAPPING = 5;
     private static final int REMOVE_MAPPING = 6;
     private static final int WATCH = 32;
@@ -35,11 +36,13 @@ final class MeshSession implements AutoCloseable {
     private static final int ORDER_MILLIS = 10_000;
 
     private static final int WELCOME = 128;
+    private static final int WARNING = 254;
     private static final int ERROR = 255;
 
     private final Socket socket;
     private final DataInputStream in;
     private int requests;
+    private String warning = "";
 
     private MeshSession(Socket socket) throws IOException {
         this.socket = socket;
@@ -78,7 +81,7 @@ final class MeshSession implements AutoCloseable {
             out.writeShort(1);
             out.writeUTF(node);
             out.writeUTF(token);
-            out.writeInt(0);
+            out.writeInt(TAKES_WARNINGS);
             socket.getOutputStream().write(hello.toByteArray());
             MeshSession session = new MeshSession(socket);
             var _ = session.read(WELCOME);
@@ -109,6 +112,11 @@ final class MeshSession implements AutoCloseable {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         new DataOutputStream(body).writeUTF(node);
         exchange(REMOVE_MAPPING, body.toByteArray());
+    }
+
+    /// The warning that came with the last answer; empty if there was none.
+    String warning() {
+        return warning;
     }
 
     /// Turns the session into a cable to a node.
@@ -245,6 +253,7 @@ final class MeshSession implements AutoCloseable {
     }
 
     private void send(int type, byte[] body) throws IOException {
+        warning = "";
         ByteArrayOutputStream frame = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(frame);
         out.writeInt(5 + body.length);
@@ -260,6 +269,14 @@ final class MeshSession implements AutoCloseable {
         int type = in.readUnsignedByte();
         in.skipNBytes(4);
         DataInputStream body = stream(in.readNBytes(length - 5));
+        if (type == WARNING) {
+            body.skipNBytes(1);
+            for (int hosts = body.readInt(); hosts > 0; hosts--) {
+                var _ = body.readUTF();
+            }
+            warning = body.readUTF();
+            return read(expected);
+        }
         if (type == ERROR) {
             int code = body.readUnsignedShort();
             boolean definite = body.readByte() == 1;

@@ -1,7 +1,5 @@
 package io.epmesh.chaos;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.epmesh.chaos.history.History;
 import io.epmesh.chaos.history.Outcome;
 import java.io.IOException;
@@ -246,7 +244,6 @@ final class Nemesis {
     ///
     /// @param originals none, or one
     private void replace(Host host, List<Host> originals) throws IOException {
-        originals.forEach(Nemesis::awaitJournal);
         killAfterPropagation(List.of(host));
         Disk disk = cluster.hosts().disk(host);
         disk.erase();
@@ -254,15 +251,6 @@ final class Nemesis {
             disk.copyFrom(cluster.hosts().disk(original));
         }
         cluster.startPeer(host);
-    }
-
-    /// If a disk was full in the last cycle, its journal lacks changes for some seconds more.
-    private static void awaitJournal(Host host) {
-        Await.within(
-                Mesh.SETTLED,
-                () ->
-                        assertThat(host.api("status").having("path"))
-                                .noneMatch(it -> it.text("kind").equals("mappings")));
     }
 
     /// Kills peers after all others have had a second to write the same to their journals.

@@ -18,10 +18,15 @@ import java.util.stream.Collectors;
 ///
 /// A put may be missing from a dump only if a put or remove of the same key superseded it, one that
 /// did not end before it began. It must be missing after a later write that saw it: by the same
-/// writer, or by anybody after a dump that showed it. Once a put is missing that was acknowledged,
-/// or was in an earlier dump, it must never come back. Only a peer whose journal was cut off may
-/// answer it again, until the peers have converged.
+/// writer, by anybody after a dump that showed it, or by anybody half a second later if neither
+/// came with a `warning`. A write is excused only if it came with a warning, and a peer had been
+/// started again since the last dump, perhaps without some of its data. Once a put is missing that
+/// was acknowledged, or was in an earlier dump, it must never come back. Only a peer whose journal
+/// was cut off may answer it again, until the peers have converged.
 public record MappingChecker() implements Checker {
+    /// Writes on different hosts that are closer than this are concurrent.
+    private static final long CONCURRENT_MICROS = 500_000;
+
     /// A dump with its mappings.
     private record Dump(Operation op, Set<String> lines) {}
 
@@ -42,10 +47,11 @@ public record MappingChecker() implements Checker {
                 writes.stream().collect(Collectors.groupingBy(op -> op.field("key")));
         Map<String, Long> goneAt = new HashMap<>();
         List<String> violations = new ArrayList<>();
+        Set<Operation> excused = excused(writes, dumps, history);
         for (Operation write : writes) {
             if (isPut(write)) {
                 List<Operation> ofKey = byKey.getOrDefault(write.field("key"), List.of());
-                goneAt.put(line(write), checkPut(write, ofKey, dumps, violations));
+                goneAt.put(line(write), checkPut(write, ofKey, excused, dumps, violations));
             }
         }
         for (Dump dump : dumps) {
@@ -56,12 +62,41 @@ public record MappingChecker() implements Checker {
         long finds = checkFinds(history, goneAt, violations);
         Map<String, String> figures = new LinkedHashMap<>();
         figures.put("writes acknowledged", "" + count(writes, Outcome.OK));
+        figures.put(
+                "writes with a warning",
+                "" + writes.stream().filter(MappingChecker::isWarned).count());
         figures.put("writes refused", "" + count(writes, Outcome.FAIL));
         figures.put("writes of unknown outcome", "" + count(writes, Outcome.INFO));
         figures.put("keys", "" + byKey.size());
         figures.put("look-ups of mappings", "" + finds);
         return Result.of(
                 "mappings", Math.min(count(writes, Outcome.OK), dumps.size()), figures, violations);
+    }
+
+    private static Set<Operation> excused(
+            List<Operation> writes, List<Dump> dumps, List<Operation> history) {
+        List<Operation> downs =
+                history.stream().filter(op -> op.function().equals("down")).toList();
+        return writes.stream()
+                .filter(MappingChecker::isWarned)
+                .filter(write -> {
+                    long equalAt = lastDumpBefore(write, dumps);
+                    return downs.stream()
+                            .anyMatch(it -> it.end() >= equalAt && it.start() <= write.end());
+                })
+                .collect(Collectors.toSet());
+    }
+
+    private static long lastDumpBefore(Operation write, List<Dump> dumps) {
+        return dumps.stream()
+                .mapToLong(dump -> dump.op().end())
+                .filter(end -> end <= write.start())
+                .max()
+                .orElse(0);
+    }
+
+    private static boolean isWarned(Operation write) {
+        return !write.field("warning").isEmpty();
     }
 
     private static long checkFinds(
@@ -102,7 +137,11 @@ public record MappingChecker() implements Checker {
 
     /// Checks one put against all dumps. Returns since when it is gone, `Long.MAX_VALUE`: never.
     private static long checkPut(
-            Operation put, List<Operation> ofKey, List<Dump> dumps, List<String> violations) {
+            Operation put,
+            List<Operation> ofKey,
+            Set<Operation> excused,
+            List<Dump> dumps,
+            List<String> violations) {
         long seenAt = Long.MAX_VALUE;
         long goneAt = put.outcome() == Outcome.FAIL ? put.start() : Long.MAX_VALUE;
         for (Dump dump : dumps) {
@@ -113,7 +152,7 @@ public record MappingChecker() implements Checker {
             if (there) {
                 if (goneAt != Long.MAX_VALUE) {
                     violations.add("came back, or was refused: " + line(put) + where(dump));
-                } else if (isOutdated(put, seenAt, ofKey, dump.op())) {
+                } else if (isOutdated(put, seenAt, ofKey, excused, dump.op())) {
                     violations.add(
                             "removed or replaced but still present: " + line(put) + where(dump));
                 }
@@ -135,15 +174,25 @@ public record MappingChecker() implements Checker {
 
     /// Whether a write that surely saw the put was acknowledged before the dump.
     private static boolean isOutdated(
-            Operation put, long seenAt, List<Operation> ofKey, Operation dump) {
+            Operation put,
+            long seenAt,
+            List<Operation> ofKey,
+            Set<Operation> excused,
+            Operation dump) {
         return ofKey.stream()
                 .filter(later -> !later.equals(put) && later.outcome() == Outcome.OK)
-                .filter(later -> later.end() <= dump.start())
+                .filter(later -> later.end() <= dump.start() && !excused.contains(later))
                 .anyMatch(later ->
                         seenAt <= later.start()
-                                || (put.outcome() == Outcome.OK
-                                        && later.process().equals(put.process())
-                                        && put.end() <= later.start()));
+                                || (put.outcome() == Outcome.OK && follows(later, put)));
+    }
+
+    private static boolean follows(Operation later, Operation put) {
+        return later.process().equals(put.process())
+                ? put.end() <= later.start()
+                : put.end() + CONCURRENT_MICROS < later.start()
+                        && !isWarned(put)
+                        && !isWarned(later);
     }
 
     /// Whether any write may have seen the put before the dump.

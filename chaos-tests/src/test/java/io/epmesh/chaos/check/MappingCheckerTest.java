@@ -143,6 +143,29 @@ class MappingCheckerTest {
     }
 
     @Test
+    void remove_withoutAWarning_isObeyedHalfASecondAfterAnyPut() {
+        Script script = put(Script.hosts(2), "h1/writer", "v1", 100);
+        remove(script, "h2/writer", 700);
+        assertViolation(dump(script, 800, "v1"), "removed or replaced but still present: k v1");
+    }
+
+    @Test
+    void remove_ofWhatADumpShowed_isExcusedOnlyByAWarningAfterARestart() {
+        String violation = "removed or replaced but still present: k v1";
+        assertValid(removedInVain(250, "cannot reach h1"));
+        assertViolation(removedInVain(250, ""), violation);
+        assertViolation(removedInVain(150, "cannot reach h1"), violation);
+    }
+
+    private static Script removedInVain(long restartAt, String warning) {
+        Script script = put(Script.hosts(2), "h1/writer", "v1", 100);
+        dump(script, 200, "v1");
+        script.saw("h2", "down", restartAt, restartAt + 10);
+        script.did("h2/writer", "remove", Outcome.OK, 300, 310, "key", "k", "warning", warning);
+        return dump(script, 400, "v1");
+    }
+
+    @Test
     void put_goneFromADump_neverComesBack() {
         Script script = put(Script.hosts(2), "h1/writer", "v1", 100);
         remove(script, "h2/writer", 150);
