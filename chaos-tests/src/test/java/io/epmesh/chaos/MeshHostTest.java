@@ -181,9 +181,10 @@ final class MeshHostTest {
                                     "h2: unknown@h1 t2@mesh"));
             Finished cut = h1.epmesh("cut", "t1@mesh", "t2@mesh", "--reset");
             assertThat(cut.exit()).as("%s", cut).isEqualTo(1);
-            assertThat(cut.out().lines())
+            assertThat(cut.out().replaceAll("[0-9a-f]{16}", "ID").lines())
                     .containsExactly(
                             "cut 1 pair for 10m",
+                            "rule: ID",
                             "not attributed: unknown@h1 -> t2@mesh",
                             "Name unknown@h1 as a side to include such connections. A peer can tell"
                                     + " nodes with TLS apart if each has its own user or systemd"

@@ -171,10 +171,10 @@ final class PagesTest {
                 """);
         Workplace here = Workplace.of(hosts.host(1));
         List<String> commands = commands("docs/partitions.md", "Cuts");
-        assertThat(commands).hasSize(7);
+        assertThat(commands).hasSize(9);
         for (String command : commands) {
             Finished done = Commands.run(here.shell(command));
-            boolean isOrder = command.matches("epmesh (cut|slow) .*");
+            boolean isOrder = command.matches("epmesh (cut|slow|partition) .*");
             assertThat(done.exit()).as("%s", done).isEqualTo(isOrder ? 1 : 0);
             assertThat(done.out().contains("no cable: ")).as("%s", done).isEqualTo(isOrder);
             assertThat(done.err()).as("%s", done).isEmpty();

@@ -2,6 +2,7 @@ package io.epmesh.cli;
 
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.cuts.RuleId;
 import io.epmesh.names.cuts.SortedCuts;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.cables.CableList;
@@ -50,7 +51,15 @@ final class CablesCommand implements Command {
 
     static Table table(List<CutEntry> entries) {
         Table cuts =
-                new Table("ONE", "OTHER", "ONE SENDS", "OTHER SENDS", "TIME LEFT", "BY", "WHEN");
+                new Table(
+                        "ONE",
+                        "OTHER",
+                        "ONE SENDS",
+                        "OTHER SENDS",
+                        "TIME LEFT",
+                        "BY",
+                        "WHEN",
+                        "RULE");
         for (CutEntry cut : SortedCuts.of(entries)) {
             List<String> sides = SortedCuts.sides(cut);
             boolean isLowFirst = sides.getFirst().equals(cut.pair().low().toString());
@@ -61,7 +70,8 @@ final class CablesCommand implements Command {
                     (isLowFirst ? cut.highToLow() : cut.lowToHigh()).toString(),
                     cut.remaining().map(CablesCommand::seconds).orElse("ever"),
                     cut.writer(),
-                    cut.when().truncatedTo(ChronoUnit.SECONDS).toString());
+                    cut.when().truncatedTo(ChronoUnit.SECONDS).toString(),
+                    cut.rule().map(RuleId::toString).orElse("-"));
         }
         return cuts;
     }

@@ -267,6 +267,7 @@ public final class Epmesh {
         commands = topic("Test partitions", HelpText.CABLE);
         commands.put("run", RunCommand::new);
         commands.put("cut", CutCommand::new);
+        commands.put("partition", PartitionCommand::new);
         commands.put("slow", SlowCommand::new);
         commands.put("fix", FixCommand::new);
         commands.put("cables", CablesCommand::new);

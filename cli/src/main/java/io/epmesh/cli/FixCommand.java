@@ -1,9 +1,12 @@
 package io.epmesh.cli;
 
+import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutSides;
+import io.epmesh.names.cuts.RuleId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 final class FixCommand implements Command {
     private final PeerOptions peer;
@@ -11,6 +14,7 @@ final class FixCommand implements Command {
     private List<String> left = List.of();
     private List<String> right = List.of();
     private boolean all;
+    private @Nullable RuleId rule;
 
     FixCommand(Terminal terminal) {
         peer = new PeerOptions(terminal);
@@ -21,10 +25,15 @@ final class FixCommand implements Command {
         return peer.usage("Fixes cables that were cut or slowed.")
                 .optionalOperand(
                         "A[,B...]",
-                        "one side; the two sides must cover whole cuts",
-                        text -> left = SideOptions.side(text))
+                        "one side; the rules within the two sides end",
+                        text -> left = RuleOptions.side(text))
                 .optionalOperand(
-                        "C[,D...]", "the other side", text -> right = SideOptions.side(text))
+                        "C[,D...]", "the other side", text -> right = RuleOptions.side(text))
+                .option(
+                        "--rule",
+                        "ID",
+                        "one rule; 'epmesh cables' shows the ids",
+                        text -> rule = Arguments.checked(() -> RuleId.parse(text)))
                 .flag(List.of("--all"), "everything that is cut or slowed", () -> all = true)
                 .note(HelpText.CABLE)
                 .example("epmesh fix h1 h2")
@@ -33,15 +42,27 @@ final class FixCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        if (all ? !left.isEmpty() : right.isEmpty()) {
-            throw new UsageException("name two sides to fix, or use --all alone");
+        RuleId id = rule;
+        int ways = (all ? 1 : 0) + (id != null ? 1 : 0) + (left.isEmpty() ? 0 : 1);
+        if (ways != 1 || left.isEmpty() != right.isEmpty()) {
+            throw new UsageException("name two sides to fix, or use --rule or --all alone");
+        }
+        if (id != null) {
+            return peer.order(it -> text(it, "rule " + id), client -> client.end(id));
         }
         Optional<CutSides> sides =
                 all
                         ? Optional.empty()
                         : Optional.of(Arguments.checked(() -> CutSides.parse(left, right)));
         return peer.order(
-                "fixed " + sides.map(CutSides::toString).orElse("all"),
+                it -> text(it, sides.map(CutSides::toString).orElse("all")),
                 client -> client.fix(sides));
+    }
+
+    private String text(CutResult result, String what) {
+        String none = "nothing to fix: no %s is in force".formatted(all ? "rule" : "such rule");
+        return result.report()
+                .map(it -> it.removed() > 0 ? "fixed " + what : none)
+                .orElse("done; this peer is too old to say whether there was a rule");
     }
 }

@@ -2,9 +2,7 @@ package io.epmesh.cli;
 
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.CutResult.Remark;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
@@ -21,24 +19,16 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The options of all commands that contact a peer: which peer, and the output format.
 final class PeerOptions {
-    private static final Comparator<Remark> REMARK_ORDER =
-            Comparator.comparing(Remark::kind)
-                    .thenComparing(Remark::one, NaturalOrder.TEXTS)
-                    .thenComparing(Remark::other, NaturalOrder.TEXTS);
 
     private final Terminal terminal;
     private final Set<Staleness> warnings = new HashSet<>();
@@ -136,79 +126,26 @@ final class PeerOptions {
     }
 
     /// Asks the peer to cut or fix, and prints the outcome.
-    int order(String done, Function<MeshClient, CutResult> order) throws IOException {
+    int order(Function<CutResult, String> done, Function<MeshClient, CutResult> order)
+            throws IOException {
         return withSession(
                 this::connectToWrite,
                 client -> {
                     CutResult result = order.apply(client);
                     return switch (result.outcome()) {
                         case WriteOutcome.Done _ -> {
-                            printOrderResult(done, result.remarks());
+                            switch (format) {
+                                case JSON -> json(out -> CableJson.done(out, result));
+                                case TABLE ->
+                                        RuleOutput.print(
+                                                done.apply(result), result, terminal.out());
+                            }
                             yield result.remarks().isEmpty() ? ExitCode.OK : ExitCode.NO;
                         }
                         case WriteOutcome.Refused(String reason) -> refused(reason);
                         case WriteOutcome.Unknown(String reason) -> unknown(reason);
                     };
                 });
-    }
-
-    private void printOrderResult(String done, List<Remark> remarks) throws IOException {
-        switch (format) {
-            case JSON -> json(out -> CableJson.done(out, remarks));
-            case TABLE -> {
-                terminal.out().println(done);
-                for (Remark remark : remarks.stream().sorted(REMARK_ORDER).toList()) {
-                    String one = Table.printable(remark.one());
-                    String other = Table.printable(remark.other());
-                    terminal.out()
-                            .println(
-                                    switch (remark.kind()) {
-                                        case NO_CABLE -> "no cable: " + one + " " + other;
-                                        case UNATTRIBUTED ->
-                                                "not attributed: " + one + " -> " + other;
-                                        case SILENT -> "silent: " + one;
-                                    });
-                }
-                advice(remarks).forEach(terminal.out()::println);
-            }
-        }
-    }
-
-    /// A pair may only seem to have no cable because its source is unknown. Reconnecting does not
-    /// help then.
-    private static Stream<String> advice(List<Remark> remarks) {
-        List<Remark> unknown =
-                remarks.stream()
-                        .filter(it -> it.kind() == Remark.Kind.UNATTRIBUTED)
-                        .filter(it -> it.one().startsWith("unknown@"))
-                        .toList();
-        Set<String> targets = unknown.stream().map(Remark::other).collect(Collectors.toSet());
-        return Stream.concat(
-                remarks.stream()
-                        .filter(it -> it.kind() == Remark.Kind.NO_CABLE)
-                        .filter(it -> !targets.contains(it.one()) && !targets.contains(it.other()))
-                        .limit(1)
-                        .map(PeerOptions::reconnectAdvice),
-                unknown.stream().limit(1).map(PeerOptions::attributionAdvice));
-    }
-
-    private static String attributionAdvice(Remark remark) {
-        return "Name %s as a side to include such connections."
-                        .formatted(Table.printable(remark.one()))
-                + " A peer can tell nodes with TLS apart if each has its own user or systemd unit.";
-    }
-
-    /// Only advice, because just the nodes can close their connection without harming others, and
-    /// Mnesia treats any disconnect as a partition. The operator must decide.
-    private static String reconnectAdvice(Remark remark) {
-        String one = Table.printable(remark.one());
-        String other = Table.printable(remark.other());
-        boolean isPair = !(one + other).matches(".*[*?].*");
-        return "Ordinary nodes need relay = all on both hosts. If they connected before that, they"
-                + " have no cable until they reconnect: restart one of the two,"
-                + " or type in the shell of %s:".formatted(isPair ? one : "one")
-                + " erlang:disconnect_node('%s')."
-                        .formatted(isPair ? other : "NAME@HOST of the other");
     }
 
     private int refused(String reason) {

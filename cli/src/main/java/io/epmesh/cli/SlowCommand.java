@@ -6,7 +6,7 @@ import java.io.IOException;
 
 final class SlowCommand implements Command {
     private final PeerOptions peer;
-    private final SideOptions sides = new SideOptions();
+    private final RuleOptions rule = new RuleOptions();
     private String latency = "";
     private String jitter = "0ms";
 
@@ -16,7 +16,14 @@ final class SlowCommand implements Command {
 
     @Override
     public Usage usage() {
-        return sides.addTo(peer.usage("Slows the cables between two groups of nodes."))
+        return rule.addTo(
+                        peer.usage("Slows the cables between two groups of nodes."),
+                        "the first side")
+                .operand("A[,B...]", RuleOptions.SIDE, rule::addGroup)
+                .optionalOperand(
+                        "C[,D...]",
+                        RuleOptions.OTHER_SIDE + ". Default: all cables within the first",
+                        rule::addGroup)
                 .option(
                         "--latency",
                         "TIME",
@@ -28,7 +35,8 @@ final class SlowCommand implements Command {
                         "random extra latency, up to this (default 0ms)",
                         text -> jitter = text)
                 .note(HelpText.CABLE)
-                .example("epmesh slow h1 h2 --latency 50ms --jitter 10ms");
+                .example("epmesh slow h1 h2 --latency 50ms --jitter 10ms")
+                .example("epmesh slow '*' --latency 20ms");
     }
 
     @Override
@@ -36,9 +44,10 @@ final class SlowCommand implements Command {
         if (latency.isEmpty()) {
             throw new UsageException("missing --latency=TIME");
         }
-        CutRequest request =
-                sides.request(
-                        () -> new Effect.Slow(CutRequest.delay(latency), CutRequest.delay(jitter)));
-        return peer.order("slowed " + sides.text(request), client -> client.cut(request));
+        return rule.send(
+                peer,
+                "slowed",
+                rule::sides,
+                () -> new Effect.Slow(CutRequest.delay(latency), CutRequest.delay(jitter)));
     }
 }

@@ -33,6 +33,9 @@ final class Usage {
     /// Whether the last operand takes all remaining words.
     private boolean takesRest;
 
+    /// Whether the only operand may be given several times.
+    private boolean repeats;
+
     /// Whether an option has a value.
     private enum Value {
         NONE,
@@ -117,6 +120,12 @@ final class Usage {
     /// Adds the only operand, which takes one or more words. Options end at the first of them.
     Usage operands(String label, String description, Consumer<String> consumer) {
         takesRest = true;
+        return repeatedOperand(label, description, consumer);
+    }
+
+    /// Adds the only operand, which is given once or more. Options may follow it.
+    Usage repeatedOperand(String label, String description, Consumer<String> consumer) {
+        repeats = true;
         return operand(label, description, consumer);
     }
 
@@ -225,7 +234,7 @@ final class Usage {
     }
 
     private void readOperands(List<String> values) {
-        if (takesRest && !values.isEmpty()) {
+        if (repeats && !values.isEmpty()) {
             values.forEach(operands.getFirst().consumer());
             return;
         }

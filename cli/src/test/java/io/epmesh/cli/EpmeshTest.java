@@ -197,6 +197,7 @@ class EpmeshTest {
         assertThat(out()).isEqualTo("{\"result\":\"done\",\"remarks\":[]}\n");
         assertThat(run("cut", "a@h1", "b@h2", "--stall", "--for=90s")).isZero();
         assertThat(run("slow", "a@h1", "b@h2", "--latency=50ms", "--jitter", "5ms")).isZero();
+        mesh.ordered = Samples.fixed(1);
         assertThat(run("fix", "b@h2", "a@h1")).isZero();
         assertThat(out()).endsWith("fixed b@h2 | a@h1\n");
         assertThat(run("fix", "--all")).isZero();
@@ -226,12 +227,38 @@ class EpmeshTest {
                 "slow a@h1 b@h2 --latency 61s",
                 "fix",
                 "fix a@h1",
+                "fix --rule 12",
+                "fix --all --rule 0123456789abcdef",
+                "cut h1 h1",
+                "slow a@h1 --latency 1ms",
+                "slow h1 --one-way --latency 1ms",
+                "partition a@h1 h1",
+                "partition a@h1 *",
+                "partition a@h1 ,",
                 "fix --all a@h1 b@h2",
             })
     void orders_badUsage_isSaidBeforeAnyPeerIsAsked(String line) {
         assertThat(run(line.split(" "))).isEqualTo(2);
         assertThat(err()).startsWith("epmesh: ").hasLineCount(1);
         assertThat(mesh.writes).isEmpty();
+    }
+
+    @Test
+    void fix_saysWhetherARuleEnded_andWhichRemain() {
+        mesh.ordered = Samples.fixed(0);
+        assertThat(run("fix", "--rule", "fedcba9876543210")).isZero();
+        assertThat(out()).isEqualTo("nothing to fix: no such rule is in force\n");
+        assertThat(mesh.writes).containsExactly("end fedcba9876543210");
+        mesh.ordered = Samples.fixed(1, new CutResult.Remaining(Samples.RULE, "wide"));
+        assertThat(run("fix", "h1", "h2")).isZero();
+        assertThat(out()).isEqualTo("fixed *@h1 | *@h2\nremains: fedcba9876543210 wide\n");
+    }
+
+    @Test
+    void partition_bridge_cutsOnlyItsEnds() {
+        run("partition", "a@h1,h2", "h2,c@h3", "--reset", "--for=100ms");
+        assertThat(out()).startsWith("cut 1 pair for 100ms\n");
+        assertThat(mesh.writes).containsExactly("reset a@h1,*@h2 | *@h2,c@h3 <-> PT0.1S");
     }
 
     @Test
@@ -252,8 +279,8 @@ class EpmeshTest {
         assertThat(out())
                 .isEqualTo(
                         """
-                        ONE   OTHER  ONE SENDS                OTHER SENDS  TIME LEFT  BY  WHEN
-                        *@h2  a@h1   slow 50 ms, jitter 5 ms  stall        599s       h1  2025-11-20T11:13:08Z
+                        ONE   OTHER  ONE SENDS                OTHER SENDS  TIME LEFT  BY  WHEN                  RULE
+                        *@h2  a@h1   slow 50 ms, jitter 5 ms  stall        599s       h1  2025-11-20T11:13:08Z  -
 
                         RELAY  SOURCE  TARGET  STATE   TO TARGET  TO SOURCE  AGE  BYTES TO  BYTES FROM
                         h1     ?@h1    b@h2    broken  open       stall      7s   258       65537

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// The value of one key. It has several candidates after concurrent puts, until the next put.
+/// The value of one key. It has several candidates after concurrent puts or a
+/// [MappingChange#replace], until the next put.
 ///
 /// @param candidates at least one; the first is the winner on every peer that knows them all
 public record Mapping(Key key, List<Candidate> candidates) {

@@ -4,8 +4,8 @@ import io.epmesh.base.bytes.Bytes;
 import java.util.Optional;
 import java.util.Set;
 
-/// A local change of one key. It supersedes what its writer saw under the key, except for [#end],
-/// which names what it supersedes.
+/// A local change of one key. It supersedes what its writer saw under the key, except for [#end]
+/// and [#replace], which name what they supersede.
 ///
 /// @param value the new value; empty to remove
 /// @param only the writes to remove; empty for all
@@ -17,6 +17,11 @@ public record MappingChange(Key key, Optional<Bytes> value, Optional<Set<Dot>> o
     /// The value may have at most [Limits#VALUE_BYTES].
     public static MappingChange put(Key key, Bytes value) {
         return new MappingChange(key, Optional.of(value), Optional.empty());
+    }
+
+    /// Puts a value in the place of the given writes. The key's other values stay next to it.
+    public static MappingChange replace(Key key, Set<Dot> dots, Bytes value) {
+        return new MappingChange(key, Optional.of(value), Optional.of(dots));
     }
 
     /// Removes all values of a key.

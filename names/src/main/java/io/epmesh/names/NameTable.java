@@ -233,12 +233,15 @@ public final class NameTable {
                 .flatMap(value -> NodeRegistration.decode(key, value));
     }
 
+    /// {@return the node that is registered under a short name at a peer}
+    public Optional<NodeEntry> lookupAt(PeerId peer, String name) {
+        return entryAt(Ref.of(peer, NodeRegistration.key(name))).map(RankedEntry::entry);
+    }
+
     /// The entry for a short name on this host: its own node, whatever other peers have, otherwise
     /// a mapping for one of its names.
     public Optional<NodeEntry> lookupHere(String name) {
-        return entryAt(Ref.of(entries.self(), NodeRegistration.key(name)))
-                .map(RankedEntry::entry)
-                .or(() -> mappingsHere(name).stream().findFirst());
+        return lookupAt(entries.self(), name).or(() -> mappingsHere(name).stream().findFirst());
     }
 
     /// The mappings of a short name for this host's names.
@@ -277,7 +280,7 @@ public final class NameTable {
     }
 
     /// {@return names whose [#winner] differs from the previous table}
-    List<FullName> changed() {
+    public List<FullName> changed() {
         return changed;
     }
 

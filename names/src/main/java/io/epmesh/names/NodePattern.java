@@ -70,7 +70,8 @@ public record NodePattern(Glob glob) implements Comparable<NodePattern> {
         return intersect(name(), other.name()) && intersect(host(), other.host());
     }
 
-    private String name() {
+    /// {@return the part before the `@`}
+    public String name() {
         return toString().substring(0, toString().indexOf('@'));
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 ///
 /// ```
 /// | epmdPort 16 | version | gossipAddress | hosts: count 16, texts | advertise: the same |
-/// | relayPort 16 | flags 8: 1 do not ask the nodes |
+/// | relayPort 16 | flags 8: 1 do not ask the nodes, 2 adds rules up |
 /// ```
 ///
 /// A text is a 16-bit length and UTF-8. Fields after `advertise` are absent if the rest is zero.
@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 /// @param advertise where its nodes are reached: address literals, at least one
 /// @param relayPort of its relay's tunnel, on the host of `gossipAddress`; 0: none
 /// @param asksNodes whether peers may connect to its Erlang nodes by themselves
+/// @param addsRules whether its relay follows all rules for a pair; older ones follow the newest
 public record PeerDescription(
         int epmdPort,
         String version,
@@ -32,10 +33,12 @@ public record PeerDescription(
         List<String> hosts,
         List<String> advertise,
         int relayPort,
-        boolean asksNodes) {
+        boolean asksNodes,
+        boolean addsRules) {
     public static final Key KEY = Key.DESCRIPTION;
 
     private static final int DO_NOT_ASK = 1;
+    private static final int ADDS_RULES = 2;
 
     public PeerDescription {
         hosts = List.copyOf(hosts);
@@ -54,7 +57,7 @@ public record PeerDescription(
             String gossipAddress,
             List<String> hosts,
             List<String> advertise) {
-        this(epmdPort, version, gossipAddress, hosts, advertise, 0, true);
+        this(epmdPort, version, gossipAddress, hosts, advertise, 0, true, false);
     }
 
     /// {@return a copy with another EPMD port}
@@ -62,7 +65,7 @@ public record PeerDescription(
     /// @param port 1..65535
     public PeerDescription withEpmdPort(int port) {
         return new PeerDescription(
-                port, version, gossipAddress, hosts, advertise, relayPort, asksNodes);
+                port, version, gossipAddress, hosts, advertise, relayPort, asksNodes, addsRules);
     }
 
     /// {@return a copy with a relay}
@@ -70,13 +73,19 @@ public record PeerDescription(
     /// @param port of its tunnel, 1..65535
     public PeerDescription withRelayPort(int port) {
         return new PeerDescription(
-                epmdPort, version, gossipAddress, hosts, advertise, port, asksNodes);
+                epmdPort, version, gossipAddress, hosts, advertise, port, asksNodes, addsRules);
+    }
+
+    /// {@return a copy whose relay adds rules up}
+    public PeerDescription withAddsRules() {
+        return new PeerDescription(
+                epmdPort, version, gossipAddress, hosts, advertise, relayPort, asksNodes, true);
     }
 
     /// {@return a copy whose nodes may be asked, or not}
     public PeerDescription withAsksNodes(boolean asks) {
         return new PeerDescription(
-                epmdPort, version, gossipAddress, hosts, advertise, relayPort, asks);
+                epmdPort, version, gossipAddress, hosts, advertise, relayPort, asks, addsRules);
     }
 
     /// {@return the address literal at which other peers reach this one}
@@ -89,7 +98,7 @@ public record PeerDescription(
     /// @param address `host:port`
     public PeerDescription withGossipAddress(String address) {
         return new PeerDescription(
-                epmdPort, version, address, hosts, advertise, relayPort, asksNodes);
+                epmdPort, version, address, hosts, advertise, relayPort, asksNodes, addsRules);
     }
 
     /// {@return a copy with other names or addresses of the host}
@@ -98,15 +107,23 @@ public record PeerDescription(
     /// @param addresses where its nodes are reached: address literals, at least one
     public PeerDescription withHost(List<String> names, List<String> addresses) {
         return new PeerDescription(
-                epmdPort, version, gossipAddress, names, addresses, relayPort, asksNodes);
+                epmdPort,
+                version,
+                gossipAddress,
+                names,
+                addresses,
+                relayPort,
+                asksNodes,
+                addsRules);
     }
 
     public Bytes encode() {
         FieldWriter out = new FieldWriter().u16(epmdPort).string(version).string(gossipAddress);
         write(out, hosts);
         write(out, advertise);
-        if (!asksNodes) {
-            return out.u16(relayPort).u8(DO_NOT_ASK).toBytes();
+        int flags = (asksNodes ? 0 : DO_NOT_ASK) | (addsRules ? ADDS_RULES : 0);
+        if (flags != 0) {
+            return out.u16(relayPort).u8(flags).toBytes();
         }
         return (relayPort == 0 ? out : out.u16(relayPort)).toBytes();
     }
@@ -115,17 +132,26 @@ public record PeerDescription(
     ///
     /// @param value the value under [#KEY]
     public static Optional<PeerDescription> decode(Bytes value) {
-        return FieldReader.tryRead(
-                value,
-                in ->
-                        new PeerDescription(
-                                in.u16("EPMD port"),
-                                in.string("version"),
-                                in.string("gossip address"),
-                                read(in, "hosts"),
-                                read(in, "advertise"),
-                                in.hasMore() ? in.u16("relay port") : 0,
-                                !in.hasMore() || (in.u8("flags") & DO_NOT_ASK) == 0));
+        return FieldReader.tryRead(value, PeerDescription::readFields);
+    }
+
+    private static PeerDescription readFields(FieldReader in) {
+        int epmdPort = in.u16("EPMD port");
+        String version = in.string("version");
+        String gossipAddress = in.string("gossip address");
+        List<String> hosts = read(in, "hosts");
+        List<String> advertise = read(in, "advertise");
+        int relayPort = in.hasMore() ? in.u16("relay port") : 0;
+        int flags = in.hasMore() ? in.u8("flags") : 0;
+        return new PeerDescription(
+                epmdPort,
+                version,
+                gossipAddress,
+                hosts,
+                advertise,
+                relayPort,
+                (flags & DO_NOT_ASK) == 0,
+                (flags & ADDS_RULES) != 0);
     }
 
     /// Unlike other lists, these have a count of 16 bits.

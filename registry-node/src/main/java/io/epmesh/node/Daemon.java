@@ -308,7 +308,8 @@ public final class Daemon {
         }
         cuts.attach(relay.control());
         relay.address()
-                .ifPresent(tunnel -> nodes.describe(it -> it.withRelayPort(tunnel.getPort())));
+                .ifPresent(tunnel ->
+                        nodes.describe(it -> it.withRelayPort(tunnel.getPort()).withAddsRules()));
 
         Optional<EpmdServer> started = epmdStarter.start();
         if (started.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.epmesh.node;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.names.Event;
 import io.epmesh.names.FullName;
@@ -11,6 +12,7 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.names.cuts.CutEntry;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.NodePair;
+import io.epmesh.names.cuts.RuleId;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.cables.CableList;
 import io.epmesh.node.disk.UnwrittenFile;
@@ -24,6 +26,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /// Values for tests, in which each field differs from the others.
 public final class Samples {
@@ -78,6 +82,9 @@ public final class Samples {
                     new CutResult.Remark(CutResult.Remark.Kind.NO_CABLE, "a@h1", "b@h2"),
                     new CutResult.Remark(CutResult.Remark.Kind.UNATTRIBUTED, "unknown@h1", "c@h2"),
                     new CutResult.Remark(CutResult.Remark.Kind.SILENT, "h3 (" + ID_2 + ")", ""));
+
+    /// The id of a rule.
+    public static final RuleId RULE = new RuleId(0xfedcba9876543210L);
 
     /// Cables and cuts.
     public static final CableList CABLES =
@@ -202,4 +209,12 @@ public final class Samples {
                     List.of(new UnwrittenFile("inetrc", "/i", "full", "old")));
 
     private Samples() {}
+
+    /// {@return the result of a fix}
+    public static CompletionStage<CutResult> fixed(int removed, CutResult.Remaining... remaining) {
+        CutResult.Report report =
+                new CutResult.Report(Optional.empty(), removed, List.of(remaining));
+        return CompletableFuture.completedFuture(
+                new CutResult(new WriteOutcome.Done(), List.of(), Optional.of(report)));
+    }
 }

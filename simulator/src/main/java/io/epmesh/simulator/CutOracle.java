@@ -1,34 +1,33 @@
 package io.epmesh.simulator;
 
+import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Key;
+import io.epmesh.gossip.Mapping;
+import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.WriterId;
 import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.MappingWrite.Put;
 import io.epmesh.names.cuts.CableOrder;
-import io.epmesh.names.cuts.CutEntry;
 import io.epmesh.names.cuts.EffectiveCuts;
 import io.epmesh.names.cuts.NodePair;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/// Records every cable order of any peer, with what that peer knew at the time. It derives from
-/// this which orders hold, not from what the core calls superseded.
+/// Records every rule and fix of any peer, with what that peer knew at the time. It derives from
+/// this which rules hold, and which ones a new rule or a sweep may remove.
 final class CutOracle {
     /// How long temporary orders last.
     static final Duration BRIEF = Duration.ofSeconds(2);
-
-    private static final Comparator<Put> WINNER_FIRST =
-            Comparator.comparingLong(Put::wallMillis).thenComparing(Put::dot).reversed();
 
     private final Map<Key, List<Given>> byKey = new HashMap<>();
 
@@ -40,9 +39,12 @@ final class CutOracle {
                             && dot.counter() < write.dot().counter());
         }
 
-        /// Whether it ends a put. An order ends all puts that it knew, a sweep those that it names.
+        /// Whether it ends a put. A fix ends all puts that it knew, other writes those that they
+        /// name.
         boolean ends(Put put) {
-            return write instanceof Put ? knew(put.dot()) : write.superseded().contains(put.dot());
+            return write instanceof Put own && value(own).isFix()
+                    ? knew(put.dot())
+                    : write.superseded().contains(put.dot());
         }
     }
 
@@ -51,39 +53,67 @@ final class CutOracle {
         for (MappingWrite write : batch.writes()) {
             if (write.key().kind() == NodePair.KIND) {
                 counters = counters.isEmpty() ? known.counters() : counters;
-                if (write instanceof MappingWrite.Remove sweep) {
-                    checkSweep(sweep, now);
-                }
+
                 byKey.computeIfAbsent(write.key(), _ -> new ArrayList<>())
                         .add(new Given(write, counters, now));
             }
         }
     }
 
-    /// A sweep removes an expired cut and the orders it overrode. No fix is old enough here.
-    private void checkSweep(MappingWrite.Remove sweep, long now) {
-        Set<Dot> named = new HashSet<>(sweep.superseded());
-        List<Given> ended =
-                byKey.getOrDefault(sweep.key(), List.of()).stream()
-                        .filter(given -> named.contains(given.write().dot()))
-                        .toList();
-        for (Given given : ended) {
-            if (order((Put) given.write()).isFix()) {
-                throw new Violation(Invariant.FIX_WINS, "a sweep removed a fix: %s", given.write());
+    /// A sweep removes only expired rules. No fix is old enough here.
+    void checkSweep(List<MappingChange> sweep, long now) {
+        for (MappingChange change : sweep) {
+            for (Given given : byKey.getOrDefault(change.key(), List.of())) {
+                if (given.write() instanceof Put put
+                        && names(change, put)
+                        && (isPermanent(put) || now - given.at() < BRIEF.toNanos())) {
+                    throw new Violation(Invariant.FIX_WINS, "a sweep removed %s too early", put);
+                }
             }
-        }
-        boolean isOver =
-                ended.stream()
-                        .anyMatch(given ->
-                                order((Put) given.write()).lasts().isPresent()
-                                        && now - given.at() >= BRIEF.toNanos());
-        if (!isOver) {
-            throw new Violation(Invariant.FIX_WINS, "a sweep removed unexpired orders: %s", ended);
         }
     }
 
-    /// Checks the permanent orders that a peer shows: if it knows a fix that is later than a cut,
-    /// or concurrent with it, the pair is open.
+    /// A new rule ends the fixes that its peer knows, what they void, and rules with the same
+    /// links. It leaves other permanent rules.
+    void checkRule(List<MappingChange> rule, Mappings known) {
+        Set<Link> links = new HashSet<>();
+        rule.forEach(it ->
+                links.add(Link.of(it.key(), it.value().flatMap(CableOrder::decode).orElseThrow())));
+        Map<Optional<CableOrder.Origin>, Set<Link>> others = new HashMap<>();
+        for (Key key : byKey.keySet()) {
+            for (Put put : inForce(held(key, known))) {
+                others.computeIfAbsent(value(put).origin(), _ -> new HashSet<>())
+                        .add(Link.of(key, value(put)));
+            }
+        }
+        for (MappingChange change : rule) {
+            List<Put> held = held(change.key(), known);
+            for (Put put : held) {
+                boolean ends =
+                        inForce(held).isEmpty() || links.equals(others.get(value(put).origin()));
+                if (isPermanent(put) && names(change, put) != ends) {
+                    throw new Violation(
+                            Invariant.FIX_WINS,
+                            "%s must %s %s",
+                            change,
+                            ends ? "end" : "leave",
+                            put);
+                }
+            }
+        }
+    }
+
+    private record Link(Key key, boolean isUpOpen, boolean isDownOpen) {
+        static Link of(Key key, CableOrder value) {
+            return new Link(
+                    key,
+                    value.lowToHigh() instanceof Effect.Open,
+                    value.highToLow() instanceof Effect.Open);
+        }
+    }
+
+    /// Checks the permanent rules that a peer shows: all that stand, unless it knows a fix that is
+    /// later or concurrent.
     ///
     /// @param known the mappings that the peer knows
     void check(Object observer, Mappings known, EffectiveCuts table) {
@@ -96,45 +126,65 @@ final class CutOracle {
                                             >= given.write().dot().counter())
                             .toList();
             NodePair pair = NodePair.of(key).orElseThrow();
-            Optional<CableOrder> expected = standing(here);
-            Optional<CutEntry> shown = table.at(pair);
-            if (expected.isPresent() && expected.get().lasts().isPresent()) {
-                return; // expired, or soon will
-            }
-            boolean isRight =
-                    expected.isEmpty()
-                            ? shown.isEmpty()
-                            : shown.isPresent()
-                                    && shown.get().lowToHigh().equals(expected.get().lowToHigh())
-                                    && shown.get().highToLow().equals(expected.get().highToLow());
-            if (!isRight) {
+            List<Put> inForce =
+                    inForce(
+                            puts(here)
+                                    .filter(put -> here.stream().noneMatch(it -> it.ends(put)))
+                                    .toList());
+            List<String> expected =
+                    inForce.stream()
+                            .filter(CutOracle::isPermanent)
+                            .map(CutOracle::value)
+                            .map(it -> it.lowToHigh() + "/" + it.highToLow())
+                            .sorted()
+                            .toList();
+            List<String> shown =
+                    table.at(pair).stream()
+                            .filter(it -> it.remaining().isEmpty())
+                            .map(it -> it.lowToHigh() + "/" + it.highToLow())
+                            .sorted()
+                            .toList();
+            if (!shown.equals(expected) || table.at(pair).size() > inForce.size()) {
                 throw new Violation(
                         Invariant.FIX_WINS,
                         "%s shows %s for %s (expected: %s)",
                         observer,
-                        shown,
+                        table.at(pair),
                         pair,
                         expected);
             }
         });
     }
 
-    /// The order that holds; empty if the pair is open.
-    private static Optional<CableOrder> standing(List<Given> all) {
-        List<Put> standing = new ArrayList<>();
-        for (Given given : all) {
-            if (given.write() instanceof Put put
-                    && all.stream().noneMatch(other -> other.ends(put))) {
-                standing.add(put);
-            }
-        }
-        boolean isFixed = standing.stream().anyMatch(put -> order(put).isFix());
-        return isFixed
-                ? Optional.empty()
-                : standing.stream().min(WINNER_FIRST).map(CutOracle::order);
+    /// The puts that a peer holds under a key. [Observer] checks that these are the right ones.
+    private List<Put> held(Key key, Mappings known) {
+        List<Dot> dots =
+                Stream.ofNullable(known.byKey().get(key))
+                        .flatMap(it -> it.candidates().stream())
+                        .map(Mapping.Candidate::dot)
+                        .toList();
+        return puts(byKey.getOrDefault(key, List.of()))
+                .filter(it -> dots.contains(it.dot()))
+                .toList();
     }
 
-    private static CableOrder order(Put put) {
+    private static Stream<Put> puts(List<Given> all) {
+        return all.stream().map(Given::write).filter(Put.class::isInstance).map(Put.class::cast);
+    }
+
+    private static List<Put> inForce(List<Put> standing) {
+        return standing.stream().anyMatch(put -> value(put).isFix()) ? List.of() : standing;
+    }
+
+    private static boolean names(MappingChange change, Put put) {
+        return change.only().map(it -> it.contains(put.dot())).orElse(true);
+    }
+
+    private static boolean isPermanent(Put put) {
+        return value(put).lasts().isEmpty();
+    }
+
+    private static CableOrder value(Put put) {
         return CableOrder.decode(put.value()).orElseThrow();
     }
 }

@@ -19,6 +19,7 @@ import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.cuts.EffectiveCuts;
 import io.epmesh.names.cuts.KnownCuts;
+import io.epmesh.names.cuts.RulePlanner;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -84,6 +85,10 @@ final class Observer {
     /// The cuts in effect.
     EffectiveCuts cuts() {
         return cuts.table(clock.get());
+    }
+
+    RulePlanner planner(String host) {
+        return new RulePlanner(cuts, cuts(), host);
     }
 
     /// The changes that a sweep by this peer would make.

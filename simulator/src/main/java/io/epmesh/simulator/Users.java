@@ -14,8 +14,8 @@ import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.EffectiveCuts;
-import io.epmesh.names.cuts.FixPlan;
+import io.epmesh.names.cuts.RuleId;
+import io.epmesh.names.cuts.RulePlanner;
 import io.epmesh.simulator.Event.Operation;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,17 +78,11 @@ final class Users {
             case REMOVE -> remove(peer, NodeMapping.key(node));
             case CUT -> order(operation, peer, Effect.stall());
             case SLOW -> order(operation, peer, SLOW);
-            case FIX -> {
-                EffectiveCuts table = peer.observer().cuts();
-                if (FixPlan.of(sides(operation), table) instanceof FixPlan.Whole whole) {
-                    mesh.write(peer, whole.changes("h" + peer.number));
-                }
-            }
+            case FIX -> write(peer, planner(peer).fix(sides(operation)).changes());
             case SWEEP -> {
                 List<MappingChange> stale = peer.observer().staleCuts();
-                if (!stale.isEmpty()) {
-                    mesh.write(peer, stale);
-                }
+                mesh.cuts.checkSweep(stale, mesh.now());
+                write(peer, stale);
             }
         }
         mesh.network.traffic.hit("operation " + operation.act());
@@ -99,7 +93,22 @@ final class Users {
                 operation.port() % 3 == 0 ? Optional.of(CutOracle.BRIEF) : Optional.empty();
         CutRequest request =
                 new CutRequest(sides(operation), effect, operation.port() % 5 == 0, lasts);
-        mesh.write(peer, request.changes("h" + peer.number));
+        List<MappingChange> changes =
+                planner(peer)
+                        .add(request, new RuleId(operation.index()), Optional.empty())
+                        .changes();
+        mesh.cuts.checkRule(changes, peer.running().orElseThrow().mappings());
+        write(peer, changes);
+    }
+
+    private static RulePlanner planner(SimulatedPeer peer) {
+        return peer.observer().planner("h" + peer.number);
+    }
+
+    private void write(SimulatedPeer peer, List<MappingChange> changes) {
+        if (!changes.isEmpty()) {
+            mesh.write(peer, changes);
+        }
     }
 
     /// Waits for the other members first, as the daemon does.

@@ -82,9 +82,10 @@ public record CutAgreementChecker(Duration bound) implements Checker {
                     String millis = line.substring(last + 1);
                     String[] pair = line.split(" ", 3);
                     if (orders.isAlike(pair[0], pair[1], first)) {
-                        cuts.put(
+                        cuts.merge(
                                 line.substring(0, last),
-                                millis.isEmpty() ? Long.MAX_VALUE : Long.parseLong(millis));
+                                millis.isEmpty() ? Long.MAX_VALUE : Long.parseLong(millis),
+                                Math::max);
                     }
                 });
         return cuts;

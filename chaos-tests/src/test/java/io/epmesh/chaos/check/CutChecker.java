@@ -70,7 +70,11 @@ public record CutChecker(Duration bound) implements Checker {
             case OPEN -> isReached ? "" : "not cut, or no longer cut, but not reached";
             case SLOW -> {
                 Operation slow =
-                        orders.before(reach.field("from"), reach.field("node"), reach.end())
+                        orders
+                                .before(reach.field("from"), reach.field("node"), reach.end())
+                                .stream()
+                                .filter(it -> it.field("what").equals("slow"))
+                                .toList()
                                 .getLast();
                 long least = 2_000 * Long.parseLong(slow.field("latency"));
                 yield !isReached

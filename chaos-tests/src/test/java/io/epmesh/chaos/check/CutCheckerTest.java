@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class CutCheckerTest {
@@ -226,6 +227,22 @@ class CutCheckerTest {
         assertThat(reach(fixed, Outcome.OK, 10_000, "").judgedBy(CHECKER).violations())
                 .as("fixed meanwhile")
                 .isEmpty();
+    }
+
+    @Test
+    void oneWayCut_underALaterDelay_holdsUntilItsOwnEnd() {
+        Supplier<Script> both =
+                () -> order(order(hosts(), "one-way", "h1", 1_000), "slow", "h1", 10_000);
+
+        assertThat(atRest(both.get(), Outcome.FAIL, 15_000).violations()).isEmpty();
+        assertThat(atRest(both.get(), Outcome.OK, 15_000).violations())
+                .singleElement()
+                .asString()
+                .startsWith("cut but reached");
+        assertThat(atRest(both.get(), Outcome.FAIL, 25_000).violations())
+                .singleElement()
+                .asString()
+                .startsWith("slow, but not reached");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.epmesh.chaos.check;
 import io.epmesh.chaos.history.Operation;
 import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -12,13 +13,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The orders for the cables between pairs of nodes, and what must hold of them when.
 ///
-/// The last order holds if its peer knew all earlier ones. A fix also holds against orders that its
-/// peer did not know, or whose peer did not know the fix. A peer surely knows an order that was
-/// given to it, that was given before the last heal, or that was given to a peer with which it has
-/// since been connected for the bound.
+/// A one-way rule and a two-way rule add up. Otherwise the last order holds if its peer knew all
+/// earlier ones. A fix also holds against orders that its peer did not know, or whose peer did not
+/// know the fix. A peer surely knows an order that was given to it, that was given before the last
+/// heal, or that was given to a peer with which it has since been connected for the bound.
 ///
 /// Each second a peer ends orders whose time is over, since they were given, by the wall clocks of
 /// both peers, or since it knows them. So an order ends in time if one clock was right when it was
@@ -82,7 +84,47 @@ final class Orders {
                 || (!isFix(last) && standing(one, other, to).size() > 1)) {
             return Expected.UNKNOWN;
         }
-        return effect(last, from, to, _ -> true);
+        List<Expected> effects = new ArrayList<>(List.of(effect(last, from, to, _ -> true)));
+        for (Operation rule : underneath(orders)) {
+            Expected effect = effect(rule, from, to, _ -> true);
+            effects.add(
+                    effect == Expected.OPEN || surelyStands(rule, orders)
+                            ? effect
+                            : Expected.UNKNOWN);
+        }
+        return Stream.of(Expected.CUT, Expected.UNKNOWN, Expected.SLOW)
+                .filter(effects::contains)
+                .findFirst()
+                .orElse(Expected.OPEN);
+    }
+
+    /// The rules that the last one does not replace, and that nothing else has surely ended.
+    private List<Operation> underneath(List<Operation> orders) {
+        return orders.stream()
+                .filter(rule -> !isFix(rule) && !replaces(orders.getLast(), rule))
+                .filter(rule -> orders.stream().noneMatch(it -> surelyEnds(it, rule)))
+                .toList();
+    }
+
+    private boolean surelyEnds(Operation later, Operation rule) {
+        return later.start() > rule.start()
+                && later.outcome() == Outcome.OK
+                && replaces(later, rule)
+                && knew(later, rule);
+    }
+
+    /// A peer whose clock is ahead takes a rule for ended, and removes it with its next one.
+    private boolean surelyStands(Operation rule, List<Operation> orders) {
+        int index = orders.indexOf(rule);
+        return rule.outcome() == Outcome.OK
+                && orders.subList(0, index).stream().allMatch(it -> knew(rule, it))
+                && orders.subList(index + 1, orders.size()).stream()
+                        .noneMatch(it -> replaces(it, rule) || isGivenByAWrongClock(it));
+    }
+
+    private static boolean replaces(Operation later, Operation rule) {
+        return isFix(later)
+                || later.field("what").equals("one-way") == rule.field("what").equals("one-way");
     }
 
     /// The last order for a pair before a moment, and those that it may not have superseded.
@@ -98,7 +140,10 @@ final class Orders {
     boolean isAlike(String one, String other, long at) {
         return before(one, other, Long.MAX_VALUE).stream()
                         .noneMatch(order -> order.start() <= at + bound && at < order.end() + bound)
-                && standing(one, other, at).stream().noneMatch(this::isGivenByAWrongClock);
+                && Stream.concat(
+                                standing(one, other, at).stream(),
+                                underneath(before(one, other, at)).stream())
+                        .noneMatch(this::isGivenByAWrongClock);
     }
 
     /// Whether an ordered cut must hold at a peer throughout a time: the peer knew the order when

@@ -7,21 +7,23 @@ import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.Ranges;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
-/// An order for the cables of a pair: the value under [NodePair#key]. An order that opens both ways
-/// is a fix.
+/// What one rule does to one pair: a value under [NodePair#key]. A value that opens both ways is a
+/// fix.
 ///
 /// ```
 /// | effect from low to high | from high to low | lasts 64, in ms; 0: no end | writer |
 /// | 1 | id 64 | optional holder |     the origin, if there is one
+/// | form 8: 1 group, 2 partition |    absent for two sides
 /// ```
 ///
 /// [Effect] has its own layout. Text is a 16-bit length and UTF-8.
 ///
 /// @param lowToHigh effect on what the nodes of the low side send
 /// @param highToLow effect on what the nodes of the high side send
-/// @param lasts how long it applies, above 0; empty: until the next order
+/// @param lasts how long it applies, above 0; empty: until it is fixed
 /// @param writer host of the peer that accepted the order
 /// @param origin empty for fixes, and for orders of older peers
 public record CableOrder(
@@ -32,13 +34,30 @@ public record CableOrder(
         Optional<Origin> origin) {
     private static final long LONGEST_MILLIS = Duration.ofDays(36_500).toMillis();
 
-    /// The request that an order came from.
-    ///
-    /// @param id random, and the same for all pairs of the request
-    /// @param holder the peer that ends the order when the session that gave it closes
-    public record Origin(long id, Optional<PeerId> holder) {}
+    private static final List<Links.Form> FORMS =
+            List.of(Links.Form.SIDES, Links.Form.GROUP, Links.Form.PARTITION);
 
-    /// An order without an origin.
+    /// The rule that a value belongs to.
+    ///
+    /// @param id random, and the same for all pairs of the rule
+    /// @param holder the peer that ends the order when the session that gave it closes
+    public record Origin(RuleId id, Optional<PeerId> holder, Links.Form form) {
+        private void writeTo(FieldWriter out) {
+            out.i64(id.value()).optional(holder, FieldWriter::put);
+            if (form != Links.Form.SIDES) {
+                out.choice(form, FORMS);
+            }
+        }
+
+        private static Origin read(FieldReader in) {
+            return new Origin(
+                    new RuleId(in.i64("id")),
+                    in.optional("holder", PeerId::read),
+                    in.hasMore() ? in.choice("form", FORMS) : Links.Form.SIDES);
+        }
+    }
+
+    /// A value without an origin.
     public CableOrder(Effect lowToHigh, Effect highToLow, Optional<Duration> lasts, String writer) {
         this(lowToHigh, highToLow, lasts, writer, Optional.empty());
     }
@@ -51,7 +70,7 @@ public record CableOrder(
         }
     }
 
-    /// {@return an order to open both ways}
+    /// {@return the value that opens both ways}
     public static CableOrder fix(String writer) {
         return new CableOrder(Effect.open(), Effect.open(), Optional.empty(), writer);
     }
@@ -68,11 +87,11 @@ public record CableOrder(
                         .put(highToLow)
                         .i64(lasts.map(Duration::toMillis).orElse(0L))
                         .string(writer);
-        origin.ifPresent(it -> out.bool(true).i64(it.id()).optional(it.holder(), FieldWriter::put));
+        origin.ifPresent(it -> it.writeTo(out.bool(true)));
         return out.toBytes();
     }
 
-    /// {@return the order, if it is one that this version can read}
+    /// {@return the value, if it is one that this version can read}
     public static Optional<CableOrder> decode(Bytes value) {
         return FieldReader.tryRead(
                 value,
@@ -85,10 +104,7 @@ public record CableOrder(
                                         .map(Duration::ofMillis),
                                 in.string("writer"),
                                 in.hasMore() && in.bool("origin")
-                                        ? Optional.of(
-                                                new Origin(
-                                                        in.i64("id"),
-                                                        in.optional("holder", PeerId::read)))
+                                        ? Optional.of(Origin.read(in))
                                         : Optional.empty()));
     }
 }

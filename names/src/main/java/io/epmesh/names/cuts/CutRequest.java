@@ -1,20 +1,21 @@
 package io.epmesh.names.cuts;
 
 import io.epmesh.base.network.Effect;
-import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.PeerId;
 import io.epmesh.names.Ranges;
 import java.time.Duration;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A request to cut or slow the cables between two groups of nodes.
+/// A request for a rule.
 ///
 /// @param effect any but open
 /// @param oneWay applies only to what the left sends; never true for a reset, which ends a cable
 /// @param lasts how long, at least [#SHORTEST]; empty: until it is fixed
-public record CutRequest(CutSides sides, Effect effect, boolean oneWay, Optional<Duration> lasts) {
+public record CutRequest(Links links, Effect effect, boolean oneWay, Optional<Duration> lasts) {
     /// The default duration of a cut, in the form that [#lasts(String)] reads.
     public static final String DEFAULT_DURATION = "10m";
 
@@ -22,7 +23,7 @@ public record CutRequest(CutSides sides, Effect effect, boolean oneWay, Optional
     public static final String EVER = "ever";
 
     /// Shortest cut.
-    public static final Duration SHORTEST = Duration.ofSeconds(1);
+    public static final Duration SHORTEST = Duration.ofMillis(100);
 
     /// Longest cut, except for [#EVER].
     public static final Duration LONGEST = Duration.ofDays(365);
@@ -41,6 +42,16 @@ public record CutRequest(CutSides sides, Effect effect, boolean oneWay, Optional
             throw new IllegalArgumentException(
                     "a reset cannot be one-way (expected: reset both ways, or stall)");
         }
+        if (links.form() == Links.Form.GROUP && !(effect instanceof Effect.Slow)) {
+            throw CutSides.overlap(links.patterns().getFirst(), links.patterns().getFirst());
+        }
+        if (links.form() == Links.Form.GROUP && oneWay) {
+            throw new IllegalArgumentException(
+                    "a delay within a group cannot be one-way (expected: two different sides)");
+        }
+        if (links.form() == Links.Form.PARTITION && effect instanceof Effect.Slow) {
+            throw new IllegalArgumentException("partition: slow (expected: stall or reset)");
+        }
         lasts.ifPresent(time ->
                 Ranges.check(
                         "for, in ms", time.toMillis(), SHORTEST.toMillis(), LONGEST.toMillis()));
@@ -53,7 +64,7 @@ public record CutRequest(CutSides sides, Effect effect, boolean oneWay, Optional
     public static Optional<Duration> lasts(String text) {
         return text.equals(EVER)
                 ? Optional.empty()
-                : Optional.of(time(text, "1s..365d, with a unit: ms, s, m, h or d; or ever"));
+                : Optional.of(time(text, "100ms..365d, with a unit: ms, s, m, h or d; or ever"));
     }
 
     /// Reads a latency or jitter.
@@ -79,31 +90,18 @@ public record CutRequest(CutSides sides, Effect effect, boolean oneWay, Optional
         };
     }
 
-    /// {@return the changes that order it, to be written together}
-    ///
-    /// @param writer canonical host of the peer that writes
-    public List<MappingChange> changes(String writer) {
-        return changes(writer, Optional.empty());
-    }
-
-    /// {@return the same changes, marked as those of one request}
-    public List<MappingChange> changes(String writer, Optional<CableOrder.Origin> origin) {
+    /// {@return the value to store for each pair}
+    Map<NodePair, CableOrder> values(String writer, RuleId id, Optional<PeerId> holder) {
+        var origin = Optional.of(new CableOrder.Origin(id, holder, links.form()));
         Effect back = oneWay ? Effect.open() : effect;
-        return sides.left().stream()
-                .flatMap(from ->
-                        sides.right().stream()
-                                .map(to -> {
-                                    NodePair pair = NodePair.of(from, to);
-                                    boolean isLowToHigh = pair.low().equals(from);
-                                    CableOrder order =
-                                            new CableOrder(
-                                                    isLowToHigh ? effect : back,
-                                                    isLowToHigh ? back : effect,
-                                                    lasts,
-                                                    writer,
-                                                    origin);
-                                    return MappingChange.put(pair.key(), order.encode());
-                                }))
-                .toList();
+        Map<NodePair, CableOrder> values = new LinkedHashMap<>();
+        for (Links.Link link : links.all()) {
+            values.put(
+                    link.pair(),
+                    link.pair().low().equals(link.from())
+                            ? new CableOrder(effect, back, lasts, writer, origin)
+                            : new CableOrder(back, effect, lasts, writer, origin));
+        }
+        return values;
     }
 }

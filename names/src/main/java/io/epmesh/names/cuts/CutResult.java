@@ -2,26 +2,45 @@ package io.epmesh.names.cuts;
 
 import io.epmesh.gossip.WriteOutcome;
 import java.util.List;
+import java.util.Optional;
 
-/// The result of an order for cables.
+/// The result of a request for a rule, or of a fix.
 ///
 /// @param outcome whether the order was written, was not, or may have been
 /// @param remarks what a written order does not do yet; empty for the other outcomes
-public record CutResult(WriteOutcome outcome, List<Remark> remarks) {
+/// @param report empty for the other outcomes, and from older peers
+public record CutResult(WriteOutcome outcome, List<Remark> remarks, Optional<Report> report) {
     public CutResult {
         remarks = outcome instanceof WriteOutcome.Done ? List.copyOf(remarks) : List.of();
+        report = outcome instanceof WriteOutcome.Done ? report : Optional.empty();
     }
 
+    /// Which rules have changed.
+    ///
+    /// @param rule the new one, if one was made
+    /// @param removed how many were ended, replaced or reduced
+    /// @param remaining the wider rules that still apply between the sides of a fix
+    public record Report(Optional<RuleId> rule, int removed, List<Remaining> remaining) {
+        public Report {
+            remaining = List.copyOf(remaining);
+        }
+    }
+
+    /// A rule that a fix has left in force.
+    ///
+    /// @param text describes it for people
+    public record Remaining(RuleId rule, String text) {}
+
     public static CutResult done(List<Remark> remarks) {
-        return new CutResult(new WriteOutcome.Done(), remarks);
+        return new CutResult(new WriteOutcome.Done(), remarks, Optional.empty());
     }
 
     public static CutResult refused(String reason) {
-        return new CutResult(new WriteOutcome.Refused(reason), List.of());
+        return new CutResult(new WriteOutcome.Refused(reason), List.of(), Optional.empty());
     }
 
     public static CutResult unknown(String reason) {
-        return new CutResult(new WriteOutcome.Unknown(reason), List.of());
+        return new CutResult(new WriteOutcome.Unknown(reason), List.of(), Optional.empty());
     }
 
     /// What the order does not do yet.
@@ -37,7 +56,9 @@ public record CutResult(WriteOutcome outcome, List<Remark> remarks) {
             /// not apply to it.
             UNATTRIBUTED,
             /// A peer did not report its cables.
-            SILENT
+            SILENT,
+            /// The relay of a peer is too old to follow the rule exactly.
+            OLD_RELAY
         }
     }
 }

@@ -1,118 +1,122 @@
 package io.epmesh.names.cuts;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.gossip.Dot;
 import io.epmesh.names.FullName;
+import io.epmesh.names.NameTable;
 import io.epmesh.names.NodePattern;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// The orders that apply at one moment, as one peer sees them. Immutable.
-///
-/// ```
-/// byPair   the orders by their two patterns. The patterns of a node are its name and each
-///          of `globs` that matches it
-/// ```
+/// The rules in force at one moment, as one peer sees them. Immutable.
 public final class EffectiveCuts {
     public static final EffectiveCuts EMPTY = new EffectiveCuts(List.of());
 
+    private final List<Rule> rules;
     private final List<CutEntry> entries;
-    private final Map<NodePair, CutEntry> byPair = new HashMap<>();
+    private final Map<NodePair, List<Part>> byPair = new HashMap<>();
 
-    /// The distinct patterns that more than one node may match.
-    private final List<NodePattern> globs;
+    /// The patterns that more than one node may match.
+    private final Set<NodePattern> globs = new HashSet<>();
 
-    /// The id of the request, for each pattern that is cut from all other nodes. Patterns with the
-    /// same id are one group, whose nodes still reach each other.
-    private final Map<NodePattern, Long> groups;
+    /// The other patterns, by the part before the `@`.
+    private final Map<String, Set<NodePattern>> byName = new HashMap<>();
 
-    /// @param entries at most one for each pair
-    public EffectiveCuts(List<CutEntry> entries) {
-        this(entries, Map.of());
-    }
+    private record Part(Rule rule, CutEntry entry) {}
 
-    EffectiveCuts(List<CutEntry> entries, Map<NodePattern, Long> groups) {
-        this.groups = Map.copyOf(groups);
-        this.entries = entries.stream().sorted((a, b) -> a.pair().compareTo(b.pair())).toList();
-        this.entries.forEach(entry -> byPair.put(entry.pair(), entry));
-        this.globs =
-                entries.stream()
-                        .map(CutEntry::pair)
-                        .flatMap(pair -> List.of(pair.low(), pair.high()).stream())
-                        .filter(pattern -> !pattern.isName())
-                        .distinct()
+    public EffectiveCuts(List<Rule> rules) {
+        this.rules = List.copyOf(rules);
+        this.entries =
+                rules.stream()
+                        .flatMap(it -> it.parts().values().stream())
+                        .sorted(Comparator.comparing(CutEntry::pair).thenComparing(CutEntry::when))
                         .toList();
+        for (Rule rule : rules) {
+            rule.isolated().forEach(this::index);
+            for (CutEntry entry : rule.parts().values()) {
+                byPair.computeIfAbsent(entry.pair(), _ -> new ArrayList<>())
+                        .add(new Part(rule, entry));
+                index(entry.pair().low());
+                index(entry.pair().high());
+            }
+        }
     }
 
-    /// {@return the orders, sorted by pair}
+    private void index(NodePattern pattern) {
+        if (pattern.isName()) {
+            byName.computeIfAbsent(pattern.name(), _ -> new HashSet<>()).add(pattern);
+        } else {
+            globs.add(pattern);
+        }
+    }
+
+    public List<Rule> rules() {
+        return rules;
+    }
+
+    /// {@return each pair of each rule, sorted by pair}
     public List<CutEntry> entries() {
         return entries;
     }
 
-    /// {@return the order for exactly this pair}
-    public Optional<CutEntry> at(NodePair pair) {
-        return Optional.ofNullable(byPair.get(pair));
+    /// {@return the entries for exactly this pair}
+    public List<CutEntry> at(NodePair pair) {
+        return parts(pair).stream().map(Part::entry).toList();
     }
 
-    /// What happens to the data that one node sends to another: the most severe effect of all
-    /// orders that apply.
-    public Effect effect(FullName from, FullName to) {
-        return effect(from, to, _ -> List.of());
+    private List<Part> parts(NodePair pair) {
+        return byPair.getOrDefault(pair, List.of());
     }
 
-    /// Like [#effect(FullName, FullName)], but an order for a whole host also applies to its nodes
-    /// with other host parts.
+    /// What happens to the data that one node sends to another: the most severe effect of all rules
+    /// that apply.
     ///
-    /// @param hostNames finds all names and addresses of a node's host
-    public Effect effect(FullName from, FullName to, Function<FullName, List<String>> hostNames) {
+    /// @param names has the hosts of the nodes, and their other names
+    public Effect effect(FullName from, FullName to, NameTable names) {
         Effect effect = Effect.open();
-        if (entries.isEmpty()) {
+        if (rules.isEmpty()) {
             return effect;
         }
-        List<NodePattern> receivers = patterns(to, hostNames.apply(to));
-        List<NodePattern> senders = patterns(from, hostNames.apply(from));
+        Set<NodePattern> senders = patterns(from, names);
+        Set<NodePattern> receivers = patterns(to, names);
         for (NodePattern sender : senders) {
             for (NodePattern receiver : receivers) {
-                CutEntry entry = byPair.get(NodePair.of(sender, receiver));
-                if (entry != null
-                        && !(receiver.isAny() && isInGroup(sender, receivers))
-                        && !(sender.isAny() && isInGroup(receiver, senders))) {
-                    effect = effect.or(of(entry, sender, receiver));
+                for (Part part : parts(NodePair.of(sender, receiver))) {
+                    Set<NodePattern> side = part.rule().isolated();
+                    if (Collections.disjoint(side, senders)
+                            || Collections.disjoint(side, receivers)) {
+                        effect = effect.or(of(part.entry(), sender, receiver));
+                    }
                 }
             }
         }
         return effect;
     }
 
-    /// Whether a node, given by its patterns, is on the same side as an isolated pattern.
-    private boolean isInGroup(NodePattern isolated, List<NodePattern> node) {
-        Long group = groups.get(isolated);
-        return node.contains(isolated)
-                || (group != null && node.stream().anyMatch(it -> group.equals(groups.get(it))));
-    }
-
     private static Effect of(CutEntry entry, NodePattern sender, NodePattern receiver) {
         return sender.compareTo(receiver) <= 0 ? entry.lowToHigh() : entry.highToLow();
     }
 
-    private List<NodePattern> patterns(FullName node, List<String> hostNames) {
-        List<NodePattern> patterns = new ArrayList<>();
-        patterns.add(NodePattern.of(node));
-        globs.stream().filter(glob -> glob.matches(node, hostNames)).forEach(patterns::add);
-        return patterns;
+    private Set<NodePattern> patterns(FullName node, NameTable names) {
+        return Stream.concat(globs.stream(), byName.getOrDefault(node.name(), Set.of()).stream())
+                .filter(new NodeMatcher(names, node)::matches)
+                .collect(Collectors.toSet());
     }
 
-    /// Whether another table treats all cables the same way. The remaining times may differ.
-    public boolean hasSameEffects(EffectiveCuts other) {
-        return rules().equals(other.rules()) && groups.equals(other.groups);
+    /// Whether another table has the same rules. The remaining times may differ.
+    public boolean hasSameRules(EffectiveCuts other) {
+        return contents().equals(other.contents());
     }
 
-    private List<List<Object>> rules() {
-        return entries.stream()
-                .map(entry -> List.<Object>of(entry.pair(), entry.lowToHigh(), entry.highToLow()))
-                .toList();
+    private Map<Set<Dot>, Set<NodePattern>> contents() {
+        return rules.stream().collect(Collectors.toMap(it -> it.parts().keySet(), Rule::isolated));
     }
 }

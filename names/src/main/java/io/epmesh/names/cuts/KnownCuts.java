@@ -7,32 +7,34 @@ import io.epmesh.gossip.Mapping.Candidate;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
-import io.epmesh.names.NodePattern;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// All orders for cables that a peer knows, and since when. Owned by one thread.
+/// All rules and fixes that a peer knows, and since when. Owned by one thread.
 ///
 /// ```
-/// remove-wins   if several orders for a pair were given without knowledge of each other, a fix
-///               counts, or else the winner of the mapping. A later order replaces all it saw.
+/// rules         each has its own value under the key of each of its pairs, so they add up
+/// remove-wins   a fix under a key voids the values next to it: their writers did not know of it
 /// age           of an order: since it became known here, or since it was given by the wall clock,
 ///               whichever is longer. In doubt a cable is open.
 /// stale         orders can be removed: a cut that was known here for its whole duration, and a fix
 ///               after a day. A cut from a partition that lasted longer may then come back.
 /// ```
 public final class KnownCuts {
-    /// The most pairs with an order in the mesh, including fixes. Further orders of this host are
-    /// refused.
+    /// The most pairs of all rules and fixes in the mesh. Further orders of this host are refused.
     public static final int LIMIT = 10_000;
 
     private static final Duration FIX_RETENTION = Duration.ofDays(1);
@@ -48,6 +50,9 @@ public final class KnownCuts {
     /// Invariant: has exactly the dots of `byKey`.
     private final Map<Dot, Long> knownSince = new HashMap<>();
 
+    /// Those that the last [#take] brought.
+    private List<LastFix> lastFixes = List.of();
+
     /// An instant on both the monotonic and the wall clock.
     ///
     /// @param nanos of a monotonic clock
@@ -56,12 +61,23 @@ public final class KnownCuts {
 
     public KnownCuts() {}
 
+    /// {@return whether [#take] reads a key}
+    public static boolean reads(Key key) {
+        return key.kind() == NodePair.KIND || key.equals(LastFix.KEY);
+    }
+
     /// Reads the current values of some keys.
     ///
     /// @param keys that may have changed, of any kind
     public void take(Snapshot snapshot, Collection<Key> keys, Time now) {
+        lastFixes = List.of();
         for (Key key : keys) {
-            if (key.kind() == NodePair.KIND) {
+            if (key.equals(LastFix.KEY)) {
+                lastFixes =
+                        candidates(snapshot.mappings(), key)
+                                .flatMap(it -> LastFix.decode(it.value()).stream())
+                                .toList();
+            } else if (key.kind() == NodePair.KIND) {
                 Mapping before = byKey.remove(key);
                 Mapping after = snapshot.mappings().get(key);
                 if (after != null) {
@@ -77,36 +93,87 @@ public final class KnownCuts {
         }
     }
 
-    /// {@return number of pairs with an order, including fixes}
+    private static Stream<Candidate> candidates(Map<Key, Mapping> mappings, Key key) {
+        return Stream.ofNullable(mappings.get(key)).flatMap(it -> it.candidates().stream());
+    }
+
+    /// {@return the number of stored values, including fixes}
     public int size() {
-        return byKey.size();
+        return knownSince.size();
     }
 
-    /// Whether there is an order for a pair, even if it is a fix or has ended.
-    public boolean has(NodePair pair) {
-        return byKey.containsKey(pair.key());
+    /// {@return the writes under a key, including fixes and rules that have ended}
+    public Set<Dot> dots(Key key) {
+        return candidates(byKey, key).map(Candidate::dot).collect(Collectors.toSet());
     }
 
-    /// {@return the orders that apply now}
+    /// {@return the rules in force}
     public EffectiveCuts table(Time now) {
-        List<CutEntry> entries = new ArrayList<>();
-        byKey.values()
-                .forEach(mapping ->
-                        NodePair.of(mapping.key())
-                                .flatMap(pair -> entry(pair, mapping, now))
-                                .ifPresent(entries::add));
-        Map<NodePattern, Long> groups = new HashMap<>();
-        for (CutEntry entry : entries) {
-            entry.pair()
-                    .isolated()
-                    .ifPresent(side ->
-                            origin(entry.pair()).ifPresent(it -> groups.put(side, it.id())));
+        Map<RuleId, Rule> rules = new LinkedHashMap<>();
+        for (Mapping mapping : byKey.values()) {
+            NodePair.of(mapping.key()).ifPresent(pair -> collect(pair, mapping, now, rules));
         }
-        return new EffectiveCuts(entries, groups);
+        return new EffectiveCuts(
+                rules.values().stream().filter(it -> !it.parts().isEmpty()).toList());
     }
 
-    private Optional<CableOrder.Origin> origin(NodePair pair) {
-        return Optional.ofNullable(byKey.get(pair.key())).flatMap(it -> origin(it.winner()));
+    /// A void value still belongs to its isolated side. Otherwise a fix would cut its nodes off
+    /// from the rest of that side.
+    private void collect(NodePair pair, Mapping mapping, Time now, Map<RuleId, Rule> rules) {
+        boolean isVoid = !isReadable(mapping) || !fixes(mapping).isEmpty();
+        for (Candidate candidate : mapping.candidates()) {
+            CableOrder value = CableOrder.decode(candidate.value()).orElse(null);
+            if (value == null || value.isFix()) {
+                continue;
+            }
+            CableOrder.Origin origin = value.origin().orElseGet(() -> derivedOrigin(candidate));
+            Rule rule =
+                    rules.computeIfAbsent(
+                            origin.id(),
+                            id ->
+                                    new Rule(
+                                            id,
+                                            origin.form(),
+                                            new LinkedHashMap<>(),
+                                            new HashSet<>()));
+            pair.isolated().ifPresent(rule.isolated()::add);
+            Optional<Duration> remaining = value.lasts().map(it -> it.minus(age(candidate, now)));
+            if (!isVoid && remaining.map(Duration::isPositive).orElse(true)) {
+                rule.parts()
+                        .put(
+                                candidate.dot(),
+                                new CutEntry(
+                                        pair,
+                                        value.lowToHigh(),
+                                        value.highToLow(),
+                                        remaining,
+                                        value.writer(),
+                                        Instant.ofEpochMilli(candidate.wallMillis()),
+                                        Optional.of(rule.id())));
+            }
+        }
+    }
+
+    /// The earliest peers store no id. The values of one of their commands share the time, and the
+    /// writer's random id.
+    private static CableOrder.Origin derivedOrigin(Candidate candidate) {
+        RuleId id = new RuleId(candidate.dot().writer().low() ^ candidate.wallMillis());
+        return new CableOrder.Origin(id, Optional.empty(), Links.Form.SIDES);
+    }
+
+    /// {@return the time until the next rule ends or becomes stale}
+    public Optional<Duration> nextEnd(Time now) {
+        return byKey.values().stream()
+                .flatMap(it -> it.candidates().stream())
+                .flatMap(it -> ends(it, now))
+                .filter(Duration::isPositive)
+                .min(Comparator.naturalOrder());
+    }
+
+    private Stream<Duration> ends(Candidate candidate, Time now) {
+        return CableOrder.decode(candidate.value()).flatMap(CableOrder::lasts).stream()
+                .flatMap(it ->
+                        Stream.of(it.minus(age(candidate, now)), it.minus(known(candidate, now))));
     }
 
     private static Optional<CableOrder.Origin> origin(Candidate candidate) {
@@ -115,8 +182,8 @@ public final class KnownCuts {
 
     /// {@return the changes that remove a peer's held orders whose sessions have ended}
     ///
-    /// @param holding the ids of the requests whose sessions are still open
-    public List<MappingChange> released(PeerId self, Set<Long> holding) {
+    /// @param holding the ids of the rules whose sessions are still open
+    public List<MappingChange> released(PeerId self, Set<RuleId> holding) {
         List<MappingChange> released = new ArrayList<>();
         for (Mapping mapping : byKey.values()) {
             Set<Dot> ended =
@@ -136,73 +203,59 @@ public final class KnownCuts {
         return released;
     }
 
-    /// {@return the fix of a pair, if it is recent}
-    public Optional<CableOrder> fix(NodePair pair) {
-        Mapping mapping = byKey.get(pair.key());
-        return mapping == null
-                ? Optional.empty()
-                : mapping.candidates().stream()
-                        .flatMap(candidate -> CableOrder.decode(candidate.value()).stream())
-                        .filter(CableOrder::isFix)
-                        .findFirst();
+    /// {@return the host that fixed a pair of a rule which has just ended; empty if none did}
+    public Optional<String> fixedBy(Dot dot, CutEntry ended) {
+        if (dots(ended.pair().key()).contains(dot)
+                && candidates(byKey, ended.pair().key()).noneMatch(KnownCuts::isFix)) {
+            return Optional.empty(); // still stored, so its time is over
+        }
+        return Stream.concat(
+                        lastFixes.stream()
+                                .filter(it -> ended.rule().filter(it.rules()::contains).isPresent())
+                                .map(LastFix::writer),
+                        candidates(byKey, ended.pair().key())
+                                .flatMap(it -> CableOrder.decode(it.value()).stream())
+                                .filter(CableOrder::isFix)
+                                .map(CableOrder::writer))
+                .findFirst();
     }
 
-    /// {@return the changes that remove stale orders}
+    /// {@return the changes that remove stale values} A fix takes along the values that it voids.
     public List<MappingChange> stale(Time now) {
         List<MappingChange> stale = new ArrayList<>();
         for (Mapping mapping : byKey.values()) {
-            List<Candidate> counting = counting(mapping);
-            if (!counting.isEmpty() && counting.stream().allMatch(one -> isStale(one, now))) {
-                Set<Dot> dots =
-                        mapping.candidates().stream()
-                                .map(Candidate::dot)
-                                .collect(Collectors.toSet());
+            List<Candidate> fixes = fixes(mapping);
+            boolean areFixesStale = fixes.stream().allMatch(it -> isStale(it, now));
+            Set<Dot> dots =
+                    mapping.candidates().stream()
+                            .filter(it -> fixes.isEmpty() ? isStale(it, now) : areFixesStale)
+                            .map(Candidate::dot)
+                            .collect(Collectors.toSet());
+            if (!dots.isEmpty() && isReadable(mapping)) {
                 stale.add(MappingChange.end(mapping.key(), dots));
             }
         }
         return stale;
     }
 
-    /// The fixes, or the winner if there are none. Empty if an order cannot be read: it comes from
-    /// a later version, and may be a fix.
-    private static List<Candidate> counting(Mapping mapping) {
-        List<Candidate> fixes = new ArrayList<>();
-        for (Candidate candidate : mapping.candidates()) {
-            Optional<CableOrder> order = CableOrder.decode(candidate.value());
-            if (order.isEmpty()) {
-                return List.of();
-            }
-            if (order.get().isFix()) {
-                fixes.add(candidate);
-            }
-        }
-        return fixes.isEmpty() ? List.of(mapping.winner()) : fixes;
+    /// A value that cannot be read comes from a later version, and may be a fix.
+    private static boolean isReadable(Mapping mapping) {
+        return mapping.candidates().stream()
+                .allMatch(it -> CableOrder.decode(it.value()).isPresent());
     }
 
-    private Optional<CutEntry> entry(NodePair pair, Mapping mapping, Time now) {
-        List<Candidate> counting = counting(mapping);
-        if (counting.isEmpty()) {
-            return Optional.empty();
-        }
-        Candidate winner = counting.getFirst();
-        CableOrder order = CableOrder.decode(winner.value()).orElseThrow();
-        if (order.isFix()) {
-            return Optional.empty();
-        }
-        Duration known = known(winner, now);
-        Duration wallAge = wallAge(winner, now);
-        Duration age = known.compareTo(wallAge) >= 0 ? known : wallAge;
-        Optional<Duration> remaining = order.lasts().map(lasts -> lasts.minus(age));
-        return remaining.isPresent() && !remaining.get().isPositive()
-                ? Optional.empty()
-                : Optional.of(
-                        new CutEntry(
-                                pair,
-                                order.lowToHigh(),
-                                order.highToLow(),
-                                remaining,
-                                order.writer(),
-                                Instant.ofEpochMilli(winner.wallMillis())));
+    private static List<Candidate> fixes(Mapping mapping) {
+        return mapping.candidates().stream().filter(KnownCuts::isFix).toList();
+    }
+
+    private static boolean isFix(Candidate candidate) {
+        return CableOrder.decode(candidate.value()).filter(CableOrder::isFix).isPresent();
+    }
+
+    private Duration age(Candidate candidate, Time now) {
+        Duration known = known(candidate, now);
+        Duration wallAge = wallAge(candidate, now);
+        return known.compareTo(wallAge) >= 0 ? known : wallAge;
     }
 
     private boolean isStale(Candidate candidate, Time now) {

@@ -5,8 +5,8 @@ import io.epmesh.gossip.Key;
 import io.epmesh.names.NodePattern;
 import java.util.Optional;
 
-/// The cables between the nodes of two patterns, whichever side opened them. An order for a pair is
-/// replicated under one key of kind [#KIND], whose name is both patterns, separated by a space.
+/// The cables between the nodes of two patterns, whichever side opened them. The rules for a pair
+/// are replicated under one key of kind [#KIND], whose name is both patterns, separated by a space.
 ///
 /// Invariant: `low` does not sort after `high`, as texts.
 public record NodePair(NodePattern low, NodePattern high) implements Comparable<NodePair> {
@@ -39,7 +39,7 @@ public record NodePair(NodePattern low, NodePattern high) implements Comparable<
         }
     }
 
-    /// {@return the key of the order for this pair}
+    /// {@return the key of the rules for this pair}
     public Key key() {
         return key(low, high);
     }
@@ -47,7 +47,7 @@ public record NodePair(NodePattern low, NodePattern high) implements Comparable<
     /// {@return the side that this pair separates from all other nodes, if it is such a pair}
     Optional<NodePattern> isolated() {
         if (low.isAny()) {
-            return Optional.of(high);
+            return high.isAny() ? Optional.empty() : Optional.of(high);
         }
         return high.isAny() ? Optional.of(low) : Optional.empty();
     }

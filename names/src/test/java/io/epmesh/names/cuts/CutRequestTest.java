@@ -18,9 +18,9 @@ class CutRequestTest {
             CutSides.parse(List.of("a@h1", "b@h1"), List.of("c@h2", "d@h2", "c@h2"));
 
     @Test
-    void changes_areOneOfEachPair() {
+    void values_areOneOfEachPair() {
         CutRequest request = request(Effect.stall(), false);
-        assertThat(request.changes("h1")).hasSize(4).doesNotHaveDuplicates();
+        assertThat(request.values("h1", new RuleId(1), Optional.empty())).hasSize(4);
         assertThat(ISLANDS.pairs()).hasSize(4);
         assertThat(ISLANDS).hasToString("a@h1,b@h1 | c@h2,d@h2");
     }
@@ -54,7 +54,7 @@ class CutRequestTest {
     void lasts_malformed_isRefused(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> CutRequest.lasts(text))
-                .withMessageStartingWith("time: '" + text + "' (expected: 1s..365d");
+                .withMessageStartingWith("time: '" + text + "' (expected: 100ms..365d");
     }
 
     @Test
@@ -74,8 +74,7 @@ class CutRequestTest {
                 .isThrownBy(() -> request(new Effect.Slow(Duration.ZERO, Duration.ZERO), false));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Effect.Slow(Duration.ofSeconds(61), Duration.ZERO));
-        for (Duration lasts :
-                List.of(Duration.ZERO, Duration.ofMillis(999), Duration.ofDays(366))) {
+        for (Duration lasts : List.of(Duration.ZERO, Duration.ofMillis(99), Duration.ofDays(366))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() ->
                             new CutRequest(ISLANDS, Effect.stall(), false, Optional.of(lasts)));

@@ -13,6 +13,7 @@ import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.WriterId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
+import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.cuts.KnownCuts.Time;
@@ -41,16 +42,18 @@ class KnownCutsTest {
         stand(PAIR.key(), put(100, cut("ever")), put(50, CableOrder.fix("h2")));
         assertThat(table(0).entries()).isEmpty();
         stand(PAIR.key(), put(100, cut("ever")));
-        assertThat(table(0).effect(A, B)).isEqualTo(Effect.stall());
-        assertThat(table(0).effect(B, A)).isEqualTo(Effect.stall());
+        assertThat(effect(A, B)).isEqualTo(Effect.stall());
+        assertThat(effect(B, A)).isEqualTo(Effect.stall());
     }
 
     @Test
-    void table_concurrentCuts_theWinnerCounts() {
-        CableOrder slow = order(slow(50), Effect.open(), "ever");
-        stand(PAIR.key(), put(100, slow), put(50, cut("ever")));
-        assertThat(table(0).effect(A, B)).isEqualTo(slow(50));
-        assertThat(table(0).effect(B, A)).isEqualTo(Effect.open());
+    void table_concurrentCuts_addUp() {
+        stand(
+                PAIR.key(),
+                put(100, order(slow(50), slow(50), "ever")),
+                put(50, order(Effect.stall(), Effect.open(), "ever")));
+        assertThat(effect(A, B)).isEqualTo(Effect.stall());
+        assertThat(effect(B, A)).isEqualTo(slow(50));
     }
 
     @Test
@@ -93,13 +96,13 @@ class KnownCutsTest {
     void effect_severalOrders_theMostSevereCounts() {
         stand(PAIR.key(), put(0, order(slow(50), slow(50), "ever")));
         stand(pair("h1", "*@h2").key(), put(0, order(slow(70), Effect.open(), "ever")));
-        assertThat(table(0).effect(A, B)).isEqualTo(slow(70));
-        assertThat(table(0).effect(B, A)).isEqualTo(slow(50));
+        assertThat(effect(A, B)).isEqualTo(slow(70));
+        assertThat(effect(B, A)).isEqualTo(slow(50));
         stand(pair("a@*", "b*@h2").key(), put(0, cut("ever")));
-        assertThat(table(0).effect(A, B)).isEqualTo(Effect.stall());
+        assertThat(effect(A, B)).isEqualTo(Effect.stall());
         stand(pair("?@h1", "h2").key(), put(0, order(Effect.reset(), Effect.reset(), "ever")));
-        assertThat(table(0).effect(A, B)).isEqualTo(Effect.reset());
-        assertThat(table(0).effect(A, FullName.parse("c@h3"))).isEqualTo(Effect.open());
+        assertThat(effect(A, B)).isEqualTo(Effect.reset());
+        assertThat(effect(A, FullName.parse("c@h3"))).isEqualTo(Effect.open());
     }
 
     @Test
@@ -111,12 +114,12 @@ class KnownCutsTest {
                             Effect.stall(),
                             true,
                             Optional.empty());
-            MappingChange change = request.changes("h1").getFirst();
-            stand(change.key(), put(0, change.value().orElseThrow()));
+            request.values("h1", new RuleId(1), Optional.empty())
+                    .forEach((pair, value) -> stand(pair.key(), put(0, value)));
             FullName from = FullName.parse(way[0]);
             FullName to = FullName.parse(way[1]);
-            assertThat(table(0).effect(from, to)).isEqualTo(Effect.stall());
-            assertThat(table(0).effect(to, from)).isEqualTo(Effect.open());
+            assertThat(effect(from, to)).isEqualTo(Effect.stall());
+            assertThat(effect(to, from)).isEqualTo(Effect.open());
         }
     }
 
@@ -152,31 +155,35 @@ class KnownCutsTest {
     }
 
     @Test
-    void fix_ofAPartOfACut_isPartial() {
-        stand(pair("h1", "h2").key(), put(0, cut("ever")));
-        stand(pair("c@h1", "d@h3").key(), put(0, cut("ever")));
-        EffectiveCuts table = table(0);
-        assertThat(fix(table, "a@h1", "h2"))
-                .isEqualTo(new FixPlan.Partial(List.of(table.entries().getFirst())));
-        assertThat(fix(table, "h1", "h2")).isEqualTo(new FixPlan.Whole(Set.of(pair("h1", "h2"))));
-        assertThat(fix(table, "h2", "h1")).isEqualTo(new FixPlan.Whole(Set.of(pair("h1", "h2"))));
-        assertThat(fix(table, "h1", "h?"))
-                .as("cuts within what is named")
-                .isInstanceOf(IllegalArgumentException.class);
-        assertThat(fix(table, "h1", "h3"))
-                .isEqualTo(new FixPlan.Whole(Set.of(pair("h1", "h3"), pair("c@h1", "d@h3"))));
-        assertThat(fix(table, "x@h7", "y@h8"))
-                .as("it may be cut elsewhere")
-                .isEqualTo(new FixPlan.Whole(Set.of(pair("x@h7", "y@h8"))));
-        assertThat(FixPlan.all(table).pairs()).hasSize(2);
+    void effect_concurrentFixOfOneIsolatedNode_keepsItsGroupTogether() {
+        new CutRequest(
+                        CutSides.parse(List.of("a@h1", "b@h2"), List.of("*")),
+                        Effect.stall(),
+                        false,
+                        Optional.empty())
+                .values("h1", new RuleId(1), Optional.empty())
+                .forEach((pair, value) -> {
+                    if (pair.high().matches(A)) {
+                        stand(pair.key(), put(0, value), put(1, CableOrder.fix("h2")));
+                    } else {
+                        stand(pair.key(), put(0, value));
+                    }
+                });
+
+        assertThat(effect(A, B)).isEqualTo(Effect.open());
+        assertThat(effect(B, FullName.parse("c@h3"))).isEqualTo(Effect.stall());
     }
 
-    private static Object fix(EffectiveCuts table, String left, String right) {
-        try {
-            return FixPlan.of(CutSides.parse(List.of(left), List.of(right)), table);
-        } catch (IllegalArgumentException e) {
-            return e;
-        }
+    @Test
+    void nextEnd_isThatOfTheShortestRule() {
+        stand(PAIR.key(), put(0, cut("100ms")), put(0, cut("2s")), put(0, cut("ever")));
+
+        assertThat(knownCuts.nextEnd(new Time(0, WALL))).contains(Duration.ofMillis(100));
+        assertThat(knownCuts.nextEnd(new Time(seconds(2), WALL))).isEmpty();
+    }
+
+    private Effect effect(FullName from, FullName to) {
+        return table(0).effect(from, to, NameTable.empty(MeshState.id(1)));
     }
 
     private static NodePair pair(String one, String other) {

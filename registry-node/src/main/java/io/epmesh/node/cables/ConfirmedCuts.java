@@ -10,11 +10,13 @@ import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutResult.Remark;
 import io.epmesh.names.cuts.CutSides;
+import io.epmesh.names.cuts.RuleId;
 import io.epmesh.node.lookup.TargetLocator;
 import io.epmesh.relay.CableView;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.Treatment;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -30,15 +34,36 @@ import java.util.stream.Stream;
 /// is reported as silent. Thread-safe.
 ///
 /// @param survey asks all peers what they know
+/// @param policy how cables must be treated now
+/// @param sleep completes after that many milliseconds
 public record ConfirmedCuts(
-        MeshCuts cuts,
+        Cuts cuts,
+        Supplier<Policy> policy,
         Supplier<NameTable> names,
-        Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey)
+        Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey,
+        LongSupplier nanoTime,
+        Function<Long, CompletionStage<?>> sleep)
         implements Cuts {
     /// No question is begun after this time, since clients wait only 5 s for the whole order.
     private static final Duration PATIENCE = Duration.ofMillis(1_400);
 
     private static final long FIRST_PAUSE_MILLIS = 10;
+
+    /// Waits in real time.
+    public ConfirmedCuts(
+            MeshCuts cuts,
+            Supplier<NameTable> names,
+            Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey) {
+        this(
+                cuts,
+                cuts::policy,
+                names,
+                survey,
+                System::nanoTime,
+                millis ->
+                        new CompletableFuture<>()
+                                .completeOnTimeout(true, millis, TimeUnit.MILLISECONDS));
+    }
 
     @Override
     public CompletionStage<CableList> cables() {
@@ -61,6 +86,11 @@ public record ConfirmedCuts(
         return cuts.fix(sides).thenCompose(result -> confirmed(result).thenApply(_ -> result));
     }
 
+    @Override
+    public CompletionStage<CutResult> end(RuleId rule) {
+        return cuts.end(rule).thenCompose(result -> confirmed(result).thenApply(_ -> result));
+    }
+
     private CompletionStage<CutResult> confirmed(CutResult result) {
         List<PeerId> relays =
                 TargetLocator.tunnels(names.get()).keySet().stream()
@@ -69,32 +99,39 @@ public record ConfirmedCuts(
         if (relays.isEmpty() || !(result.outcome() instanceof WriteOutcome.Done)) {
             return CompletableFuture.completedFuture(result);
         }
-        return await(relays, System.nanoTime() + PATIENCE.toNanos(), FIRST_PAUSE_MILLIS)
+        return await(
+                        relays,
+                        silent(relays),
+                        nanoTime.getAsLong() + PATIENCE.toNanos(),
+                        FIRST_PAUSE_MILLIS)
                 .exceptionally(failure -> {
                     if (UnavailableException.reason(failure).isEmpty()) {
                         throw new CompletionException(failure);
                     }
-                    return relays; // the order is written, but this peer is too busy to ask
+                    return silent(relays); // it is written, but this peer is too busy to ask
                 })
-                .thenApply(late ->
-                        Stream.concat(result.remarks().stream(), late.stream().map(this::silent)))
-                .thenApply(remarks -> CutResult.done(remarks.toList()));
+                .thenApply(
+                        late -> Stream.concat(result.remarks().stream(), late.stream()).distinct())
+                .thenApply(all -> new CutResult(result.outcome(), all.toList(), result.report()));
     }
 
-    /// {@return the relays that have not confirmed by the deadline}
-    private CompletionStage<List<PeerId>> await(List<PeerId> relays, long deadline, long pause) {
-        return unconfirmed(relays, deadline)
+    /// {@return a remark for each relay that has not confirmed by the deadline}
+    ///
+    /// @param before the remarks of the previous round
+    private CompletionStage<List<Remark>> await(
+            List<PeerId> relays, List<Remark> before, long deadline, long pause) {
+        return unconfirmed(relays, before, deadline)
                 .thenCompose(late -> {
                     if (late.isEmpty() || isPast(deadline - TimeUnit.MILLISECONDS.toNanos(pause))) {
                         return CompletableFuture.completedFuture(late);
                     }
-                    return new CompletableFuture<Long>()
-                            .completeOnTimeout(2 * pause, pause, TimeUnit.MILLISECONDS)
-                            .thenCompose(longer -> await(relays, deadline, longer));
+                    return sleep.apply(pause)
+                            .thenCompose(_ -> await(relays, late, deadline, 2 * pause));
                 });
     }
 
-    private CompletionStage<List<PeerId>> unconfirmed(List<PeerId> relays, long deadline) {
+    private CompletionStage<List<Remark>> unconfirmed(
+            List<PeerId> relays, List<Remark> before, long deadline) {
         return survey.get()
                 .thenCompose(standings -> {
                     List<PeerId> late =
@@ -103,9 +140,12 @@ public record ConfirmedCuts(
                                             !hasAllWrites(
                                                     standings.getOrDefault(it, Optional.empty())))
                                     .toList();
-                    return late.isEmpty() && !isPast(deadline)
-                            ? cuts.cables().thenApply(list -> withOldTreatment(relays, list))
-                            : CompletableFuture.completedFuture(late);
+                    if (!late.isEmpty()) {
+                        return CompletableFuture.completedFuture(silent(late));
+                    }
+                    return isPast(deadline)
+                            ? CompletableFuture.completedFuture(before)
+                            : cuts.cables().thenApply(list -> notFollowing(relays, list));
                 });
     }
 
@@ -115,15 +155,27 @@ public record ConfirmedCuts(
                         .noneMatch(it -> it.owner().isEmpty() && it.missing() > 0);
     }
 
-    private List<PeerId> withOldTreatment(List<PeerId> relays, CableList list) {
-        Policy policy = cuts.policy();
+    private List<Remark> notFollowing(List<PeerId> relays, CableList list) {
+        Policy wanted = policy.get();
         List<String> hosts =
                 list.cables().stream()
-                        .filter(it -> !follows(it.cable(), policy))
+                        .filter(it -> !follows(it.cable(), wanted))
                         .map(CableEntry::peer)
                         .distinct()
                         .toList();
-        return relays.stream().filter(it -> hosts.contains(host(it))).toList();
+        NameTable now = names.get();
+        List<Remark> remarks = new ArrayList<>();
+        for (PeerId relay : relays) {
+            if (list.silent().contains(RelayCables.label(now, relay))) {
+                remarks.add(silent(relay));
+            } else if (hosts.contains(RelayCables.host(now, relay))) {
+                remarks.add(
+                        CutRemarks.isOld(now, relay)
+                                ? CutRemarks.about(now, relay, Remark.Kind.OLD_RELAY)
+                                : silent(relay));
+            }
+        }
+        return remarks;
     }
 
     private static boolean follows(CableView cable, Policy policy) {
@@ -138,15 +190,15 @@ public record ConfirmedCuts(
                 || (ordered instanceof Effect.Slow && actual instanceof Effect.Open);
     }
 
-    private static boolean isPast(long deadline) {
-        return System.nanoTime() - deadline > 0;
+    private boolean isPast(long deadline) {
+        return nanoTime.getAsLong() - deadline > 0;
+    }
+
+    private List<Remark> silent(List<PeerId> peers) {
+        return peers.stream().map(this::silent).toList();
     }
 
     private Remark silent(PeerId peer) {
-        return new Remark(Remark.Kind.SILENT, "%s (%s)".formatted(host(peer), peer), "");
-    }
-
-    private String host(PeerId peer) {
-        return names.get().description(peer).map(it -> it.hosts().getFirst()).orElse("");
+        return CutRemarks.about(names.get(), peer, Remark.Kind.SILENT);
     }
 }

@@ -1,23 +1,25 @@
 package io.epmesh.node.cables;
 
 import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NameTable;
-import io.epmesh.names.cuts.CableOrder;
-import io.epmesh.names.cuts.CutEntry;
 import io.epmesh.names.cuts.CutRequest;
+import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutResult.Remark;
 import io.epmesh.names.cuts.CutSides;
 import io.epmesh.names.cuts.EffectiveCuts;
-import io.epmesh.names.cuts.FixPlan;
 import io.epmesh.names.cuts.KnownCuts;
 import io.epmesh.names.cuts.NodePair;
-import io.epmesh.names.cuts.SortedCuts;
-import java.util.Collection;
+import io.epmesh.names.cuts.Rule;
+import io.epmesh.names.cuts.RuleId;
+import io.epmesh.names.cuts.RulePlanner;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// Decides what an order for cables changes, from what is known at the moment.
+/// Decides what a command changes, from what is known at the moment.
 ///
 /// @param hasRelay whether this peer has one
 /// @param table the orders that apply
@@ -27,9 +29,13 @@ record CutCommands(
         MeshCables cables,
         boolean hasRelay,
         EffectiveCuts table,
-        KnownCuts knownCuts) {
-    /// The most cuts that a refusal lists.
-    private static final int MAX_LISTED_CUTS = 10;
+        KnownCuts knownCuts,
+        NameCheck nameCheck) {
+    private static final int MAX_RULES_IN_REFUSAL = 10;
+    private static final int MAX_RULES_IN_REPORT = 100;
+
+    /// Well below what one write can supersede.
+    private static final int MAX_PER_PAIR = 1_000;
 
     /// The decision on an order.
     sealed interface Decision {
@@ -42,42 +48,60 @@ record CutCommands(
         ///
         /// @param changes to be written together, unless they exceed one write
         /// @param remarks what the order does not do yet
-        record Write(List<MappingChange> changes, List<Remark> remarks) implements Decision {}
+        record Write(List<MappingChange> changes, List<Remark> remarks, CutResult.Report report)
+                implements Decision {}
     }
 
-    Decision cut(CutRequest request, CableOrder.Origin origin) {
-        CutRemarks report = report(request.sides());
+    Decision cut(CutRequest request, RuleId id, Optional<PeerId> holder) {
+        RulePlanner.Plan plan = planner().add(request, id, holder);
+        Optional<RuleId> rule = Optional.of(id).filter(_ -> !request.links().all().isEmpty());
+        int perPair = puts(plan).mapToInt(it -> stored(it) + added(it)).max().orElse(0);
+        if (perPair > MAX_PER_PAIR) {
+            return new Decision.Refused(
+                    "rules for one pair: %d (expected: at most %d)"
+                            .formatted(perPair, MAX_PER_PAIR));
+        }
         return relayOff()
-                .or(() -> report.unknown(table))
-                .or(() -> tooMany(request.sides().pairs()))
+                .or(() -> nameCheck.unknown(request.links(), cables.cables(), table))
+                .or(() -> tooMany(plan))
                 .<Decision>map(Decision.Refused::new)
                 .orElseGet(() ->
                         new Decision.Write(
-                                request.changes(writer(), Optional.of(origin)), report.remarks()));
+                                plan.changes(),
+                                new CutRemarks(request, names, cables).remarks(perPair),
+                                new CutResult.Report(rule, plan.removed(), List.of())));
     }
 
     Decision fix(CutSides sides) {
-        return switch (FixPlan.of(sides, table)) {
-            case FixPlan.Partial(List<CutEntry> part) -> new Decision.Refused(partial(sides, part));
-            case FixPlan.Whole whole ->
-                    report(sides)
-                            .unknown(table)
-                            .or(() -> tooMany(whole.pairs()))
-                            .<Decision>map(Decision.Refused::new)
-                            .orElseGet(() -> write(whole));
-        };
+        RulePlanner.Plan plan = planner().fix(sides);
+        if (plan.removed() == 0 && !plan.remaining().isEmpty()) {
+            return new Decision.Refused(partial(sides, plan.remaining()));
+        }
+        return nameCheck
+                .unknown(sides, cables.cables(), table)
+                .or(() -> tooMany(plan))
+                .<Decision>map(Decision.Refused::new)
+                .orElseGet(() -> write(plan));
     }
 
     Decision fixAll() {
-        return write(FixPlan.all(table));
+        return write(planner().fixAll());
     }
 
-    private Decision write(FixPlan.Whole fix) {
-        return new Decision.Write(fix.changes(writer()), List.of());
+    Decision end(RuleId rule) {
+        return write(planner().end(rule));
     }
 
-    private CutRemarks report(CutSides sides) {
-        return new CutRemarks(sides, names, cables.cables(), cables.silent());
+    private static Decision write(RulePlanner.Plan fix) {
+        List<CutResult.Remaining> remaining =
+                fix.remaining().stream()
+                        .limit(MAX_RULES_IN_REPORT)
+                        .map(it -> new CutResult.Remaining(it.id(), it.toString()))
+                        .toList();
+        return new Decision.Write(
+                fix.changes(),
+                List.of(),
+                new CutResult.Report(Optional.empty(), fix.removed(), remaining));
     }
 
     private Optional<String> relayOff() {
@@ -87,26 +111,39 @@ record CutCommands(
                         "relay: off (expected: relay = all or module on the hosts concerned)");
     }
 
-    private Optional<String> tooMany(Collection<NodePair> pairs) {
-        long added = pairs.stream().filter(pair -> !knownCuts.has(pair)).count();
-        return added == 0 || knownCuts.size() + added <= KnownCuts.LIMIT
+    private Optional<String> tooMany(RulePlanner.Plan plan) {
+        int added = puts(plan).mapToInt(this::added).sum();
+        return added <= 0 || knownCuts.size() + added <= KnownCuts.LIMIT
                 ? Optional.empty()
                 : Optional.of(
                         "cuts: %d new, %d already in the mesh (expected: at most %d in total)"
                                 .formatted(added, knownCuts.size(), KnownCuts.LIMIT));
     }
 
-    private static String partial(CutSides sides, List<CutEntry> part) {
-        String text =
-                SortedCuts.of(part).stream()
-                        .limit(MAX_LISTED_CUTS)
-                        .map(cut -> cut.pair().toString())
-                        .collect(Collectors.joining("; "));
-        return "'%s' is only part of these cuts: %s%s (expected: whole cuts)"
-                .formatted(sides, text, part.size() > MAX_LISTED_CUTS ? "; …" : "");
+    private static Stream<MappingChange> puts(RulePlanner.Plan plan) {
+        return plan.changes().stream()
+                .filter(it -> it.key().kind() == NodePair.KIND && it.value().isPresent());
     }
 
-    private String writer() {
-        return names.hostsHere().stream().findFirst().orElse("");
+    private int stored(MappingChange put) {
+        return knownCuts.dots(put.key()).size();
+    }
+
+    private int added(MappingChange put) {
+        return 1 - put.only().map(Set::size).orElseGet(() -> stored(put));
+    }
+
+    private static String partial(CutSides sides, List<Rule> wider) {
+        String text =
+                wider.stream()
+                        .limit(MAX_RULES_IN_REFUSAL)
+                        .map(rule -> rule.id() + " " + rule)
+                        .collect(Collectors.joining("; "));
+        return "'%s' is only part of these rules: %s%s (expected: the sides or the id of a rule)"
+                .formatted(sides, text, wider.size() > MAX_RULES_IN_REFUSAL ? "; …" : "");
+    }
+
+    private RulePlanner planner() {
+        return new RulePlanner(knownCuts, table, names.hostsHere().stream().findFirst().orElse(""));
     }
 }

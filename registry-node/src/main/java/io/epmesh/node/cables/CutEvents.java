@@ -1,6 +1,7 @@
 package io.epmesh.node.cables;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.gossip.Dot;
 import io.epmesh.names.Event.Draft;
 import io.epmesh.names.Event.Kind;
 import io.epmesh.names.cuts.CutEntry;
@@ -8,8 +9,12 @@ import io.epmesh.names.cuts.EffectiveCuts;
 import io.epmesh.names.cuts.KnownCuts;
 import io.epmesh.names.cuts.NodePair;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Creates the events for the differences between two successive tables of cuts.
 final class CutEvents {
@@ -20,31 +25,40 @@ final class CutEvents {
     /// @param knownCuts has the fixes and their writers
     static List<Draft> between(EffectiveCuts before, EffectiveCuts after, KnownCuts knownCuts) {
         List<Draft> events = new ArrayList<>();
-        for (CutEntry entry : after.entries()) {
-            Optional<CutEntry> was = before.at(entry.pair());
-            if (was.isEmpty() || differs(was.get(), entry)) {
-                events.add(ordered(entry));
-            }
+        Set<NodePair> renewed = new HashSet<>();
+        for (CutEntry entry : missing(after, before).values()) {
+            renewed.add(entry.pair());
+            events.add(withRule(begun(entry), entry));
         }
-        for (CutEntry entry : before.entries()) {
-            if (after.at(entry.pair()).isEmpty()) {
-                events.add(
-                        knownCuts
-                                .fix(entry.pair())
-                                .map(fix -> of(Kind.FIXED, entry.pair()).with("by", fix.writer()))
-                                .orElseGet(() -> of(Kind.CUT_OVER, entry.pair())));
-            }
-        }
+        missing(before, after)
+                .forEach((dot, entry) -> {
+                    if (!renewed.contains(entry.pair())) {
+                        events.add(
+                                withRule(
+                                        ended(entry.pair(), knownCuts.fixedBy(dot, entry)), entry));
+                    }
+                });
         return events;
     }
 
-    private static boolean differs(CutEntry was, CutEntry is) {
-        return !was.when().equals(is.when())
-                || !was.lowToHigh().equals(is.lowToHigh())
-                || !was.highToLow().equals(is.highToLow());
+    /// The entries of one table that another lacks.
+    private static Map<Dot, CutEntry> missing(EffectiveCuts table, EffectiveCuts other) {
+        Map<Dot, CutEntry> missing = new LinkedHashMap<>();
+        table.rules().forEach(rule -> missing.putAll(rule.parts()));
+        other.rules().forEach(rule -> missing.keySet().removeAll(rule.parts().keySet()));
+        return missing;
     }
 
-    private static Draft ordered(CutEntry entry) {
+    private static Draft withRule(Draft event, CutEntry entry) {
+        return event.with("rule", entry.rule().orElseThrow());
+    }
+
+    private static Draft ended(NodePair pair, Optional<String> fixedBy) {
+        return fixedBy.map(host -> of(Kind.FIXED, pair).with("by", host))
+                .orElseGet(() -> of(Kind.CUT_OVER, pair));
+    }
+
+    private static Draft begun(CutEntry entry) {
         boolean cuts = cuts(entry.lowToHigh()) || cuts(entry.highToLow());
         return of(cuts ? Kind.CUT : Kind.SLOWED, entry.pair())
                 .with("low-to-high", entry.lowToHigh().toString().replace(' ', '-'))
@@ -52,7 +66,7 @@ final class CutEvents {
                 .with(
                         "for",
                         entry.remaining()
-                                .map(time -> time.plusMillis(500).toSeconds() + "s")
+                                .map(time -> Math.max(1, time.plusMillis(500).toSeconds()) + "s")
                                 .orElse("ever"))
                 .with("by", entry.writer());
     }

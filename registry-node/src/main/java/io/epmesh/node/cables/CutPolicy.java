@@ -2,24 +2,23 @@ package io.epmesh.node.cables;
 
 import io.epmesh.base.network.Effect;
 import io.epmesh.names.FullName;
+import io.epmesh.names.NameTable;
 import io.epmesh.names.cuts.EffectiveCuts;
 import io.epmesh.relay.Policy;
+import io.epmesh.relay.Policy.Span;
 import io.epmesh.relay.Treatment;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Decides how this peer's relay treats cables, from a table of cuts.
 ///
 /// @param table the orders that apply
 /// @param slowedElsewhere whether the relay on the sender's own host delays its data. A cable
 ///   between two hosts is in both relays, and only one may delay it
-/// @param hostNames finds all names and addresses of a node's host
+/// @param names supplies the current name table
 record CutPolicy(
-        EffectiveCuts table,
-        Predicate<FullName> slowedElsewhere,
-        Function<FullName, List<String>> hostNames)
+        EffectiveCuts table, Predicate<FullName> slowedElsewhere, Supplier<NameTable> names)
         implements Policy {
     @Override
     public Treatment between(String source, String target, Span span) {
@@ -33,7 +32,7 @@ record CutPolicy(
     }
 
     private Effect effect(FullName sender, FullName receiver, Span span) {
-        Effect effect = table.effect(sender, receiver, hostNames);
+        Effect effect = table.effect(sender, receiver, names.get());
         return effect instanceof Effect.Slow && span == Span.HALF && slowedElsewhere.test(sender)
                 ? Effect.open()
                 : effect;

@@ -3,6 +3,7 @@ package io.epmesh.node.cables;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutSides;
+import io.epmesh.names.cuts.RuleId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -12,7 +13,7 @@ public interface Cuts {
     /// {@return the orders for cables, and the cables of all peers, within about 1 s}
     CompletionStage<CableList> cables();
 
-    /// Cuts or slows the cables between two groups of nodes, including future ones.
+    /// Makes a rule, which cuts or slows cables, including future ones.
     ///
     /// @param request which nodes, and how
     CompletionStage<CutResult> cut(CutRequest request);
@@ -22,6 +23,9 @@ public interface Cuts {
 
     /// Opens the cables between two groups of nodes.
     ///
-    /// @param sides the groups, which must cover whole cuts; empty: all that is cut or slowed
+    /// @param sides the groups; empty: all that is cut or slowed
     CompletionStage<CutResult> fix(Optional<CutSides> sides);
+
+    /// Ends one rule, if it is in force.
+    CompletionStage<CutResult> end(RuleId rule);
 }

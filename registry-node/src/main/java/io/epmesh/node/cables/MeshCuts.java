@@ -13,20 +13,19 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Verifier;
-import io.epmesh.names.cuts.CableOrder.Origin;
 import io.epmesh.names.cuts.CutEntry;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.CutResult.Remark;
 import io.epmesh.names.cuts.CutSides;
 import io.epmesh.names.cuts.EffectiveCuts;
 import io.epmesh.names.cuts.KnownCuts;
-import io.epmesh.names.cuts.NodePair;
+import io.epmesh.names.cuts.RuleId;
 import io.epmesh.node.cables.CutCommands.Decision;
 import io.epmesh.node.mesh.SharedQuery;
 import io.epmesh.relay.Gatekeeper;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
@@ -35,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
@@ -43,12 +43,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// The cuts of the mesh as this peer knows them. Applies them to its relay, and removes those that
 /// have ended. The thread `cuts` owns the mutable state; any thread may call.
 public final class MeshCuts implements Cuts, AutoCloseable {
     private static final Logger LOG = System.getLogger(MeshCuts.class.getName());
-    private static final long TICK_MILLIS = 1_000;
+    private static final Duration TICK = Duration.ofSeconds(1);
     private static final int SWEEP_TICKS = 30;
     private static final int MAX_PENDING_ORDERS = 256;
 
@@ -59,6 +60,8 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     private static final PeerId SWEEP_ELECTION_ID = new PeerId(0, 0);
 
     private final TaskThread thread;
+    private final CommandQueue queue;
+    private final StoppedNodes stopped;
     private final Supplier<KnownCuts.Time> clock;
     private final Supplier<NameTable> names;
     private final Function<List<MappingChange>, CompletionStage<WriteOutcome>> write;
@@ -78,13 +81,18 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     private int ticks;
 
     /// The ids of the held orders whose sessions are open.
-    private final Set<Long> holding = new HashSet<>();
+    private final Set<RuleId> holding = new HashSet<>();
 
     /// Completes when the relay follows `table`.
     private volatile CompletionStage<Void> governed = CompletableFuture.completedFuture(null);
 
     /// Whether [#tick] will run.
     private boolean ticking;
+
+    /// Runs when the next rule ends, if that is within a tick.
+    private Optional<Future<?>> expiry = Optional.empty();
+
+    private boolean hasWritten;
 
     /// Written by the thread `cuts`, like `control`.
     private volatile EffectiveCuts table = EffectiveCuts.EMPTY;
@@ -132,14 +140,16 @@ public final class MeshCuts implements Cuts, AutoCloseable {
         this.write = write;
         this.events = events;
         this.thread = new TaskThread("cuts", onBug);
+        this.queue = new CommandQueue(thread);
+        this.stopped = new StoppedNodes(() -> clock.get().nanos());
     }
 
     /// Reads a published change. Called on the gossip thread. The first change of a run is applied
     /// to the relay before this returns, so no lookup is answered earlier.
     public void published(Snapshot snapshot, Changes changes) {
+        stopped.published(names.get());
         boolean isNewIdentity = !publisher.equals(Optional.of(snapshot.self()));
-        List<Key> keys =
-                changes.mappings().stream().filter(key -> key.kind() == NodePair.KIND).toList();
+        List<Key> keys = changes.mappings().stream().filter(KnownCuts::reads).toList();
         if (keys.isEmpty() && !isNewIdentity) {
             return;
         }
@@ -216,33 +226,32 @@ public final class MeshCuts implements Cuts, AutoCloseable {
 
     @Override
     public CompletionStage<CutResult> cut(CutRequest request) {
-        Origin origin = new Origin(ThreadLocalRandom.current().nextLong(), Optional.empty());
-        return order(this::meshCables, commands -> commands.cut(request, origin));
+        RuleId id = new RuleId(ThreadLocalRandom.current().nextLong());
+        return order(this::meshCables, commands -> commands.cut(request, id, Optional.empty()));
     }
 
     @Override
     public CompletionStage<CutResult> hold(CutRequest request, CompletionStage<Void> released) {
-        Origin origin =
-                new Origin(
-                        ThreadLocalRandom.current().nextLong(),
-                        Optional.of(names.get().snapshot().self()));
-        run(() -> holding.add(origin.id()));
+        RuleId id = new RuleId(ThreadLocalRandom.current().nextLong());
+        Optional<PeerId> holder = Optional.of(names.get().snapshot().self());
+        run(() -> holding.add(id));
         Runnable release =
                 () -> {
-                    holding.remove(origin.id());
+                    holding.remove(id);
                     removeReleased();
                 };
-        return order(this::meshCables, commands -> commands.cut(request, origin))
+        return order(this::meshCables, commands -> commands.cut(request, id, holder))
                 .whenComplete((_, _) -> released.thenRunAsync(release, this::run));
     }
 
     /// Each tick repeats this, for writes that failed and for the orders of an earlier run.
     private void removeReleased() {
-        List<MappingChange> released =
-                self.map(it -> knownCuts.released(it, holding)).orElse(List.of());
-        if (!released.isEmpty()) {
-            writeFrom(0, released)
-                    .thenAccept(it -> LOG.log(Level.DEBUG, "cables: released: {0}", it));
+        self.ifPresent(it -> remove(knownCuts.released(it, holding)));
+    }
+
+    private void remove(List<MappingChange> ended) {
+        if (!ended.isEmpty()) {
+            writeFrom(0, ended).thenAccept(it -> LOG.log(Level.DEBUG, "cables: removed: {0}", it));
         }
     }
 
@@ -253,6 +262,11 @@ public final class MeshCuts implements Cuts, AutoCloseable {
                 : order(MeshCuts::noCables, CutCommands::fixAll); // waits for no other peer
     }
 
+    @Override
+    public CompletionStage<CutResult> end(RuleId rule) {
+        return order(MeshCuts::noCables, commands -> commands.end(rule));
+    }
+
     /// Decides on the thread `cuts`, and answers after the change is applied to the relay.
     private CompletionStage<CutResult> order(
             Supplier<CompletionStage<MeshCables>> query, Function<CutCommands, Decision> decide) {
@@ -261,26 +275,31 @@ public final class MeshCuts implements Cuts, AutoCloseable {
                     "%d cuts and fixes are already in progress. Try again later"
                             .formatted(MAX_PENDING_ORDERS));
         }
-        boolean expectsNames = expectsNames();
-        Supplier<CompletionStage<CutResult>> attempt =
-                () -> query.get().thenCompose(cables -> decided(cables, decide));
-        return attempt.get()
+        Set<NodeEntry> fresh = freshNodes();
+        Function<Set<NodeEntry>, CompletionStage<CutResult>> attempt =
+                unnamed ->
+                        query.get()
+                                .thenCompose(it ->
+                                        queue.add(() ->
+                                                execute(decide.apply(commands(it, unnamed)))));
+        return attempt.apply(fresh)
                 .thenCompose(result ->
-                        expectsNames && result.outcome() instanceof WriteOutcome.Refused
-                                ? afterNames().thenCompose(_ -> attempt.get())
+                        !fresh.isEmpty() && result.outcome() instanceof WriteOutcome.Refused
+                                ? afterNames().thenCompose(_ -> attempt.apply(Set.of()))
                                 : CompletableFuture.completedFuture(result))
                 .whenComplete((_, _) -> orderPermits.release());
     }
 
-    /// Whether a node has only just registered, so that its true name is still to come. Tests start
-    /// nodes and cut them at once.
-    private boolean expectsNames() {
+    /// The nodes that have only just registered, so that their true names are still to come. Tests
+    /// start nodes and cut them at once.
+    private Set<NodeEntry> freshNodes() {
         Instant recently = Instant.ofEpochMilli(clock.get().wallMillis() - NAME_MILLIS);
         return names.get().entries().stream()
-                .anyMatch(it ->
+                .filter(it ->
                         it.hostIs() == NodeEntry.HostIs.ASSUMED
                                 && it.mayAsk()
-                                && it.since().isAfter(recently));
+                                && it.since().isAfter(recently))
+                .collect(Collectors.toSet());
     }
 
     private static CompletionStage<Boolean> afterNames() {
@@ -288,46 +307,31 @@ public final class MeshCuts implements Cuts, AutoCloseable {
                 .completeOnTimeout(true, NAME_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private CompletionStage<CutResult> decided(
-            MeshCables cables, Function<CutCommands, Decision> decide) {
+    private CutCommands commands(MeshCables cables, Set<NodeEntry> fresh) {
         boolean hasRelay = control.filter(CableControl::isOn).isPresent();
-        try {
-            return CompletableFuture.supplyAsync(
-                            () ->
-                                    execute(
-                                            decide.apply(
-                                                    new CutCommands(
-                                                            names.get(),
-                                                            cables,
-                                                            hasRelay,
-                                                            table,
-                                                            knownCuts))),
-                            thread)
-                    .thenCompose(Function.identity());
-        } catch (RejectedExecutionException e) {
-            return refused("this peer has stopped");
-        }
+        NameTable now = names.get();
+        return new CutCommands(
+                now, cables, hasRelay, table, knownCuts, new NameCheck(now, stopped, fresh));
     }
 
     private CompletionStage<CutResult> execute(Decision decision) {
         return switch (decision) {
             case Decision.Refused(String reason) -> refused(reason);
-            case Decision.Write(List<MappingChange> none, List<Remark> remarks)
-                    when none.isEmpty() ->
-                    CompletableFuture.completedFuture(CutResult.done(remarks));
-            case Decision.Write(List<MappingChange> changes, List<Remark> remarks) ->
-                    writeFrom(0, changes)
-                            .thenComposeAsync(
-                                    outcome ->
-                                            governed.thenApply(
-                                                    _ -> new CutResult(outcome, remarks)),
-                                    this::runEvenIfStopped);
+            case Decision.Write(var changes, var remarks, var report) -> {
+                hasWritten |= !changes.isEmpty();
+                yield writeFrom(0, changes)
+                        .thenComposeAsync(it -> governed.thenApply(_ -> it), thread)
+                        .thenApply(it -> new CutResult(it, remarks, Optional.of(report)));
+            }
         };
     }
 
     /// Writes in parts. A fix can exceed one write, if peers accepted cuts on both sides of a
     /// partition.
     private CompletionStage<WriteOutcome> writeFrom(int first, List<MappingChange> changes) {
+        if (changes.isEmpty()) {
+            return CompletableFuture.completedFuture(new WriteOutcome.Done());
+        }
         int end = Math.min(first + Limits.CHANGES, changes.size());
         return write.apply(changes.subList(first, end))
                 .thenCompose(outcome ->
@@ -355,7 +359,7 @@ public final class MeshCuts implements Cuts, AutoCloseable {
     /// Orders in progress are still answered; later ones are refused.
     @Override
     public void close() {
-        thread.shutdown();
+        run(queue::close);
     }
 
     private void applyChanges() {
@@ -376,33 +380,53 @@ public final class MeshCuts implements Cuts, AutoCloseable {
 
     private void tick() {
         ticking = false;
-        refresh();
+        expire();
         removeReleased();
         if (++ticks % SWEEP_TICKS == 0) {
             sweep();
         }
     }
 
+    /// An older peer reads only the newest value of a pair, and sweeps the others away with it. So
+    /// a value next to others is removed as soon as it is stale.
+    private void expire() {
+        refresh();
+        if (hasWritten) {
+            remove(
+                    knownCuts.stale(clock.get()).stream()
+                            .filter(it -> knownCuts.dots(it.key()).size() > 1)
+                            .toList());
+        }
+    }
+
     /// Recomputes the effective cuts. Schedules a tick while there are orders, because they expire.
     private void refresh() {
         if (knownCuts.size() > 0 && !ticking) {
-            ticking = true;
-            scheduleTick();
+            ticking = schedule(this::tick, TICK).isPresent();
         }
+        KnownCuts.Time now = clock.get();
+        expiry.ifPresent(it -> it.cancel(false));
+        expiry =
+                knownCuts
+                        .nextEnd(now)
+                        .filter(it -> it.compareTo(TICK) < 0)
+                        .flatMap(it -> schedule(this::expire, it));
         EffectiveCuts before = table;
-        EffectiveCuts after = knownCuts.table(clock.get());
+        EffectiveCuts after = knownCuts.table(now);
         table = after;
         events.accept(CutEvents.between(before, after, knownCuts));
-        if (!after.hasSameEffects(before)) {
+        if (!after.hasSameRules(before)) {
             control.ifPresent(relay -> governed = relay.govern(policy()));
         }
     }
 
-    private void scheduleTick() {
+    /// The task runs apart from its timer, since a cancelled timer would hide its exception.
+    private Optional<Future<?>> schedule(Runnable task, Duration delay) {
         try {
-            var _ = thread.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
+            return Optional.of(
+                    thread.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS));
         } catch (RejectedExecutionException closed) {
-            // the peer has stopped
+            return Optional.empty(); // the peer has stopped
         }
     }
 
@@ -413,15 +437,12 @@ public final class MeshCuts implements Cuts, AutoCloseable {
         Snapshot snapshot = names.get().snapshot();
         if (!stale.isEmpty()
                 && Verifier.of(SWEEP_ELECTION_ID, snapshot).equals(Optional.of(snapshot.self()))) {
-            var _ =
-                    write.apply(stale.stream().limit(Limits.CHANGES).toList())
-                            .thenAccept(
-                                    outcome -> LOG.log(Level.DEBUG, "cables: swept: {0}", outcome));
+            remove(stale);
         }
     }
 
     CutPolicy policy() {
-        return new CutPolicy(table, this::isSlowedElsewhere, node -> names.get().hostNamesOf(node));
+        return new CutPolicy(table, this::isSlowedElsewhere, names);
     }
 
     /// Whether a node's host has its own relay, which then delays what that node sends.
@@ -435,15 +456,6 @@ public final class MeshCuts implements Cuts, AutoCloseable {
                 .flatMap(peer -> now.description(PeerId.parse(peer)))
                 .filter(peer -> peer.relayPort() > 0)
                 .isPresent();
-    }
-
-    /// Completes a reply even if the peer is stopping and the thread has ended.
-    private void runEvenIfStopped(Runnable answer) {
-        try {
-            thread.execute(answer);
-        } catch (RejectedExecutionException e) {
-            answer.run();
-        }
     }
 
     private void run(Runnable task) {

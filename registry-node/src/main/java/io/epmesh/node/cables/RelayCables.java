@@ -65,17 +65,22 @@ record RelayCables(PeerRelay relay, Supplier<NameTable> table) implements CableC
                     .join()
                     .ifPresentOrElse(
                             listing -> cables.addAll(entries(peer, listing.cables())),
-                            () -> silent.add("%s (%s)".formatted(host(peer), peer)));
+                            () -> silent.add(label(table.get(), peer)));
         }
         return new MeshCables(cables, silent);
     }
 
     private List<CableEntry> entries(PeerId peer, List<CableView> cables) {
-        String host = host(peer);
+        String host = host(table.get(), peer);
         return cables.stream().map(cable -> new CableEntry(host, cable)).toList();
     }
 
-    private String host(PeerId peer) {
-        return table.get().description(peer).map(it -> it.hosts().getFirst()).orElse("");
+    /// How listings and remarks name a peer.
+    static String label(NameTable names, PeerId peer) {
+        return "%s (%s)".formatted(host(names, peer), peer);
+    }
+
+    static String host(NameTable names, PeerId peer) {
+        return names.description(peer).map(it -> it.hosts().getFirst()).orElse("");
     }
 }

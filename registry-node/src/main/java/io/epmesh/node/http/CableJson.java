@@ -3,6 +3,7 @@ package io.epmesh.node.http;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.base.network.Effect;
 import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutResult.Remark;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.cables.CableList;
@@ -34,14 +35,34 @@ public final class CableJson {
         }
     }
 
-    /// Writes `{"result":"done","remarks":[…]}`. Remarks say where the order has no effect yet.
-    public static void done(OutputStream out, List<Remark> remarks) throws IOException {
+    /// Writes `{"result":"done","remarks":[…]}`, with either the new `rule`, or `removed` and
+    /// `remaining`.
+    public static void done(OutputStream out, CutResult result) throws IOException {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
             json.writeStringField("result", "done");
-            MeshJson.array(json, "remarks", remarks, CableJson::remark);
+            MeshJson.array(json, "remarks", result.remarks(), CableJson::remark);
+            if (result.report().isPresent()) {
+                report(json, result.report().get());
+            }
             json.writeEndObject();
         }
+    }
+
+    private static void report(JsonGenerator json, CutResult.Report report) throws IOException {
+        if (report.rule().isPresent()) {
+            json.writeStringField("rule", report.rule().get().toString());
+        } else {
+            json.writeNumberField("removed", report.removed());
+            MeshJson.array(json, "remaining", report.remaining(), CableJson::remaining);
+        }
+    }
+
+    private static void remaining(JsonGenerator json, CutResult.Remaining rule) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("rule", rule.rule().toString());
+        json.writeStringField("text", rule.text());
+        json.writeEndObject();
     }
 
     private static void cut(JsonGenerator json, CutEntry cut) throws IOException {
@@ -55,6 +76,9 @@ public final class CableJson {
         }
         json.writeStringField("writer", cut.writer());
         json.writeStringField("when", cut.when().toString());
+        if (cut.rule().isPresent()) {
+            json.writeStringField("rule", cut.rule().get().toString());
+        }
         json.writeEndObject();
     }
 
@@ -81,6 +105,7 @@ public final class CableJson {
                     case NO_CABLE -> "noCable";
                     case UNATTRIBUTED -> "unattributed";
                     case SILENT -> "silent";
+                    case OLD_RELAY -> "oldRelay";
                 });
         json.writeStringField("one", remark.one());
         json.writeStringField("other", remark.other());

@@ -4,6 +4,7 @@ import io.epmesh.base.network.Effect;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutSides;
+import io.epmesh.names.cuts.RuleId;
 import io.epmesh.node.cables.Cuts;
 import java.util.Optional;
 import java.util.Set;
@@ -26,7 +27,7 @@ record CableOrders(Cuts cuts) {
                 switch (path) {
                     case CUT -> cuts.cut(cut(body));
                     case SLOW -> cuts.cut(slow(body));
-                    default -> cuts.fix(fix(body));
+                    default -> fix(body);
                 };
         return result.thenApply(CableOrders::reply);
     }
@@ -64,12 +65,18 @@ record CableOrders(Cuts cuts) {
                 CutRequest.lasts(body.text("for", CutRequest.DEFAULT_DURATION)));
     }
 
-    private static Optional<CutSides> fix(String text) {
-        JsonBody body = JsonBody.parse(text, Set.of("left", "right", "all"));
+    private CompletionStage<CutResult> fix(String text) {
+        JsonBody body = JsonBody.parse(text, Set.of("left", "right", "all", "rule"));
+        if (body.has("rule")) {
+            if (body.flag("all") || body.has("left") || body.has("right")) {
+                throw new IllegalArgumentException("rule with sides or all (expected: rule alone)");
+            }
+            return cuts.end(RuleId.parse(body.text("rule", "")));
+        }
         if (body.flag("all") && (body.has("left") || body.has("right"))) {
             throw new IllegalArgumentException("left, right and all (expected: two sides, or all)");
         }
-        return body.flag("all") ? Optional.empty() : Optional.of(sides(body));
+        return cuts.fix(body.flag("all") ? Optional.empty() : Optional.of(sides(body)));
     }
 
     private static CutSides sides(JsonBody body) {
@@ -77,6 +84,6 @@ record CableOrders(Cuts cuts) {
     }
 
     private static Reply reply(CutResult result) {
-        return Reply.ofWrite(result.outcome(), out -> CableJson.done(out, result.remarks()));
+        return Reply.ofWrite(result.outcome(), out -> CableJson.done(out, result));
     }
 }

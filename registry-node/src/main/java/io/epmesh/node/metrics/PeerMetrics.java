@@ -7,6 +7,7 @@ import io.epmesh.gossip.runtime.GossipStatistics;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
+import io.epmesh.names.cuts.CutEntry;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.cables.MeshCuts;
 import io.epmesh.node.config.SoftwareVersion;
@@ -322,7 +323,7 @@ public final class PeerMetrics {
                         "epmesh_cable_orders",
                         MetricType.GAUGE,
                         "Pairs of nodes that are cut or slowed.")
-                .sample(sources.cuts().orders().size());
+                .sample(sources.cuts().orders().stream().map(CutEntry::pair).distinct().count());
         out.metric(
                 "epmesh_cable_resets_total",
                 MetricType.COUNTER,

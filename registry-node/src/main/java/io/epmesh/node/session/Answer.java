@@ -42,8 +42,15 @@ sealed interface Answer {
     ///   digits
     record Registered(long creation, String resume) implements Answer {}
 
-    /// A cable order was accepted.
-    record Ordered(boolean more, List<CutResult.Remark> remarks) implements Answer {}
+    /// A rule or fix was accepted.
+    ///
+    /// @param report the same in each part; empty from older peers
+    record Ordered(boolean more, List<CutResult.Remark> remarks, Optional<CutResult.Report> report)
+            implements Answer {
+        Ordered(boolean more, List<CutResult.Remark> remarks) {
+            this(more, remarks, Optional.empty());
+        }
+    }
 
     record Cables(boolean more, List<CableRow> rows) implements Answer {}
 

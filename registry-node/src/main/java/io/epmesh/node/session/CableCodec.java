@@ -6,13 +6,16 @@ import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.base.network.Effect;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutResult.Remark;
 import io.epmesh.names.cuts.NodePair;
+import io.epmesh.names.cuts.RuleId;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.relay.CableView;
 import io.epmesh.relay.Treatment;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// Codec for cables in requests and answers; records as in [EntryCodec].
 final class CableCodec {
@@ -23,7 +26,26 @@ final class CableCodec {
     private static final List<Remark.Kind> REMARKS =
             List.of(Remark.Kind.NO_CABLE, Remark.Kind.UNATTRIBUTED, Remark.Kind.SILENT);
 
+    /// Older clients know no further kind of remark, so an old relay is a silent one with this
+    /// text.
+    private static final String OLD = "old";
+
     private CableCodec() {}
+
+    static void partition(FieldWriter out, Request.Partition partition) {
+        out.list(partition.groups(), (group, nodes) -> group.list(nodes, FieldWriter::string))
+                .bool(partition.oneWay())
+                .choice(partition.treatment(), TREATMENTS)
+                .optional(partition.lastsMillis(), FieldWriter::i64);
+    }
+
+    static Request.Partition partition(FieldReader in) {
+        return new Request.Partition(
+                in.list("groups", group -> group.list("group", f -> f.string("node"))),
+                in.bool("oneWay"),
+                in.choice("treatment", TREATMENTS),
+                in.optional("lasts", f -> f.i64("lasts")));
+    }
 
     static void cut(FieldWriter out, Request.Cut cut) {
         sides(out, cut.sides());
@@ -66,19 +88,65 @@ final class CableCodec {
                 in.list("left", f -> f.string("left")), in.list("right", f -> f.string("right")));
     }
 
-    static void remark(FieldWriter out, Remark remark) {
-        out.record(fields ->
-                fields.choice(remark.kind(), REMARKS).string(remark.one()).string(remark.other()));
+    static void answer(FieldWriter out, Answer.Ordered answer) {
+        out.bool(answer.more()).list(answer.remarks(), CableCodec::remark);
+        answer.report()
+                .ifPresent(it ->
+                        out.optional(it.rule().map(RuleId::toString), FieldWriter::string)
+                                .u32(it.removed())
+                                .list(it.remaining(), CableCodec::remaining));
     }
 
-    static Remark remark(FieldReader in) {
-        return in.record(
-                "remark",
-                fields ->
-                        new Remark(
-                                fields.choice("kind", REMARKS),
-                                fields.string("one"),
-                                fields.string("other")));
+    static Answer.Ordered answer(FieldReader in) {
+        return new Answer.Ordered(
+                in.bool("more"),
+                in.list("remarks", CableCodec::remark),
+                in.hasMore() ? Optional.of(report(in)) : Optional.empty());
+    }
+
+    private static CutResult.Report report(FieldReader in) {
+        return new CutResult.Report(
+                in.optional("rule", CableCodec::ruleId),
+                (int) in.u32("removed"),
+                in.list("remaining", CableCodec::remaining));
+    }
+
+    private static void remaining(FieldWriter out, CutResult.Remaining rule) {
+        out.record(fields -> fields.string(rule.rule().toString()).string(rule.text()));
+    }
+
+    private static CutResult.Remaining remaining(FieldReader in) {
+        return in.record("remaining", it -> new CutResult.Remaining(ruleId(it), it.string("text")));
+    }
+
+    private static RuleId ruleId(FieldReader in) {
+        try {
+            return RuleId.parse(in.string("rule"));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void remark(FieldWriter out, Remark remark) {
+        Remark sent =
+                remark.kind() == Remark.Kind.OLD_RELAY
+                        ? new Remark(Remark.Kind.SILENT, remark.one(), OLD)
+                        : remark;
+        out.record(it -> it.choice(sent.kind(), REMARKS).string(sent.one()).string(sent.other()));
+    }
+
+    private static Remark remark(FieldReader in) {
+        Remark sent =
+                in.record(
+                        "remark",
+                        it ->
+                                new Remark(
+                                        it.choice("kind", REMARKS),
+                                        it.string("one"),
+                                        it.string("other")));
+        return sent.kind() == Remark.Kind.SILENT && sent.other().equals(OLD)
+                ? new Remark(Remark.Kind.OLD_RELAY, sent.one(), "")
+                : sent;
     }
 
     static void row(FieldWriter out, CableRow row) {
@@ -106,6 +174,7 @@ final class CableCodec {
         out.optional(cut.remaining().map(Duration::toMillis), FieldWriter::i64)
                 .string(cut.writer())
                 .time(cut.when());
+        cut.rule().ifPresent(id -> out.string(id.toString()));
     }
 
     private static CutEntry cutEntry(FieldReader in) {
@@ -123,7 +192,8 @@ final class CableCodec {
                 Effect.read(in),
                 in.optional("remaining", f -> f.i64("remaining")).map(Duration::ofMillis),
                 in.string("writer"),
-                in.time("when"));
+                in.time("when"),
+                in.hasMore() ? Optional.of(ruleId(in)) : Optional.empty());
     }
 
     private static void cable(FieldWriter out, CableEntry entry) {

@@ -1,7 +1,6 @@
 package io.epmesh.node.session;
 
 import io.epmesh.base.bytes.MalformedException;
-import io.epmesh.base.network.Effect;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.Event;
@@ -9,12 +8,12 @@ import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NameUpdate;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutSides;
+import io.epmesh.names.cuts.RuleId;
 import io.epmesh.node.cables.CableList;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
@@ -276,51 +275,38 @@ public final class MeshClient implements AutoCloseable {
 
     /// Cuts or slows cables.
     public CutResult cut(CutRequest request) {
-        Request.Sides sides = sides(request.sides());
-        Optional<Long> lasts = request.lasts().map(Duration::toMillis);
-        return order(
-                switch (request.effect()) {
-                    case Effect.Open _ -> throw new IllegalStateException("a cut is not open");
-                    case Effect.Slow(Duration latency, Duration jitter) ->
-                            new Request.Slow(
-                                    sides,
-                                    request.oneWay(),
-                                    latency.toMillis(),
-                                    jitter.toMillis(),
-                                    lasts);
-                    case Effect.Stall _ ->
-                            new Request.Cut(
-                                    sides, request.oneWay(), Request.Cut.Treatment.STALL, lasts);
-                    case Effect.Reset _ ->
-                            new Request.Cut(
-                                    sides, request.oneWay(), Request.Cut.Treatment.RESET, lasts);
-                });
+        return order(RuleRequests.add(request));
     }
 
     /// Opens cables.
     ///
     /// @param sides which ones; empty: all that are cut or slowed
     public CutResult fix(Optional<CutSides> sides) {
-        return order(new Request.Fix(sides.map(MeshClient::sides)));
+        return order(RuleRequests.fix(sides));
     }
 
-    private static Request.Sides sides(CutSides sides) {
-        return new Request.Sides(
-                sides.left().stream().map(NodePattern::toString).toList(),
-                sides.right().stream().map(NodePattern::toString).toList());
+    /// Ends one rule.
+    public CutResult end(RuleId rule) {
+        return order(new Request.FixRule(rule.toString()));
     }
 
     private CutResult order(Request request) {
-        List<CutResult.Remark> remarks = new ArrayList<>();
+        if (RuleRequests.isNew(request) && (welcome.features() & Welcome.RULE_IDS) == 0) {
+            return CutResult.refused("the peer is too old for this command. Upgrade it");
+        }
+        List<Answer.Ordered> parts = new ArrayList<>();
         WriteOutcome outcome =
                 write(
                         request,
                         answer -> {
                             Answer.Ordered part = expect(Answer.Ordered.class, answer);
-                            remarks.addAll(part.remarks());
+                            parts.add(part);
                             return part.more();
                         });
-        return new CutResult(outcome, remarks);
+        return new CutResult(
+                outcome,
+                parts.stream().flatMap(it -> it.remarks().stream()).toList(),
+                parts.stream().findFirst().flatMap(Answer.Ordered::report));
     }
 
     /// Makes the peer leave the mesh and shut down.

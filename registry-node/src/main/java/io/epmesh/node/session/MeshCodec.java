@@ -126,6 +126,8 @@ final class MeshCodec {
             case Request.Cut cut -> CableCodec.cut(body, cut);
             case Request.Fix(var sides) -> body.optional(sides, CableCodec::sides);
             case Request.Slow slow -> CableCodec.slow(body, slow);
+            case Request.Partition partition -> CableCodec.partition(body, partition);
+            case Request.FixRule(String rule) -> body.string(rule);
             case Request.Peers _,
                     Request.Cables _,
                     Request.Mappings _,
@@ -196,6 +198,8 @@ final class MeshCodec {
                     case MessageType.FIX ->
                             new Request.Fix(fields.optional("sides", CableCodec::sides));
                     case MessageType.SLOW -> CableCodec.slow(fields);
+                    case MessageType.PARTITION -> CableCodec.partition(fields);
+                    case MessageType.FIX_RULE -> new Request.FixRule(fields.string("rule"));
                     case MessageType.CABLES -> new Request.Cables();
                     default -> null;
                 });
@@ -225,8 +229,7 @@ final class MeshCodec {
                     body.bool(more).list(events, EntryCodec::event);
             case Answer.Registered(long creation, String resume) ->
                     body.u32(creation).string(resume);
-            case Answer.Ordered(var more, var remarks) ->
-                    body.bool(more).list(remarks, CableCodec::remark);
+            case Answer.Ordered accepted -> CableCodec.answer(body, accepted);
             case Answer.Cables(var more, var rows) -> body.bool(more).list(rows, CableCodec::row);
             case Answer.Route(var route) ->
                     body.optional(route, (out, it) -> out.string(it.address()).u16(it.port()));
@@ -283,9 +286,10 @@ final class MeshCodec {
                     new Answer.Registered(fields.u32("creation"), fields.string("resume"));
             case MessageType.ANSWER + MessageType.CUT,
                     MessageType.ANSWER + MessageType.FIX,
-                    MessageType.ANSWER + MessageType.SLOW ->
-                    new Answer.Ordered(
-                            fields.bool("more"), fields.list("remarks", CableCodec::remark));
+                    MessageType.ANSWER + MessageType.SLOW,
+                    MessageType.ANSWER + MessageType.PARTITION,
+                    MessageType.ANSWER + MessageType.FIX_RULE ->
+                    CableCodec.answer(fields);
             case MessageType.ANSWER + MessageType.CABLES ->
                     new Answer.Cables(fields.bool("more"), fields.list("rows", CableCodec::row));
             case MessageType.ANSWER + MessageType.ROUTE ->
@@ -342,6 +346,8 @@ final class MeshCodec {
             case Request.Cut _ -> MessageType.CUT;
             case Request.Fix _ -> MessageType.FIX;
             case Request.Slow _ -> MessageType.SLOW;
+            case Request.Partition _ -> MessageType.PARTITION;
+            case Request.FixRule _ -> MessageType.FIX_RULE;
             case Request.Cables _ -> MessageType.CABLES;
             case Request.Route _ -> MessageType.ROUTE;
             case Request.Connect _ -> MessageType.CONNECT;

@@ -222,9 +222,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             ctx, frame, mesh.status(), status -> one(new Answer.StatusIs(status)));
             case Request.GetReadiness(var host) ->
                     output.write(frame, new Answer.ReadinessIs(mesh.readiness(host)));
-            case Request.Cut cut -> order(ctx, frame, orders.cut(cut));
-            case Request.Slow slow -> order(ctx, frame, orders.slow(slow));
-            case Request.Fix fix -> order(ctx, frame, orders.fix(fix));
+            case Request.ForRules change -> order(ctx, frame, orders.apply(change));
             case Request.Cables _ ->
                     awaitRetained(
                             ctx,
@@ -286,7 +284,8 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                                 ? parts(
                                         result.remarks().iterator(),
                                         CABLES_PER_PART,
-                                        Answer.Ordered::new)
+                                        (more, part) ->
+                                                new Answer.Ordered(more, part, result.report()))
                                 : one(answer(result.outcome())));
     }
 

@@ -25,6 +25,8 @@ final class MessageType {
     static final int CABLES = 51;
     static final int ROUTE = 52;
     static final int CONNECT = 53;
+    static final int PARTITION = 54;
+    static final int FIX_RULE = 55;
 
     static final int ANSWER = 128;
     static final int WELCOME = 128;

@@ -89,6 +89,9 @@ sealed interface Request {
             Optional<String> resume)
             implements Request {}
 
+    /// A request that makes or ends rules.
+    sealed interface ForRules extends Request {}
+
     /// Two groups of nodes, as patterns.
     record Sides(List<String> left, List<String> right) {}
 
@@ -96,7 +99,7 @@ sealed interface Request {
     ///
     /// @param lastsMillis empty: forever
     record Cut(Sides sides, boolean oneWay, Treatment treatment, Optional<Long> lastsMillis)
-            implements Request {
+            implements ForRules {
         /// What happens to a cut cable.
         enum Treatment {
             STALL,
@@ -107,7 +110,20 @@ sealed interface Request {
     /// Opens the cables between two groups.
     ///
     /// @param sides empty: all cables that are cut or slowed
-    record Fix(Optional<Sides> sides) implements Request {}
+    record Fix(Optional<Sides> sides) implements ForRules {}
+
+    /// Ends one rule.
+    record FixRule(String rule) implements ForRules {}
+
+    /// Cuts the cables between nodes that share no group.
+    ///
+    /// @param lastsMillis empty: forever
+    record Partition(
+            List<List<String>> groups,
+            boolean oneWay,
+            Cut.Treatment treatment,
+            Optional<Long> lastsMillis)
+            implements ForRules {}
 
     /// Slows the cables between two groups.
     ///
@@ -118,7 +134,7 @@ sealed interface Request {
             long latencyMillis,
             long jitterMillis,
             Optional<Long> lastsMillis)
-            implements Request {}
+            implements ForRules {}
 
     /// Asks for the cables of the mesh, and the cuts in force.
     record Cables() implements Request {}
@@ -142,15 +158,7 @@ sealed interface Request {
     /// Whether only clients on the peer's host may send this request.
     default boolean isLocalOnly() {
         return switch (this) {
-            case AddMapping _,
-                    RemoveMapping _,
-                    Forget _,
-                    Leave _,
-                    ShowConfig _,
-                    Cut _,
-                    Fix _,
-                    Slow _ ->
-                    true;
+            case AddMapping _, RemoveMapping _, Forget _, Leave _, ShowConfig _, ForRules _ -> true;
             case Names _,
                     Lookup _,
                     Peers _,
@@ -173,7 +181,7 @@ sealed interface Request {
     default boolean needsMesh() {
         return switch (this) {
             case Names names -> names.scope() == Scope.MESH;
-            case Mappings _, AddMapping _, RemoveMapping _, Cables _, Cut _, Fix _, Slow _ -> true;
+            case Mappings _, AddMapping _, RemoveMapping _, Cables _, ForRules _ -> true;
             case ForNode _,
                     Peers _,
                     GetStatus _,
@@ -193,7 +201,7 @@ sealed interface Request {
     /// Whether it changes the mesh. If the answer is lost, its outcome is unknown.
     default boolean isWrite() {
         return switch (this) {
-            case AddMapping _, RemoveMapping _, Forget _, Leave _, Cut _, Fix _, Slow _ -> true;
+            case AddMapping _, RemoveMapping _, Forget _, Leave _, ForRules _ -> true;
             case Names _,
                     Lookup _,
                     Peers _,

@@ -4,6 +4,9 @@ import io.epmesh.base.network.Effect;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutSides;
+import io.epmesh.names.cuts.Links;
+import io.epmesh.names.cuts.Partition;
+import io.epmesh.names.cuts.RuleId;
 import io.epmesh.node.cables.Cuts;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,41 +30,44 @@ final class SessionOrders {
         this.cuts = cuts;
     }
 
-    CompletionStage<CutResult> cut(Request.Cut cut) {
-        Effect effect =
-                switch (cut.treatment()) {
-                    case STALL -> Effect.stall();
-                    case RESET -> Effect.reset();
-                };
-        return order(sides(cut.sides()), effect, cut.oneWay(), cut.lastsMillis());
+    CompletionStage<CutResult> apply(Request.ForRules request) {
+        return switch (request) {
+            case Request.Cut(var sides, boolean oneWay, var treatment, var lasts) ->
+                    add(sides(sides), effect(treatment), oneWay, lasts);
+            case Request.Partition(var groups, boolean oneWay, var treatment, var lasts) ->
+                    add(Partition.parse(groups), effect(treatment), oneWay, lasts);
+            case Request.Slow(var sides, boolean oneWay, long latency, long jitter, var lasts) ->
+                    add(
+                            sides(sides),
+                            new Effect.Slow(Duration.ofMillis(latency), Duration.ofMillis(jitter)),
+                            oneWay,
+                            lasts);
+            case Request.Fix(var sides) -> cuts.fix(sides.map(SessionOrders::sides));
+            case Request.FixRule(String rule) -> cuts.end(RuleId.parse(rule));
+        };
     }
 
-    CompletionStage<CutResult> slow(Request.Slow slow) {
-        Effect effect =
-                new Effect.Slow(
-                        Duration.ofMillis(slow.latencyMillis()),
-                        Duration.ofMillis(slow.jitterMillis()));
-        return order(sides(slow.sides()), effect, slow.oneWay(), slow.lastsMillis());
-    }
-
-    CompletionStage<CutResult> fix(Request.Fix fix) {
-        return cuts.fix(fix.sides().map(SessionOrders::sides));
+    private static Effect effect(Request.Cut.Treatment treatment) {
+        return switch (treatment) {
+            case STALL -> Effect.stall();
+            case RESET -> Effect.reset();
+        };
     }
 
     void end() {
         ended.complete(null);
     }
 
-    private CompletionStage<CutResult> order(
-            CutSides sides, Effect effect, boolean oneWay, Optional<Long> millis) {
+    private CompletionStage<CutResult> add(
+            Links links, Effect effect, boolean oneWay, Optional<Long> millis) {
         if (!millis.equals(HELD)) {
-            return cuts.cut(new CutRequest(sides, effect, oneWay, millis.map(Duration::ofMillis)));
+            return cuts.cut(new CutRequest(links, effect, oneWay, millis.map(Duration::ofMillis)));
         }
         if (holds) {
             throw new IllegalArgumentException(
                     "a second cut that ends with the session (expected: one in each session)");
         }
-        CutRequest request = new CutRequest(sides, effect, oneWay, Optional.of(LONGEST_HOLD));
+        CutRequest request = new CutRequest(links, effect, oneWay, Optional.of(LONGEST_HOLD));
         holds = true;
         return cuts.hold(request, ended);
     }

@@ -6,7 +6,7 @@ package io.epmesh.node.session;
 /// @param peer id of the peer, 32 hexadecimal digits
 /// @param mesh name of its mesh
 /// @param software its software version
-/// @param features bits: [#ASK_FOR_ROUTES] and [#CONNECT_THROUGH_PEER]
+/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER] and [#RULE_IDS]
 public record Welcome(int version, String peer, String mesh, String software, long features) {
     /// Nodes on the peer's host must send [Request.Route] before they connect to another node,
     /// because the relay may apply.
@@ -15,9 +15,12 @@ public record Welcome(int version, String peer, String mesh, String software, lo
     /// This client is in a container, and makes its connections with [Request.Connect].
     static final long CONNECT_THROUGH_PEER = 2;
 
-    /// {@return the welcome of this protocol version, without features}
+    /// Rules have ids and add up. The peer takes partitions, and delays within a group.
+    static final long RULE_IDS = 8;
+
+    /// {@return the welcome of this protocol version, with the features of every session}
     public static Welcome of(String peer, String mesh, String software) {
-        return new Welcome(MeshCodec.VERSION, peer, mesh, software, 0);
+        return new Welcome(MeshCodec.VERSION, peer, mesh, software, RULE_IDS);
     }
 
     /// A copy with one more feature bit.

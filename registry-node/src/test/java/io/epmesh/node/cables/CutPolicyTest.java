@@ -3,19 +3,26 @@ package io.epmesh.node.cables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.gossip.WriterId;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.cuts.CutEntry;
 import io.epmesh.names.cuts.EffectiveCuts;
+import io.epmesh.names.cuts.Links;
 import io.epmesh.names.cuts.NodePair;
+import io.epmesh.names.cuts.Rule;
+import io.epmesh.names.cuts.RuleId;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.Policy.Span;
 import io.epmesh.relay.Treatment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class CutPolicyTest {
@@ -26,19 +33,9 @@ class CutPolicyTest {
     /// a@h1 is nearer to another relay, which slows only what a@h1 sends into a tunnel.
     private final CutPolicy policy =
             new CutPolicy(
-                    new EffectiveCuts(
-                            List.of(
-                                    new CutEntry(
-                                            NodePair.of(
-                                                    NodePattern.parse("a@h1"),
-                                                    NodePattern.parse("b@h2")),
-                                            SLOW,
-                                            SLOW,
-                                            Optional.empty(),
-                                            "h1",
-                                            Instant.EPOCH))),
+                    table("a@h1", "b@h2", SLOW),
                     sender -> sender.name().equals("a"),
-                    _ -> List.of());
+                    () -> new MeshState().table(1));
 
     @Test
     void cableThroughATunnel_isSlowedOnceEachWay() {
@@ -77,16 +74,14 @@ class CutPolicyTest {
     }
 
     private static CutPolicy resetBetweenH1AndH2(MeshState mesh) {
-        NodePair hosts = NodePair.of(NodePattern.parse("h1"), NodePattern.parse("h2"));
-        CutEntry cut =
-                new CutEntry(
-                        hosts,
-                        Effect.reset(),
-                        Effect.reset(),
-                        Optional.empty(),
-                        "h1",
-                        Instant.EPOCH);
-        return new CutPolicy(
-                new EffectiveCuts(List.of(cut)), _ -> false, mesh.table(1)::hostNamesOf);
+        return new CutPolicy(table("h1", "h2", Effect.reset()), _ -> false, () -> mesh.table(1));
+    }
+
+    private static EffectiveCuts table(String one, String other, Effect effect) {
+        NodePair pair = NodePair.of(NodePattern.parse(one), NodePattern.parse(other));
+        CutEntry entry = new CutEntry(pair, effect, effect, Optional.empty(), "h1", Instant.EPOCH);
+        Map<Dot, CutEntry> parts = Map.of(new Dot(new WriterId(1, 1), 1), entry);
+        return new EffectiveCuts(
+                List.of(new Rule(new RuleId(1), Links.Form.SIDES, parts, Set.of())));
     }
 }

@@ -10,19 +10,19 @@ import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.Event;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
+import io.epmesh.names.cuts.CableOrder;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutResult.Remark;
 import io.epmesh.names.cuts.CutResult.Remark.Kind;
 import io.epmesh.names.cuts.CutSides;
 import io.epmesh.names.cuts.KnownCuts;
+import io.epmesh.names.cuts.RuleId;
 import io.epmesh.node.Await;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.mesh.FakeNetwork;
 import io.epmesh.node.mesh.Replication;
 import io.epmesh.relay.CableView;
-import io.epmesh.relay.Gatekeeper;
-import io.epmesh.relay.Policy;
 import io.epmesh.relay.Treatment;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +35,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -122,8 +121,40 @@ class MeshCutsTest {
                         "cut-over low=a@h1 high=b@h2");
     }
 
+    @Test
+    void end_oneOfTwoRulesForAPair_leavesTheOtherAndSaysWhoFixed() {
+        done(cuts.cut(request("b@h2", "a@h1", Effect.stall(), true)));
+        RuleId id = outcome(cut("a@h1", "b@h2")).report().orElseThrow().rule().orElseThrow();
+
+        assertThat(outcome(cuts.end(id)).report().orElseThrow().removed()).isOne();
+
+        assertThat(relay.between("a@h1", "b@h2"))
+                .isEqualTo(new Treatment(Effect.open(), Effect.stall()));
+        assertThat(text(events.getLast())).isEqualTo("low=a@h1 high=b@h2 by=h1");
+        assertThat(outcome(cuts.end(id)).report().orElseThrow().removed()).isZero();
+    }
+
+    @Test
+    void cut_whileAFixIsBeingWritten_holds() {
+        CompletionStage<CutResult> fix = fix("a@h1", "b@h2");
+        done(cut("a@h1", "b@h2"));
+        done(fix);
+
+        assertThat(relay.between("a@h1", "b@h2")).isEqualTo(STALLED);
+    }
+
+    @Test
+    void cut_secondRuleForAPair_remarksOnOldRelays() {
+        mesh.describe(2, mesh.table(1).description(MeshState.id(2)).orElseThrow().withRelayPort(1));
+
+        assertThat(done(cut("a@h1", "b@h2"))).map(Remark::kind).doesNotContain(Kind.OLD_RELAY);
+        assertThat(done(cut("a@h1,c@h1", "b@h2"))).map(Remark::kind).contains(Kind.OLD_RELAY);
+    }
+
     private static String text(Event.Draft draft) {
+        assertThat(draft.fields().getLast().key()).isEqualTo("rule");
         return draft.fields().stream()
+                .limit(draft.fields().size() - 1)
                 .map(field -> field.key() + "=" + field.value())
                 .collect(Collectors.joining(" "));
     }
@@ -145,6 +176,7 @@ class MeshCutsTest {
         Duration latency = Duration.ofMillis(50);
         done(cuts.cut(request("a@h1", "b@h2", Effect.reset(), false)));
         awaitTreatment("a@h1", "b@h2", Treatment.RESET);
+        done(fix("a@h1", "b@h2"));
         done(cuts.cut(request("a@h1", "b@h2", new Effect.Slow(latency, Duration.ZERO), true)));
         awaitTreatment(
                 "a@h1",
@@ -217,11 +249,10 @@ class MeshCutsTest {
         assertThat(outcome(fix("a@h1", "x@h2"))).isEqualTo(CutResult.refused(unknown));
         assertThat(done(cut("a@h1", "x@h2*"))).as("to come").hasSize(1);
         done(cut("h1", "h2"));
-        assertThat(outcome(fix("a@h1", "h2")))
-                .isEqualTo(
-                        CutResult.refused(
-                                "'a@h1 | *@h2' is only part of these cuts: *@h1 *@h2; a@h1 x@h2*"
-                                        + " (expected: whole cuts)"));
+        assertThat(outcome(fix("a@h1", "h2")).outcome().toString().replaceAll("[0-9a-f]{16}", "ID"))
+                .contains(
+                        "Refused",
+                        "'a@h1 | *@h2' is only part of these rules: ID *@h1 | *@h2: stall; ID a@h1 | x@h2*: stall");
         assertThat(outcome(cuts.cables()).cuts()).hasSize(2);
         done(cuts.fix(Optional.empty()));
         assertThat(outcome(cuts.cables()).cuts()).isEmpty();
@@ -255,9 +286,7 @@ class MeshCutsTest {
     @Test
     void fix_moreCutsThanOneWriteHolds_opensAll() {
         List<MappingChange> many =
-                IntStream.rangeClosed(0, Limits.CHANGES + 1)
-                        .mapToObj(i -> request(i).changes("h1").getFirst())
-                        .toList();
+                IntStream.rangeClosed(0, Limits.CHANGES + 1).mapToObj(i -> stored(i)).toList();
         outcome(replication.running().write(many.subList(0, 2)));
         outcome(replication.running().write(many.subList(2, many.size())));
         Await.until("all are known", () -> cuts.orders().size() == many.size());
@@ -326,7 +355,7 @@ class MeshCutsTest {
         Await.until("the thread is busy", () -> relay.governed.get() > governed);
         List<CompletionStage<WriteOutcome>> writes =
                 IntStream.range(0, 100)
-                        .mapToObj(i -> replication.running().write(request(i).changes("h1")))
+                        .mapToObj(i -> replication.running().write(List.of(stored(i))))
                         .toList();
         writes.forEach(MeshCutsTest::outcome);
         relay.governs.countDown();
@@ -364,8 +393,10 @@ class MeshCutsTest {
         aheadMillis.addAndGet(time.toMillis());
     }
 
-    private static CutRequest request(int number) {
-        return request("a@h1", "n" + number + "@h2", Effect.stall(), false);
+    private static MappingChange stored(int number) {
+        return MappingChange.put(
+                sides("a@h1", "n" + number + "@h2").pairs().getFirst().key(),
+                new CableOrder(Effect.stall(), Effect.stall(), Optional.empty(), "h1").encode());
     }
 
     private void open() throws Exception {
@@ -431,59 +462,5 @@ class MeshCutsTest {
 
     private static void failOnBug(Throwable bug) {
         throw new AssertionError(bug);
-    }
-
-    private static final class FakeRelay implements CableControl {
-        private volatile boolean on = true;
-        private volatile boolean broken;
-        private volatile Policy policy = (_, _, _) -> Treatment.OPEN;
-        private volatile CompletionStage<MeshCables> mesh =
-                CompletableFuture.completedFuture(new MeshCables(List.of(), List.of()));
-        private volatile CountDownLatch governs = new CountDownLatch(0);
-
-        /// The treatments it was given for a@h1 and b@h2, in order.
-        private final List<Treatment> told = new CopyOnWriteArrayList<>();
-
-        private final AtomicInteger governed = new AtomicInteger();
-
-        Treatment between(String source, String target) {
-            return policy.between(source, target, Policy.Span.HALF);
-        }
-
-        @Override
-        public long resets(Gatekeeper.Limit limit) {
-            return 0;
-        }
-
-        @Override
-        public boolean isOn() {
-            return on;
-        }
-
-        @Override
-        public CompletionStage<Void> govern(Policy wanted) {
-            governed.incrementAndGet();
-            if (broken) {
-                throw new IllegalStateException("a bug");
-            }
-            try {
-                governs.await();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-            told.add(wanted.between("a@h1", "b@h2", Policy.Span.HALF));
-            policy = wanted;
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public CompletionStage<List<CableEntry>> cables() {
-            return CompletableFuture.completedFuture(List.of());
-        }
-
-        @Override
-        public CompletionStage<MeshCables> meshCables() {
-            return mesh;
-        }
     }
 }

@@ -285,6 +285,7 @@ class PeerRelayTest {
                         List.of("h" + number),
                         List.of("127.0.0.1"),
                         relay.address().map(InetSocketAddress::getPort).orElse(0),
+                        true,
                         true));
         return relay;
     }

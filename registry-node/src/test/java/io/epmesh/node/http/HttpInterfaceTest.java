@@ -373,8 +373,9 @@ class HttpInterfaceTest {
                 "cut | {'left':'a@h1'} | left (expected: a list of strings)",
                 "cut | {'oneWay':'yes'} | left (expected: a list of strings)",
                 "fix | {'all':'yes'} | all (expected: true or false)",
-                "fix | {'until':'x'} | field: until (expected: one of [all, left, right])",
+                "fix | {'until':'x'} | field: until (expected: one of [all, left, right, rule])",
                 "fix | {'all':true,'left':[]} | left, right and all (expected: two sides, or all)",
+                "fix | {'all':true,'rule':''} | rule with sides or all (expected: rule alone)",
             })
     void orders_badBody_isSaid(String order, String body, String error) throws IOException {
         String text = body == null ? "" : body.replace('\'', '"');

@@ -61,6 +61,7 @@ class ResolverTest {
                         List.of("h2"),
                         List.of("10.0.0.2"),
                         4371,
+                        true,
                         true));
         mesh.describe(3, "10.0.0.3", "h3");
         REGISTERED.forEach((name, port) -> mesh.register(1, verified(name + "@h1", port)));

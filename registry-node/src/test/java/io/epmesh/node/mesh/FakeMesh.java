@@ -15,6 +15,7 @@ import io.epmesh.names.Scope;
 import io.epmesh.names.cuts.CutRequest;
 import io.epmesh.names.cuts.CutResult;
 import io.epmesh.names.cuts.CutSides;
+import io.epmesh.names.cuts.RuleId;
 import io.epmesh.node.Samples;
 import io.epmesh.node.cables.CableList;
 import io.epmesh.node.cables.Cuts;
@@ -192,9 +193,15 @@ public final class FakeMesh implements Mesh, Cuts {
                 "%s %s %s %s"
                         .formatted(
                                 request.effect(),
-                                request.sides(),
+                                request.links(),
                                 request.oneWay() ? "->" : "<->",
                                 request.lasts().map(Duration::toString).orElse("ever")));
+        return ordered;
+    }
+
+    @Override
+    public CompletionStage<CutResult> end(RuleId rule) {
+        writes.add("end " + rule);
         return ordered;
     }
 

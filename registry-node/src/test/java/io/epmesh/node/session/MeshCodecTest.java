@@ -231,14 +231,8 @@ class MeshCodecTest {
                                             MessageType.REGISTER,
                                             new Answer.Registered(0xfedcba98L, Samples.ID_2))),
                             Map.entry(
-                                    "cut",
-                                    new Answered(
-                                            MessageType.CUT,
-                                            new Answer.Ordered(false, Samples.REMARKS))),
-                            Map.entry(
-                                    "fix",
-                                    new Answered(
-                                            MessageType.FIX, new Answer.Ordered(false, List.of()))),
+                                    "rule",
+                                    new Answered(MessageType.PARTITION, CableCodecTest.RULE)),
                             Map.entry(
                                     "cables",
                                     new Answered(
@@ -297,6 +291,9 @@ class MeshCodecTest {
             int missing = whole.body().remaining() - length;
             if (name.equals("status") && (missing == SPELLS_BYTES || missing == Integer.BYTES)) {
                 continue; // a whole status of version 0.1
+            }
+            if (name.equals("rule") && missing == CableCodecTest.REPORT_BYTES) {
+                continue; // a whole answer of an older peer
             }
             Frame cut = new Frame(whole.type(), 1, whole.body().duplicate().limit(length).slice());
             if (name.equals("readiness") && missing == UNWRITTEN_BYTES) { // as older peers send it

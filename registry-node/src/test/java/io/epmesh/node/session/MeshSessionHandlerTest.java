@@ -27,7 +27,7 @@ class MeshSessionHandlerTest extends SessionFixture {
         open(SessionHello.of(""));
 
         assertThat(MeshCodec.decodeWelcome(read()))
-                .isEqualTo(new Welcome(1, Samples.ID_1, "epmesh", "0.1.0", 0));
+                .isEqualTo(new Welcome(1, Samples.ID_1, "epmesh", "0.1.0", 8));
         assertThat(channel.isOpen()).isTrue();
     }
 
@@ -269,7 +269,7 @@ class MeshSessionHandlerTest extends SessionFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 14, 35, 41, 54, 128, 255})
+    @ValueSource(ints = {0, 14, 35, 41, 56, 128, 255})
     void unknownType_isAnsweredAndTheSessionGoesOn(int type) {
         welcome();
         in(new Frame(type, 5, new FieldWriter().u32(1).toBuffer()));

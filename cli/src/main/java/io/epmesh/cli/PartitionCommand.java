@@ -1,0 +1,33 @@
+package io.epmesh.cli;
+
+import java.io.IOException;
+
+final class PartitionCommand implements Command {
+    private final PeerOptions peer;
+    private final RuleOptions rule = new RuleOptions();
+
+    PartitionCommand(Terminal terminal) {
+        peer = new PeerOptions(terminal);
+    }
+
+    @Override
+    public Usage usage() {
+        Usage usage =
+                peer.usage("Cuts the cables between nodes that share no group.")
+                        .repeatedOperand(
+                                "GROUP...",
+                                "full names, patterns or hosts, separated by commas",
+                                rule::addGroup);
+        return rule.addTreatmentsTo(rule.addTo(usage, "the earlier group"))
+                .note(
+                        "It replaces the last partition of these nodes. Other nodes keep their connections.")
+                .note(HelpText.CABLE)
+                .example("epmesh partition a@h1,b@h1 c@h2 d@h3,e@h3")
+                .example("epmesh partition h1,h2 h2,h3 --reset");
+    }
+
+    @Override
+    public int run() throws IOException {
+        return rule.send(peer, "cut", rule::partition, rule::treatment);
+    }
+}

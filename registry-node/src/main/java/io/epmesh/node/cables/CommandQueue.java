@@ -1,0 +1,49 @@
+package io.epmesh.node.cables;
+
+import io.epmesh.base.threads.TaskThread;
+import io.epmesh.names.cuts.CutResult;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Runs commands one after another, so that each sees what the previous one wrote. The thread owns
+/// the mutable state; any thread may add a command.
+final class CommandQueue {
+    private static final CompletionStage<CutResult> STOPPED =
+            CompletableFuture.completedStage(CutResult.refused("this peer has stopped"));
+
+    private final TaskThread thread;
+
+    /// Completes when the last command has ended. Its caller gets its failure.
+    private CompletionStage<Boolean> idle = CompletableFuture.completedFuture(true);
+
+    private boolean isClosed;
+
+    CommandQueue(TaskThread thread) {
+        this.thread = thread;
+    }
+
+    /// @param command begins on the thread
+    CompletionStage<CutResult> add(Supplier<CompletionStage<CutResult>> command) {
+        try {
+            return CompletableFuture.supplyAsync(() -> isClosed ? STOPPED : append(command), thread)
+                    .thenCompose(Function.identity());
+        } catch (RejectedExecutionException e) {
+            return STOPPED;
+        }
+    }
+
+    private CompletionStage<CutResult> append(Supplier<CompletionStage<CutResult>> command) {
+        CompletionStage<CutResult> result = idle.thenComposeAsync(_ -> command.get(), thread);
+        idle = result.handle((_, _) -> true);
+        return result;
+    }
+
+    /// Refuses further commands, and ends the thread after the last one. Called on the thread.
+    void close() {
+        isClosed = true;
+        idle.thenRun(thread::shutdown);
+    }
+}

@@ -1,0 +1,67 @@
+package io.epmesh.node.cables;
+
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodePattern;
+import io.epmesh.names.cuts.EffectiveCuts;
+import io.epmesh.names.cuts.Links;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Finds typing errors among the nodes and hosts of a command.
+///
+/// @param fresh the nodes that are about to tell their true names, which need not be guessed
+record NameCheck(NameTable names, StoppedNodes stopped, Set<NodeEntry> fresh) {
+    /// The reason to refuse a command: a name that no node, cable or rule has.
+    Optional<String> unknown(Links links, List<CableEntry> cables, EffectiveCuts table) {
+        Set<NodePattern> inRules = new HashSet<>();
+        table.entries().forEach(it -> inRules.addAll(List.of(it.pair().low(), it.pair().high())));
+        Set<FullName> nodes = new HashSet<>(names.names());
+        nodes.addAll(stopped.names());
+        for (CableEntry entry : cables) {
+            FullName.read(entry.cable().source()).ifPresent(nodes::add);
+            FullName.read(entry.cable().target()).ifPresent(nodes::add);
+        }
+        Set<String> hosts = new HashSet<>();
+        nodes.forEach(it -> hosts.add(it.host()));
+        names.descriptions().values().forEach(it -> hosts.addAll(it.hosts()));
+        Predicate<FullName> isNode = it -> nodes.contains(it) || isAssumed(it);
+        return links.patterns().stream()
+                .filter(NodePattern::hasLiteralHost) // others may match future nodes
+                .filter(it -> !inRules.contains(it))
+                .filter(it ->
+                        it.isName()
+                                ? !isNode.test(FullName.parse(it.toString()))
+                                : !hosts.contains(it.host()))
+                .findFirst()
+                .map(NameCheck::refusal);
+    }
+
+    /// Whether the name's host has or had such a node, whose host part is only assumed. The host
+    /// part may add a domain to a name of the host.
+    private boolean isAssumed(FullName node) {
+        return Stream.concat(
+                        names.hostNamesOf(node).stream(), Stream.of(node.host().split("\\.", 2)[0]))
+                .flatMap(host -> FullName.read(node.name() + "@" + host).stream())
+                .anyMatch(it ->
+                        stopped.wasAssumed(it)
+                                || names.entries(it).stream().anyMatch(this::staysAssumed));
+    }
+
+    private boolean staysAssumed(NodeEntry entry) {
+        return entry.hostIs() == NodeEntry.HostIs.ASSUMED && !fresh.contains(entry);
+    }
+
+    private static String refusal(NodePattern pattern) {
+        return pattern.isName()
+                ? "node %s is not known (expected: a node in the mesh, or a pattern)"
+                        .formatted(pattern)
+                : "host %s is not known (expected: a host in the mesh, a full name or a pattern)"
+                        .formatted(pattern.host());
+    }
+}

@@ -1,0 +1,84 @@
+package io.epmesh.node.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.base.network.Effect;
+import io.epmesh.names.NodePattern;
+import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.cuts.CutResult;
+import io.epmesh.names.cuts.CutResult.Remark;
+import io.epmesh.names.cuts.NodePair;
+import io.epmesh.names.cuts.RuleId;
+import io.epmesh.node.Samples;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class CableCodecTest {
+    /// For [MeshCodecTest], which also tries it with the fields of a later version.
+    static final Answer RULE =
+            new Answer.Ordered(
+                    false,
+                    List.of(new Remark(Remark.Kind.OLD_RELAY, "h3", "")),
+                    Optional.of(
+                            new CutResult.Report(
+                                    Optional.of(Samples.RULE),
+                                    2,
+                                    List.of(
+                                            new CutResult.Remaining(
+                                                    Samples.RULE, "*@h1 | *@h2: stall")))));
+
+    static final int REPORT_BYTES = 69;
+
+    @Test
+    void answers_ofAnOlderPeer_haveNoReport() throws IOException {
+        check("cut", MessageType.CUT, new Answer.Ordered(false, Samples.REMARKS));
+        check("fix", MessageType.FIX, new Answer.Ordered(false, List.of()));
+    }
+
+    @Test
+    void requests_golden_bothWays() throws IOException {
+        check("fix-rule", new Request.FixRule(Samples.RULE.toString()));
+        check(
+                "partition",
+                new Request.Partition(
+                        List.of(List.of("a@h1", "b@h1"), List.of("h2")),
+                        false,
+                        Request.Cut.Treatment.RESET,
+                        Optional.of(100L)));
+    }
+
+    @Test
+    void rowWithRule_golden_bothWays() throws IOException {
+        Optional<RuleId> id = Optional.of(Samples.RULE);
+
+        NodePair pair = NodePair.of(NodePattern.parse("a@h1"), NodePattern.parse("b@h2"));
+        CutEntry entry =
+                new CutEntry(
+                        pair,
+                        Effect.stall(),
+                        Effect.open(),
+                        Optional.empty(),
+                        "h1",
+                        Instant.EPOCH,
+                        id);
+        check(
+                "cables-rule",
+                MessageType.CABLES,
+                new Answer.Cables(false, List.of(new CableRow.Cut(entry))));
+    }
+
+    private static void check(String name, Request request) throws IOException {
+        byte[] bytes = MeshCodec.encodeRequest(0x01020304L, request).encode();
+        assertThat(bytes).isEqualTo(MeshCodecTest.golden("request-" + name, bytes));
+        assertThat(MeshCodec.decodeRequest(MeshCodecTest.frame(bytes))).contains(request);
+    }
+
+    private static void check(String name, int type, Answer answer) throws IOException {
+        byte[] bytes = MeshCodec.encodeAnswer(type, 0xfffffffeL, answer).encode();
+        assertThat(bytes).isEqualTo(MeshCodecTest.golden("answer-" + name, bytes));
+        assertThat(MeshCodec.decodeAnswer(MeshCodecTest.frame(bytes))).isEqualTo(answer);
+    }
+}
