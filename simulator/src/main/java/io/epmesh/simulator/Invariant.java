@@ -33,7 +33,7 @@ enum Invariant {
     /// All peers give the same answer for a full name once they have converged.
     WINNERS_ALIKE,
     /// A pair is open if a fix is known that is later than its cut, or concurrent with it. Without
-    /// a fix the last order holds. A sweep never removes an order that still holds.
+    /// a fix its rules add up. A sweep never removes a rule that still holds.
     FIX_WINS,
     /// A cut with a time limit ends on time on every peer.
     CUTS_END,
