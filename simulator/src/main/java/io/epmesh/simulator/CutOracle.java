@@ -159,7 +159,7 @@ final class CutOracle {
     /// The puts that a peer holds under a key. [Observer] checks that these are the right ones.
     private List<Put> held(Key key, Mappings known) {
         List<Dot> dots =
-                Stream.ofNullable(known.byKey().get(key))
+                Optional.ofNullable(known.byKey().get(key)).stream()
                         .flatMap(it -> it.candidates().stream())
                         .map(Mapping.Candidate::dot)
                         .toList();

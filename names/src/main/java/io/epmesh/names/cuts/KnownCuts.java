@@ -94,7 +94,8 @@ public final class KnownCuts {
     }
 
     private static Stream<Candidate> candidates(Map<Key, Mapping> mappings, Key key) {
-        return Stream.ofNullable(mappings.get(key)).flatMap(it -> it.candidates().stream());
+        return Optional.ofNullable(mappings.get(key)).stream()
+                .flatMap(it -> it.candidates().stream());
     }
 
     /// {@return the number of stored values, including fixes}
