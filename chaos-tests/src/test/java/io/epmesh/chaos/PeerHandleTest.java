@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.epmesh.testkit.Cables;
 import io.epmesh.testkit.Cut;
 import io.epmesh.testkit.PeerHandle;
+import io.epmesh.testkit.Remark;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,7 @@ final class PeerHandleTest {
 
             try (Cut cut = handle.cut("a@h1", "b@h1", Cut.Option.ONE_WAY)) {
                 assertThat(cut.remarks()).singleElement().asString().contains("noCable");
+ assertThat(cut.missed()).containsExactly(new Remark(Remark.Kind.NO_CABLE, "a@h1", "b@h1"));
                 assertThat(effects(host)).containsExactly("stall", "open");
             }
             assertThat(effects(host)).isEmpty();
@@ -32,6 +35,8 @@ final class PeerHandleTest {
             assertThat(effects(host)).containsExactly("slow", "slow");
             handle.fixAll();
             assertThat(effects(host)).isEmpty();
+
+            assertThatRulesEndAlone(handle);
 
             handle.removeNode("b@h1");
             assertThat(handle.mappings())
@@ -45,6 +50,24 @@ final class PeerHandleTest {
                     .withMessageContaining("65535");
             assertThatIllegalArgumentException().isThrownBy(() -> handle.removeNode("--help"));
         }
+    }
+
+    private static void assertThatRulesEndAlone(PeerHandle handle) {
+        Cut delay = handle.slow("*", Duration.ofMillis(20), Duration.ZERO);
+        Cut replaced = handle.cut("a@h1", "b@h1");
+        Cut cut = handle.cut("a@h1", "b@h1", Cut.Option.RESET);
+        Cut partition = handle.partition(List.of("a@h1", "b@h1"));
+        replaced.close();
+        delay.close();
+        assertThat(handle.cables().rules())
+                .extracting(Cables.Rule::id)
+                .containsExactlyInAnyOrder(cut.id(), partition.id());
+        cut.close();
+        assertThat(handle.cables().rules())
+                .extracting(it -> it.low() + " " + it.high() + " " + it.lowToHigh().kind())
+                .containsExactly("a@h1 b@h1 STALL");
+        handle.partition(List.of("a@h1,b@h1")).close();
+        assertThat(handle.cables().rules()).isEmpty();
     }
 
     private static List<String> effects(Host host) {

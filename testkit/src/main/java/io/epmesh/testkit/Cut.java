@@ -1,15 +1,18 @@
 package io.epmesh.testkit;
 
+import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A cut or a delay that lasts until it is closed. Thread-safe.
+/// A rule (a cut, a partition or a delay) that lasts until it is closed. Thread-safe.
 public final class Cut implements AutoCloseable {
     /// Without options, a cut is silence in both directions.
     public enum Option {
         /// Connections are reset, so nodes notice without waiting for `net_ticktime`.
         RESET("--reset"),
-        /// Only the data from the left side to the right is held back.
+        /// Only the data from the left side to the right is held back. In a partition, that is the
+        /// data from an earlier group to a later one.
         ONE_WAY("--one-way");
 
         final String flag;
@@ -19,26 +22,43 @@ public final class Cut implements AutoCloseable {
         }
     }
 
-    private final List<String> remarks;
+    private final JsonObject answer;
     private final Runnable fix;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    Cut(List<String> remarks, Runnable fix) {
-        this.remarks = List.copyOf(remarks);
+    Cut(JsonObject answer, Runnable fix) {
+        this.answer = answer;
         this.fix = fix;
     }
 
-    /// What the order did not reach, such as two nodes without a cable, as the JSON objects of the
-    /// HTTP API. It is empty if the order applied to all that it names.
-    public List<String> remarks() {
-        return remarks;
+    /// The id of the rule. It is empty for a partition that separates no nodes, and if the peer is
+    /// too old to have ids.
+    public Optional<String> id() {
+        return CableJson.ruleId(answer);
     }
 
-    /// Fixes the cables between its two sides, as [PeerHandle#fix]. Later calls do nothing.
+    /// What the rule did not reach when it was made, such as two nodes without a cable. It is empty
+    /// if the rule applied to all that it names.
+    public List<Remark> missed() {
+        return CableJson.objects(answer, "remarks").stream().map(CableJson::remark).toList();
+    }
+
+    /// The same as [#missed], as the JSON objects of the HTTP API.
+    public List<String> remarks() {
+        return CableJson.objects(answer, "remarks").stream().map(JsonObject::toString).toList();
+    }
+
+    /// Ends this rule and no other. It does nothing if the rule has ended or was replaced. If it
+    /// throws, you can call it again. With a peer that has no ids, it works as [PeerHandle#fix].
     @Override
     public void close() {
         if (!isClosed.getAndSet(true)) {
-            fix.run();
+            try {
+                fix.run();
+            } catch (RuntimeException e) {
+                isClosed.set(false);
+                throw e;
+            }
         }
     }
 }

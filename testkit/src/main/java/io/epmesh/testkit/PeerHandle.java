@@ -1,6 +1,5 @@
 package io.epmesh.testkit;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -63,57 +62,85 @@ public final class PeerHandle {
 
     /// Cuts open and future connections between two sides.
     public Cut cut(String left, String right, Cut.Option... options) {
-        return order("cut", left, right, List.of(options).stream().map(it -> it.flag).toList());
+        return addRule("cut", List.of(left, right), flags(options), () -> fix(left, right));
+    }
+
+    /// Cuts the connections between all listed nodes that share no group. It replaces the last
+    /// partition of these nodes. Unlisted nodes keep their connections.
+    ///
+    /// @param groups each is written like a side
+    public Cut partition(List<String> groups, Cut.Option... options) {
+        return addRule("partition", groups, flags(options), () -> {});
     }
 
     /// Delays the data between two sides in each direction, by whole milliseconds.
     public Cut slow(String left, String right, Duration latency, Duration jitter) {
-        return order(
-                "slow",
-                left,
-                right,
+        List<String> flags =
                 List.of(
                         "--latency=" + latency.toMillis() + "ms",
-                        "--jitter=" + jitter.toMillis() + "ms"));
+                        "--jitter=" + jitter.toMillis() + "ms");
+        return addRule("slow", List.of(left, right), flags, () -> fix(left, right));
     }
 
-    /// Undoes the cuts and delays between two sides, also those between parts of them.
+    /// Delays all connections within a group, or with `*` those of all nodes.
+    public Cut slow(String group, Duration latency, Duration jitter) {
+        return slow(group, group, latency, jitter);
+    }
+
+    /// The rules in force, and the connections through the relays.
+    public Cables cables() {
+        return CableJson.cables(answer(List.of("cables", "--format=json"), "cables"));
+    }
+
+    /// Ends the rules between two sides and between parts of them. Logs the wider ones that remain.
     public void fix(String left, String right) {
-        output("fix", operand(left), operand(right));
+        JsonObject answer = parse(output("fix", operand(left), operand(right), "--format=json"));
+        if (answer.has("remaining") && !answer.getAsJsonArray("remaining").isEmpty()) {
+            LOG.log(Level.INFO, "wider rules remain after the fix: {0}", answer.get("remaining"));
+        }
     }
 
     public void fixAll() {
         output("fix", "--all");
     }
 
-    private Cut order(String command, String left, String right, List<String> flags) {
-        List<String> arguments =
-                new ArrayList<>(
-                        List.of(
-                                command,
-                                operand(left),
-                                operand(right),
-                                "--for=ever",
-                                "--format=json"));
+    /// @param fixWithoutId what closes the result if the answer has no id
+    private Cut addRule(
+            String command, List<String> sides, List<String> flags, Runnable fixWithoutId) {
+        List<String> arguments = new ArrayList<>(List.of(command));
+        sides.forEach(it -> arguments.add(operand(it)));
+        arguments.addAll(List.of("--for=ever", "--format=json"));
         arguments.addAll(flags);
-        Launcher.Result result = run(arguments);
-        // An order with remarks is stored, though the command exits with "no".
-        boolean hasRemarks = result.exitCode() == EXIT_NO && result.out().contains("\"remarks\":");
-        if (result.exitCode() != 0 && !hasRemarks) {
-            throw failure(arguments, result);
-        }
-        List<String> remarks =
-                objects(result.out(), "remarks").stream().map(JsonObject::toString).toList();
-        if (!remarks.isEmpty()) {
+        JsonObject answer = answer(arguments, "remarks");
+        Runnable fix =
+                () ->
+                        CableJson.ruleId(answer)
+                                .ifPresentOrElse(id -> output("fix", "--rule=" + id), fixWithoutId);
+        Cut cut = new Cut(answer, fix);
+        if (!cut.missed().isEmpty()) {
             LOG.log(
                     Level.WARNING,
-                    "{0} {1} {2} missed some connections: {3}",
+                    "{0} {1} missed some connections: {2}",
                     command,
-                    left,
-                    right,
-                    remarks);
+                    String.join(" ", sides),
+                    cut.remarks());
         }
-        return new Cut(remarks, () -> fix(left, right));
+        return cut;
+    }
+
+    /// A command that has remarks or misses a peer exits with "no", but still prints this field.
+    private JsonObject answer(List<String> arguments, String field) {
+        Launcher.Result result = run(arguments);
+        boolean isPartial =
+                result.exitCode() == EXIT_NO && result.out().contains("\"" + field + "\":");
+        if (result.exitCode() != 0 && !isPartial) {
+            throw failure(arguments, result);
+        }
+        return parse(result.out());
+    }
+
+    private static List<String> flags(Cut.Option... options) {
+        return List.of(options).stream().map(it -> it.flag).toList();
     }
 
     private static String operand(String text) {
@@ -124,14 +151,11 @@ public final class PeerHandle {
     }
 
     private List<JsonObject> list(String command) {
-        return objects(output(command, "--format=json"), command);
+        return CableJson.objects(parse(output(command, "--format=json")), command);
     }
 
-    private static List<JsonObject> objects(String json, String field) {
-        JsonObject answer = JsonParser.parseString(json).getAsJsonObject();
-        return answer.getAsJsonArray(field).asList().stream()
-                .map(JsonElement::getAsJsonObject)
-                .toList();
+    private static JsonObject parse(String json) {
+        return JsonParser.parseString(json).getAsJsonObject();
     }
 
     private String output(String... arguments) {

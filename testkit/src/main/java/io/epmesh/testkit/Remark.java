@@ -1,0 +1,21 @@
+package io.epmesh.testkit;
+
+/// Something that a new rule did not reach.
+///
+/// @param one a node, or a peer for [Kind#SILENT] and [Kind#OLD_RELAY]
+/// @param other the second node, or empty if `one` is a peer
+public record Remark(Kind kind, String one, String other) {
+    /// Why the rule had no effect there.
+    public enum Kind {
+        /// The two nodes have no connection through a relay now.
+        NO_CABLE,
+        /// The relay cannot tell which node opened the cable from `one` to `other`.
+        UNATTRIBUTED,
+        /// The peer did not confirm the rule.
+        SILENT,
+        /// The peer is too old to follow the rule exactly.
+        OLD_RELAY,
+        /// A remark of a peer that is newer than this testkit. [Cut#remarks] has its text.
+        UNKNOWN
+    }
+}
