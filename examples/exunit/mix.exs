@@ -3,5 +3,5 @@ defmodule Partition.MixProject do
 
   def project, do: [app: :partition, version: "1.0.0"]
 
-  def application, do: [extra_applications: if(Mix.env() == :test, do: [:epmesh], else: [])]
+  def application, do: [extra_applications: [:logger, epmesh: :optional]]
 end

@@ -1,10 +1,6 @@
 defmodule PartitionTest do
-  use ExUnit.Case
-
-  setup_all do
-    {:ok, _} = :net_kernel.start([:"test@127.0.0.1", :longnames])
-    :ok
-  end
+  use ExUnit.Case, async: true
+  @moduletag :epmesh
 
   test "a node is cut off, and comes back" do
     [a, b] = Enum.map([:a, :b], &start_node/1)
@@ -19,9 +15,16 @@ defmodule PartitionTest do
   end
 
   # Controlled over standard I/O, the node survives a cut from the test's own node.
-  defp start_node(name) do
-    options = %{name: name, host: ~c"127.0.0.1", connection: :standard_io}
-    {:ok, _, node} = :peer.start_link(options)
+  # Without connect_all, it does not connect to the nodes of other tests.
+  defp start_node(prefix) do
+    {:ok, _, node} =
+      :peer.start_link(%{
+        name: :peer.random_name(prefix),
+        host: ~c"127.0.0.1",
+        connection: :standard_io,
+        args: ~w(-connect_all false)c
+      })
+
     true = Node.connect(node)
     node
   end

@@ -149,8 +149,11 @@ final class RunCommandTest {
                 """
                 tar -czf package.tgz -C "$PACKAGE" .; PACKAGE_URL=file://$PWD/package.tgz
                 cp -R "$ROOT/examples/exunit" .; cd exunit
+                sed s/PartitionTest/CopiedTest/ test/partition_test.exs >test/copied_test.exs
                 """;
-        assertThat(shell(prepare + steps)).contains("1 test, 0 failures");
+        assertThat(shell(prepare + steps)).contains("3 tests, 0 failures")
+                .doesNotContain("excluded");
+        assertThat(shell("cd exunit; mix test --warnings-as-errors")).contains("3 excluded");
     }
 
     @Test
@@ -168,7 +171,9 @@ final class RunCommandTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "exunit/test/test_helper.exs",
                 "exunit/test/partition_test.exs",
+                "exunit/test/random_partitions_test.exs",
                 "common_test/test/partition_SUITE.erl",
                 "common_test/rebar.config",
                 "junit/src/test/java/RabbitPartitionTest.java",
