@@ -1,15 +1,18 @@
-// The panel that cuts, slows and fixes cables between two sides, and lists the orders in force.
+// The panel that cuts, slows and fixes cables between two sides, and lists the rules in force.
 
 import {cablesNow} from '/conditions.js';
 import {cableCount, cutCount} from '/counts.js';
 import {h, show} from '/dom.js';
 import {count, duration} from '/format.js';
-import {anyRelay, isCut, mesh, order, seesCables, silentRelays} from '/mesh.js';
-import {compare, first} from '/order.js';
+import {anyRelay, changeRules, mesh, seesCables, silentRelays} from '/mesh.js';
+import {first} from '/order.js';
+import {rulesNow, sidesOf} from '/rules.js';
 import {effectWords} from '/words.js';
 import {confirmDialog} from '/write.js';
 
 const MAX_SILENT = 6;
+/** How long the outcome of a change is shown. */
+const OUTCOME_MILLIS = 30000;
 
 const TIMES = [['30s', '30 seconds'], ['2m', '2 minutes'], ['10m', '10 minutes'], ['1h', '1 hour'],
   ['ever', 'until fixed']];
@@ -38,7 +41,7 @@ export function cablesPanel(sides, choose, onRelay) {
   const give = h('button', {id: 'give', class: 'main', onclick: () => confirm()}, 'Cut…');
   const chosen = h('div', {});
   const said = h('ul', {class: 'said', role: 'status', id: 'said'});
-  const orders = h('div', {});
+  const listing = h('div', {});
   const form = h('div', {},
     field('Effect', 'kind', kind), latencyField, field('For', 'lasts', lasts),
     field('One way', 'oneway', [oneWay, h('span', {class: 'soft'}, 'only what A sends')]),
@@ -47,7 +50,7 @@ export function cablesPanel(sides, choose, onRelay) {
       h('button', {class: 'plain', onclick: () => { sides.clear(); choose(null); }}, 'Clear')));
   const noRelayWarning = h('p', {class: 'alarm'}, 'Neither side has a relay, so nothing between them can be cut.');
   const offer = h('section', {class: 'writes'}, h('h2', {}, 'Cut or slow'), chosen, noRelayWarning, form);
-  const inForce = h('section', {}, orders, said);
+  const inForce = h('section', {}, listing, said);
   const none = h('p', {class: 'empty none'}, 'No peer has a relay, so most connections between nodes '
     + 'bypass the mesh. To cut or slow them, start the peers with ', h('code', {}, '--relay all'), '.');
   const element = [offer, inForce, none];
@@ -55,48 +58,45 @@ export function cablesPanel(sides, choose, onRelay) {
   const of = (side) => [...sides].filter(([, it]) => it === side).map(([what]) => what);
 
   function body(withEffect) {
-    const order = {left: of('A'), right: of('B')};
-    if (!withEffect) return order;
-    order.for = lasts.value;
-    order.oneWay = oneWay.checked;
-    if (kind.value === 'slow') order.latency = latency.value.trim();
-    else order.treatment = kind.value;
-    return order;
+    const rule = {left: of('A'), right: of('B')};
+    if (!withEffect) return rule;
+    rule.for = lasts.value;
+    rule.oneWay = oneWay.checked;
+    if (kind.value === 'slow') rule.latency = latency.value.trim();
+    else rule.treatment = kind.value;
+    return rule;
   }
 
   function confirm() {
-    const order = body(true);
+    const rule = body(true);
     const verb = kind.value === 'slow' ? 'Slow' : 'Cut';
-    const time = TIMES.find(([value]) => value === order.for)[1];
+    const time = TIMES.find(([value]) => value === rule.for)[1];
     const sure = confirmDialog(`${verb} cables?`,
-      `${verb} traffic ${order.oneWay ? 'from' : 'between'} ${order.left.join(', ')} `
-      + `${order.oneWay ? 'to' : 'and'} ${order.right.join(', ')}, `
-      + `${order.for === 'ever' ? 'until fixed' : 'for ' + time}. Nodes may lose contact.`,
+      `${verb} traffic ${rule.oneWay ? 'from' : 'between'} ${rule.left.join(', ')} `
+      + `${rule.oneWay ? 'to' : 'and'} ${rule.right.join(', ')}, `
+      + `${rule.for === 'ever' ? 'until fixed' : 'for ' + time}. Nodes may lose contact.`,
       verb);
-    sure.then((yes) => yes && run(verb.toLowerCase(), order));
+    sure.then((yes) => yes && run(verb.toLowerCase(), rule));
   }
 
-  /** Sends an order, and shows the outcome. */
-  async function run(verb, order_) {
+  let saidUntil = Infinity;
+
+  /** Sends a change, and shows the outcome. */
+  async function run(verb, change) {
+    saidUntil = Infinity;
     show(said, h('li', {class: 'soft'}, 'Asking all relays…'));
-    const answer = await order(verb, order_);
-    if (!answer) {
-      show(said, h('li', {}, 'Nothing was changed.'));
-      return;
-    }
-    show(said, answer.ok
-      ? [h('li', {}, {cut: 'Cut.', slow: 'Slowed.', fix: 'Fixed.'}[verb]),
-        answer.body.remarks.map((it) => h('li', {class: 'soft'}, remark(it)))]
-      : h('li', {class: 'alarm'}, 'Error: ' + answer.body.error));
+    show(said, outcome(verb, await changeRules(verb, change)));
+    saidUntil = Date.now() + OUTCOME_MILLIS;
   }
 
   function update(parts) {
+    if (Date.now() > saidUntil) show(said);
     if (['all', 'peers', 'cables', 'status'].some((it) => parts.has(it))) {
       const isChosen = of('A').length > 0 && of('B').length > 0;
       noRelayWarning.hidden = !isChosen || onRelay([...sides.keys()]);
       give.disabled = !isChosen || !noRelayWarning.hidden;
       offer.hidden = !anyRelay();
-      inForce.hidden = offer.hidden && mesh.cables.cuts.length === 0; // orders outlive relays
+      inForce.hidden = offer.hidden && mesh.cables.cuts.length === 0; // rules outlive relays
       none.hidden = !offer.hidden || !mesh.services || mesh.peers.length === 0 || !mesh.status?.joined;
     }
     if (parts.has('all') || offer.hidden) {
@@ -115,37 +115,35 @@ export function cablesPanel(sides, choose, onRelay) {
               choose(null);
             }}, 'remove')))))));
     }
-    if (['all', 'cables', 'peers', 'status', 'names', 'time'].some((it) => parts.has(it))) showOrders();
+    if (['all', 'cables', 'peers', 'status', 'names', 'time'].some((it) => parts.has(it))) showRules();
   }
 
   let last = '';
 
-  function showOrders() {
+  function showRules() {
     const {at} = mesh.cables;
-    const cuts = mesh.cables.cuts.toSorted((a, b) => compare(a.low, b.low) || compare(a.high, b.high));
     const cables = seesCables() && at && cableCount();
     const gaps = gapsNow();
     const left = (cut) => (cut.remainingMs === undefined ? 'until fixed'
       : `${duration(cut.remainingMs - (Date.now() - at))} left`);
-    const text = JSON.stringify([cuts.map((cut) => [cut.low, cut.high, effectOf(cut), left(cut), cut.writer]),
-      cables, gaps]);
+    const rules = rulesNow().map((rule) => ({id: rule.id, isCut: rule.isCut, sides: sidesOf(rule),
+      details: `traffic ${words(rule.effect)}${rule.isOneWay ? ' one way' : ''}, ${left(rule.pairs[0])}, `
+        + `set on ${rule.pairs[0].writer}`}));
+    const text = JSON.stringify([rules, cables, gaps]);
     if (text === last) return;
     last = text;
-    show(orders,
+    show(listing,
       cables ? heading('Cables', cables) : h('h2', {}, 'Cables'),
       h('p', {class: 'empty'}, 'A cable is a connection between two nodes that runs through a peer’s relay.'),
       gaps.map((gap) => h('p', {class: 'gap'}, gap)),
       heading('Cuts in force', cutCount()),
-      cuts.length > 0 && [
-        h('ul', {class: 'orders'}, cuts.map((cut) => h('li', {},
-          h('span', {class: 'pair'},
-            h('span', {class: isCut(cut.lowToHigh) || isCut(cut.highToLow) ? 'alarm' : ''},
-              isCut(cut.lowToHigh) || isCut(cut.highToLow) ? '✂ ' : '◒ '),
-            `${cut.low} and ${cut.high}`),
-          h('button', {class: 'plain writes', id: `fix-${cut.low}-${cut.high}`,
-            'aria-label': `Fix ${cut.low} and ${cut.high}`,
-            onclick: () => run('fix', {left: [cut.low], right: [cut.high]})}, 'fix'),
-          h('small', {}, `${effectOf(cut)}, ${left(cut)}, set on ${cut.writer}`)))),
+      rules.length > 0 && [
+        h('ul', {class: 'rules'}, rules.map((rule) => h('li', {},
+          h('span', {class: 'pair', title: `rule ${rule.id}`},
+            h('span', {class: rule.isCut && 'alarm'}, rule.isCut ? '✂ ' : '◒ '), rule.sides),
+          h('button', {class: 'plain writes', id: `fix-${rule.id}`, 'aria-label': `Fix ${rule.sides}`,
+            onclick: () => run('fix', {rule: rule.id})}, 'fix'),
+          h('small', {}, rule.details)))),
         h('div', {class: 'bar writes'},
           h('button', {id: 'fixall', onclick: () => run('fix', {all: true})}, 'Fix all')),
       ]);
@@ -170,11 +168,21 @@ function gapsNow() {
   ].filter(Boolean);
 }
 
+function outcome(verb, answer) {
+  if (!answer) return h('li', {}, 'Nothing was changed.');
+  if (!answer.ok) return h('li', {class: 'alarm'}, 'Error: ' + answer.body.error);
+  const {remarks, removed, remaining = []} = answer.body;
+  const notes = [...remarks.map(remark), ...remaining.map((it) => `A wider rule remains: ${it.text}`)];
+  return [h('li', {}, {cut: 'Cut.', slow: 'Slowed.', fix: removed === 0 ? 'Nothing to fix.' : 'Fixed.'}[verb]),
+    notes.map((it) => h('li', {class: 'soft'}, it))];
+}
+
 function remark({kind, one, other}) {
   return {
     noCable: `No cable between ${one} and ${other} now; new ones will be affected.`
       + ' Ordinary nodes need relay = all on both hosts, and must reconnect if they connected before.',
     unattributed: `The relay cannot tell which node opened the cable from ${one} to ${other}, so this may miss it.`,
     silent: `${one} did not answer, so its cables may not be affected yet.`,
+    oldRelay: `${one} runs an older version, whose relay cannot follow this rule exactly. Upgrade it.`,
   }[kind] ?? `${kind}: ${one} ${other}`;
 }

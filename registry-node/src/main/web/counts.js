@@ -2,13 +2,15 @@
 
 import {CONDITIONS, cablesNow} from '/conditions.js';
 import {count, plural} from '/format.js';
-import {isCut, mesh, silentRelays} from '/mesh.js';
+import {silentRelays} from '/mesh.js';
+import {rulesNow} from '/rules.js';
 import {cableState} from '/words.js';
 
 /** The rules in force. One rule may cover many cables, or none. */
 export function cutCount() {
-  const cut = mesh.cables.cuts.filter((it) => isCut(it.lowToHigh) || isCut(it.highToLow)).length;
-  const slowed = mesh.cables.cuts.length - cut;
+  const rules = rulesNow();
+  const cut = rules.filter((rule) => rule.isCut).length;
+  const slowed = rules.length - cut;
   return {value: cut ? `✂ ${count(cut)}` : '0', note: slowed ? `(and ${plural(slowed, 'slowdown')})` : '',
     alarm: cut > 0};
 }

@@ -86,24 +86,24 @@ export function gossipLinks(cards) {
   });
 }
 
-/** Counts cables and orders for each pair of cards. Sets `inside` on a card that has both ends. */
+/** Counts cables and rules for each pair of cards. Sets `inside` on a card that has both ends. */
 export function cableLinks(cards, cablesOfMesh) {
   const locate = locator(cards);
   const links = new Map();
   const link = (one, other) => {
     const ends = [locate(one), locate(other)].sort((a, b) => a - b);
     if (ends.includes(undefined)) return null;
-    if (!links.has(String(ends))) links.set(String(ends), {ends, cables: [], orders: []});
+    if (!links.has(String(ends))) links.set(String(ends), {ends, cables: [], rules: []});
     return links.get(String(ends));
   };
   cablesOfMesh.forEach((cable) => link(cable.source, cable.target)?.cables.push(cable.condition));
   mesh.cables.cuts.forEach((cut) =>
-    link(cut.low, cut.high)?.orders.push(isCut(cut.lowToHigh) || isCut(cut.highToLow) ? 'cut' : 'slowed'));
+    link(cut.low, cut.high)?.rules.push(isCut(cut.lowToHigh) || isCut(cut.highToLow) ? 'cut' : 'slowed'));
   // Only a silent host's relay knows the cables from this host to it, so there may be some.
   const unseen = new Set(seesCables() ? silentRelays().map((host) => link(cards[0].name, host)) : []);
   return [...links.values()].map((it) => {
-    const {ends, cables, orders} = it;
-    const condition = worst([...cables, ...orders, unseen.has(it) && 'unknown']);
+    const {ends, cables, rules} = it;
+    const condition = worst([...cables, ...rules, unseen.has(it) && 'unknown']);
     const counted = {ends, condition, kind: 'cable ' + condition, words: label(condition, cables)};
     if (ends[0] === ends[1]) cards[ends[0]].inside = counted;
     return counted;

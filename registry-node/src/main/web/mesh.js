@@ -267,10 +267,10 @@ export function start() {
   }, 1000);
 }
 
-// Orders.
+// Rules.
 
-/** Sends an order for cables. Returns the same as write. */
-export async function order(verb, body) {
+/** Makes or ends a rule. Returns the same as write. */
+export async function changeRules(verb, body) {
   const answer = await write('POST', 'cables/' + verb, body);
   refresh(fetchCables);
   return answer;

@@ -44,6 +44,7 @@ final class Dashboard {
                     Map.entry("/fold.js", SCRIPT),
                     Map.entry("/layout.js", SCRIPT),
                     Map.entry("/cables.js", SCRIPT),
+                    Map.entry("/rules.js", SCRIPT),
                     Map.entry("/names.js", SCRIPT),
                     Map.entry("/mappings.js", SCRIPT),
                     Map.entry("/write.js", SCRIPT),

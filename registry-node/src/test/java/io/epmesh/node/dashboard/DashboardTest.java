@@ -226,7 +226,7 @@ class DashboardTest {
         assertThat(cable.isSilent()).isTrue();
         browser.awaitText(".map .tagtext", "✂ 1 cable cut");
         browser.awaitText("#strip dd.alarm", "✂ 1");
-        browser.awaitText(".orders small", "left, set on " + host);
+        browser.awaitText(".rules small", "left, set on " + host);
 
         browser.click("#fixall");
         browser.awaitText("#said", "Fixed.");
@@ -327,7 +327,7 @@ class DashboardTest {
     }
 
     @Test
-    void orderThatIsRefused_saysWhy() throws Exception {
+    void refusedRule_saysWhy_forAWhile() throws Exception {
         show("h1", "/");
         browser.awaitText(".map .title", "h3");
         browser.click("#pick-h1");
@@ -337,6 +337,27 @@ class DashboardTest {
         browser.click("#yes");
         browser.awaitText("#said", "Error: ");
         browser.forgive(); // the browser logs the answer 409
+        browser.eval("void (Date.now = () => new Date().getTime() + 60000)");
+        browser.until("document.querySelector('#said').textContent === ''");
+    }
+
+    @Test
+    void fixButton_endsItsRuleAlone() throws Exception {
+        show("h3", "/");
+        browser.eval(
+                """
+                import('/write.js').then(async ({write}) => {
+                  await write('POST', 'cables/slow', {left: ['h1'], right: ['h2'], latency: '5ms'});
+                  await write('POST', 'cables/cut', {left: ['a@h1', 'd@h1'], right: ['b@h2']});
+                })
+                """);
+        try {
+            browser.awaitTexts(".rules .pair", "◒ *@h1 and *@h2|✂ a@h1, d@h1 and b@h2");
+            browser.click(".rules button");
+            browser.awaitTexts(".rules .pair", "✂ a@h1, d@h1 and b@h2");
+        } finally {
+            session(it -> it.fix(Optional.empty()));
+        }
     }
 
     @Test
@@ -376,9 +397,9 @@ class DashboardTest {
         session(it -> it.cut(cut));
         try {
             show("h1", "/");
-            String left = "document.querySelector('.orders small')?.textContent";
+            String left = "document.querySelector('.rules small')?.textContent";
             browser.until(left + "?.includes('left')");
-            browser.eval("document.querySelector('.orders button').focus()");
+            browser.eval("document.querySelector('.rules button').focus()");
             Object before = browser.eval(left);
             browser.until(left + " !== " + Json.quote(String.valueOf(before)));
             assertThat(browser.eval("document.activeElement.textContent")).isEqualTo("fix");

@@ -147,6 +147,29 @@ class LargeMeshTest {
     }
 
     @Test
+    void ruleOfManyPairs_isListedAndCountedOnce() throws Exception {
+        show(
+                "/",
+                """
+                hosts('mq', 2, 'a');
+                const [stall, slow] = [{effect: 'stall'}, {effect: 'slow', latencyMs: 5}];
+                const rule = (pairs, lowToHigh, highToLow = lowToHigh) =>
+                  pairs.split(' ').forEach(([low, high]) =>
+                    cuts.push({rule: pairs, low, high, lowToHigh, highToLow, writer: 'mq-1'}));
+                rule('**', slow);
+                rule('ac ad bc bd cd', stall);
+                rule('eg eh fh fi gi', stall);
+                rule('jl kl', {effect: 'open'}, stall);
+                rule('mn mo no', slow);
+                """);
+        browser.awaitTexts(
+                ".rules .pair",
+                "◒ within *|✂ a, b | c | d|✂ e and g, h; f and h, i; g and i|✂ l to j, k"
+                        + "|◒ within m, n, o");
+        browser.awaitText(".panel h2", "Cuts in force: ✂ 3 (and 2 slowdowns)");
+    }
+
+    @Test
     void rule_doesNotHideTheCablesThatItLeavesAlone() throws Exception {
         show(
                 "/",
