@@ -1,5 +1,5 @@
-%% Orders for cables as tests give them, with real peers and ordinary nodes.
--module(epmesh_orders_SUITE).
+%% Rules as tests make them, with real peers and ordinary nodes.
+-module(epmesh_rules_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
@@ -7,7 +7,12 @@
 -compile([export_all, nowarn_export_all]).
 
 all() ->
-    [allOthers_leavesTheSideConnected, forCaller_endsWithItsHolder, order_isInForceOnOtherRelays].
+    [
+        allOthers_leavesTheSideConnected,
+        forCaller_endsWithItsHolder,
+        rule_isInForceOnOtherRelays,
+        rules_addUp_andEndAlone
+    ].
 
 init_per_testcase(_Case, Config) ->
     ct:timetrap({seconds, 150}),
@@ -48,7 +53,7 @@ forCaller_endsWithItsHolder(Config) ->
     _ = peer(Config, Port, ["--gossip-port", "0"]),
     await_cuts(Vm, ["replaced@*"]).
 
-order_isInForceOnOtherRelays(Config) ->
+rule_isInForceOnOtherRelays(Config) ->
     Gossip = integer_to_list(epmesh_world:free_port()),
     Far = peer(Config, epmesh_world:free_port(), ["--gossip-port", Gossip]),
     Join = ["--gossip-port", "0", "--host-name", "near", "--join", "127.0.0.1:" ++ Gossip],
@@ -63,6 +68,67 @@ order_isInForceOnOtherRelays(Config) ->
         ?assertEqual(pong, ping(A, b@localhost))
     end,
     lists:foreach(Round, lists:seq(1, 20)).
+
+%% The scenes share a peer. Each runs in one process of the node a, which holds its rules.
+rules_addUp_andEndAlone(Config) ->
+    Peer = peer(Config, epmesh_world:free_port(), ["--gossip-port", "0"]),
+    [A, _, _] = [vm(Peer, Name) || Name <- [a, b, c]],
+    Nodes = [a@localhost, b@localhost, c@localhost],
+    [
+        ok = peer:call(A, ?MODULE, Scene, Nodes, 60000)
+     || Scene <- [partitions, both_directions, cut_under_delay, short_cut]
+    ].
+
+partitions(A, B, C) ->
+    Options = #{treatment => reset, for => caller},
+    Pings = fun() -> [net_adm:ping(Node) || Node <- [B, C]] end,
+    [pong, pong] = Pings(),
+    ?assertEqual({ok, []}, epmesh:partition([[A, B], [B, C]], Options)),
+    ?assertEqual([pong, pang], Pings()),
+    {ok, _} = epmesh:partition([B, [C, A]], Options),
+    ?assertEqual({[pang, pong], 1}, {Pings(), sockets()}),
+    %% This replaces only a part of the last partition, so that one is still held.
+    {ok, _} = epmesh:partition([B, C], Options),
+    ?assertEqual({[pang, pong], 2}, {Pings(), sockets()}),
+    ?assertEqual({ok, none, []}, epmesh:partition([[A, B, C]], [with_id])),
+    ?assertEqual({[pong, pong], 0}, {Pings(), sockets()}),
+    epmesh:fix_rule(none).
+
+both_directions(A, B, _C) ->
+    Options = [with_id, {for, caller}],
+    {ok, Replaced, _} = epmesh:cut_cables(A, B, [one_way | Options]),
+    {ok, There, _} = epmesh:cut_cables(A, B, [one_way | Options]),
+    {ok, Back, _} = epmesh:cut_cables(B, A, [one_way | Options]),
+    {ok, Delay, _} = epmesh:slow_cables(A, B, [{latency, 1} | Options]),
+    ?assertEqual({lists:sort([There, Back, Delay]), 3}, {ids(), sockets()}),
+    [ok = epmesh:fix_rule(Id) || Id <- [Replaced, Back]],
+    ?assertEqual({lists:sort([There, Delay]), 2}, {ids(), sockets()}),
+    ok = epmesh:fix_cables(B, A),
+    ?assertEqual({[], 0}, {ids(), sockets()}).
+
+cut_under_delay(A, B, _C) ->
+    {ok, _} = epmesh:cut_cables(A, B, #{treatment => reset}),
+    {ok, Delay, _} = epmesh:slow_cables("*", #{latency => 1, with_id => true}),
+    ?assertEqual(pang, net_adm:ping(B)),
+    Forward = fun(#{msg := Message}, Test) -> Test ! {logged, Message}, stop end,
+    ok = logger:add_primary_filter(test, {Forward, self()}),
+    ok = epmesh:fix_cables(A, B),
+    receive
+        {logged, {"epmesh: wider" ++ _, Rules}} -> ?assertNotEqual(nomatch, string:find(Rules, Delay))
+    after 0 -> error(nothing_logged)
+    end,
+    ?assertEqual({pong, [Delay]}, {net_adm:ping(B), ids()}),
+    epmesh:fix_rule(Delay).
+
+short_cut(A, B, _C) ->
+    ?assertMatch({error, {bad_argument, _}}, epmesh:cut_cables(A, B, #{for => 99})),
+    {ok, _} = epmesh:cut_cables(A, B, #{for => 100}),
+    ?assertEqual(pong, net_adm:ping(B)).
+
+ids() -> lists:usort([Id || {cut, #{rule := Id}} <- epmesh:cables()]).
+
+sockets() ->
+    length([It || It <- erlang:ports(), erlang:port_info(It, connected) =:= {connected, self()}]).
 
 hold(Vm, Name) ->
     {ok, _} = peer:call(Vm, proc_lib, start, [?MODULE, holder, [Name]], 20000).
@@ -84,7 +150,7 @@ peer(Config, Port, Flags) ->
     epmesh_world:peer(?config(priv_dir, Config), Port, Relay ++ Flags, []).
 
 vm(#{port := Port}, Name) ->
-    Flags = "+S 1:1 -start_epmd false -setcookie orders -connect_all false -pa",
+    Flags = "+S 1:1 -start_epmd false -setcookie rules -connect_all false -pa",
     Paths = [filename:dirname(code:which(Module)) || Module <- [epmesh, ?MODULE]],
     {ok, Vm, _} = peer:start_link(#{
         name => Name,
