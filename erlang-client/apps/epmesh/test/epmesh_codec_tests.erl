@@ -7,6 +7,7 @@
 -define(ANSWERED, 16#fffffffe).
 -define(ID_1, <<"00112233445566778899aabbccddeeff">>).
 -define(ID_2, <<"ffeeddccbbaa99887766554433221100">>).
+-define(RULE, <<"fedcba9876543210">>).
 -define(SIDES, {[<<"a@h1">>, <<"b@h1">>], [<<"*@h2">>]}).
 -define(VERSION, {-16#7766554433221101, 16#0102030405060708}).
 
@@ -34,6 +35,8 @@ requests() ->
         {"cut", {cut, ?SIDES, false, stall, 600000}},
         {"cut-one-way", {cut, ?SIDES, true, stall, undefined}},
         {"cut-reset", {cut, ?SIDES, false, reset, 1000}},
+        {"partition", {partition, [[<<"a@h1">>, <<"b@h1">>], [<<"h2">>]], false, reset, 100}},
+        {"fix-rule", {fix_rule, ?RULE}},
         {"fix", {fix, ?SIDES}},
         {"fix-all", {fix, undefined}},
         {"cables", cables},
@@ -168,6 +171,16 @@ remarks_areRead_test() ->
         decoded("answer-cut")
     ),
     ?assertEqual({answer, ?ANSWERED, {part, false, []}}, decoded("answer-fix")).
+
+rules_areRead_test() ->
+    ?assertEqual(
+        {answer, ?ANSWERED,
+            {part, false, [
+                {old_relay, <<"h3">>}, {rule, ?RULE}, {remains, ?RULE, <<"*@h1 | *@h2: stall">>}
+            ]}},
+        decoded("answer-rule")
+    ),
+    ?assertMatch({_, _, {part, false, [{cut, #{rule := ?RULE}}]}}, decoded("answer-cables-rule")).
 
 cables_areRead_test() ->
     {answer, ?ANSWERED, {part, true, [Cut, Cable, Silent]}} = decoded("answer-cables"),

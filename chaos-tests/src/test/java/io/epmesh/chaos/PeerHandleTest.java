@@ -27,7 +27,8 @@ final class PeerHandleTest {
 
             try (Cut cut = handle.cut("a@h1", "b@h1", Cut.Option.ONE_WAY)) {
                 assertThat(cut.remarks()).singleElement().asString().contains("noCable");
- assertThat(cut.missed()).containsExactly(new Remark(Remark.Kind.NO_CABLE, "a@h1", "b@h1"));
+                assertThat(cut.missed())
+                        .containsExactly(new Remark(Remark.Kind.NO_CABLE, "a@h1", "b@h1"));
                 assertThat(effects(host)).containsExactly("stall", "open");
             }
             assertThat(effects(host)).isEmpty();

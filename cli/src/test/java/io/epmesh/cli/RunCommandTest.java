@@ -151,7 +151,8 @@ final class RunCommandTest {
                 cp -R "$ROOT/examples/exunit" .; cd exunit
                 sed s/PartitionTest/CopiedTest/ test/partition_test.exs >test/copied_test.exs
                 """;
-        assertThat(shell(prepare + steps)).contains("3 tests, 0 failures")
+        assertThat(shell(prepare + steps))
+                .contains("3 tests, 0 failures")
                 .doesNotContain("excluded");
         assertThat(shell("cd exunit; mix test --warnings-as-errors")).contains("3 excluded");
     }
