@@ -360,34 +360,9 @@ class DashboardTest {
         }
     }
 
-    @Test
-    void events_thatComeIn_doNotMoveWhatIsRead() throws Exception {
-        show("h2", "/events");
-        browser.awaitText("ol.events li", "started");
-        String more =
-                """
-                import('/mesh.js').then(({mesh}) => {
-                  const one = mesh.events.at(-1);
-                  for (let i = 0; i < 100; i++) {
-                    mesh.events.push({...one, id: `x-${mesh.events.length}`, kind: 'registered'});
-                  }
-                  document.querySelector('.bar input').dispatchEvent(new Event('input'));
-                })
-                """;
-        browser.eval(more);
-        browser.eval("void (document.querySelector('main').scrollTop = 900)");
-        String read =
-                "[...document.querySelectorAll('ol.events li[id]')].map((e) =>"
-                        + " [e.id, Math.round(e.getBoundingClientRect().top)]).find(([, top]) =>"
-                        + " top > 300).join(' ')";
-        Object before = browser.eval(read);
-        browser.eval(more);
-        assertThat(browser.eval(read)).isEqualTo(before);
-    }
-
     /// The list was once rebuilt each second to update the time left, and the focus was lost.
     @Test
-    void order_keepsTheFocus_whileItsTimeRunsDown() throws Exception {
+    void rule_keepsTheFocus_whileItsTimeRunsDown() throws Exception {
         CutRequest cut =
                 new CutRequest(
                         CutSides.parse(List.of("h1"), List.of("h2")),
@@ -435,7 +410,7 @@ class DashboardTest {
     }
 
     @Test
-    void order_whereThereIsAnOperator_needsItsToken() throws Exception {
+    void rule_whereThereIsAnOperator_needsItsToken() throws Exception {
         Path file = Files.writeString(temp.resolve("operator"), "0123456789abcdef");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         RunningPeer guarded =

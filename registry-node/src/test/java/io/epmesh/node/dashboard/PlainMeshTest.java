@@ -213,4 +213,29 @@ class PlainMeshTest {
             browser.open("about:blank");
         }
     }
+
+    @Test
+    void events_thatComeIn_doNotMoveWhatIsRead() throws Exception {
+        browser.load(mesh.peer(1), "/events");
+        browser.awaitText("ol.events li", "started");
+        String more =
+                """
+                import('/mesh.js').then(({mesh}) => {
+                  const one = mesh.events.at(-1);
+                  for (let i = 0; i < 100; i++) {
+                    mesh.events.push({...one, id: `x-${mesh.events.length}`, kind: 'registered'});
+                  }
+                  document.querySelector('.bar input').dispatchEvent(new Event('input'));
+                })
+                """;
+        browser.eval(more);
+        browser.eval("void (document.querySelector('main').scrollTop = 900)");
+        String read =
+                "[...document.querySelectorAll('ol.events li[id]')].map((e) =>"
+                        + " [e.id, Math.round(e.getBoundingClientRect().top)]).find(([, top]) =>"
+                        + " top > 300).join(' ')";
+        Object before = browser.eval(read);
+        browser.eval(more);
+        assertThat(browser.eval(read)).isEqualTo(before);
+    }
 }
