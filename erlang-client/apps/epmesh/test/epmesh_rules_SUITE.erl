@@ -34,7 +34,11 @@ allOthers_leavesTheSideConnected(Config) ->
     lists:foreach(Cut, Side),
     ?assertEqual([pang, pang], Pings()),
     ok = call(A, fix_cables, ["*", a@localhost]),
-    ?assertEqual([pang, pong], Pings()),
+    ?assertEqual([pang, pang], Pings()),
+    ok = call(A, fix_cables, ["*", b@localhost]),
+    ?assertEqual([pong, pang], Pings()),
+    ok = call(A, fix_cables, [Side, "*"]),
+    ?assertEqual([pong, pong], Pings()),
     ?assertMatch({error, {bad_argument, _}}, call(A, cut_cables, ["*", "*"])).
 
 forCaller_endsWithItsHolder(Config) ->
