@@ -29,12 +29,15 @@ defmodule RandomPartitionsTest do
 
   defp start_node do
     args = ~w(-connect_all false -kernel start_pg true)c
-    {:ok, _, node} = :peer.start_link(%{name: :peer.random_name(), host: ~c"127.0.0.1", args: args})
+    options = %{name: :peer.random_name(), host: ~c"127.0.0.1", args: args}
+    {:ok, _, node} = :peer.start_link(options)
     node
   end
 
   defp connect(nodes) do
-    for x <- nodes, y <- nodes, do: eventually(fn -> :erpc.call(x, :net_adm, :ping, [y]) == :pong end)
+    for x <- nodes, y <- nodes do
+      eventually(fn -> :erpc.call(x, :net_adm, :ping, [y]) == :pong end)
+    end
   end
 
   defp members(node), do: Enum.sort(:erpc.call(node, :pg, :get_members, [:workers]))
