@@ -122,7 +122,7 @@ final class PeerNetwork {
                                 gossip.meshName(),
                                 identity.peer(),
                                 identity.incarnation(),
-                                this::place,
+                                () -> place(identity.peer()),
                                 new NetworkSettings.Join(gossip.join(), Optional.of(peersFile())),
                                 gossip.key()),
                         this::gossipBound,
@@ -131,10 +131,10 @@ final class PeerNetwork {
         return created;
     }
 
-    private NetworkSettings.Place place() {
+    private NetworkSettings.Place place(PeerId self) {
         Configuration.Gossip gossip = configuration.gossip();
-        forGossip.follow();
-        forNodes.follow();
+        forGossip.follow(self, network.orElseThrow());
+        forNodes.follow(self, network.orElseThrow());
         forNodes.current().ifPresent(this::advertise);
         chosen = chooseAddress();
         if (gossip.follows() && configuration.isDefault(ConfigurationKey.ADVERTISE)) {

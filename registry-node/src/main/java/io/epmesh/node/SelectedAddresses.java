@@ -1,6 +1,10 @@
 package io.epmesh.node;
 
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.AddressPreference;
+import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.node.config.AddressSelector;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
@@ -8,6 +12,9 @@ import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Follows the interfaces and networks that one key names. One thread at a time may call [#follow];
 /// any thread may read the results.
@@ -16,11 +23,17 @@ final class SelectedAddresses {
 
     private final List<AddressSelector> selectors;
     private final JoinProblem noMatch;
+    private final KeptAddresses saved;
+
+    /// Null before the first [#follow].
+    private @Nullable List<InetAddress> kept;
+
     private volatile Optional<List<InetAddress>> current = Optional.empty();
     private volatile boolean isMissing;
 
     SelectedAddresses(Configuration configuration, ConfigurationKey key) {
         selectors = configuration.selectors(key);
+        saved = new KeptAddresses(configuration, key);
         noMatch =
                 new JoinProblem(
                         key.key(),
@@ -30,13 +43,23 @@ final class SelectedAddresses {
     }
 
     /// Selects again. While nothing matches, the last addresses stay.
-    void follow() {
+    void follow(PeerId self, JGroupsNetwork network) {
         if (selectors.isEmpty()) {
             return;
         }
-        Optional<List<InetAddress>> found =
-                AddressSelector.selectAll(selectors, current.orElse(List.of()));
+        if (kept == null) {
+            kept = saved.load(self, network.rememberedHosts());
+            saved.save(kept);
+        }
+        Optional<List<InetAddress>> found = select(kept, network);
         if (found.isPresent()) {
+            if (!found.equals(current) && !kept.isEmpty()) {
+                kept = stillKept(kept, found.get());
+                saved.save(kept);
+                select(List.of(), network)
+                        .filter(it -> !it.equals(found.get()))
+                        .ifPresent(it -> reportKept(found.get(), it));
+            }
             current = found;
         } else if (!isMissing) {
             LOG.log(
@@ -47,6 +70,38 @@ final class SelectedAddresses {
                     noMatch.advice());
         }
         isMissing = found.isEmpty();
+    }
+
+    private Optional<List<InetAddress>> select(List<InetAddress> first, JGroupsNetwork network) {
+        List<InetAddress> others =
+                Stream.concat(network.rememberedHosts().stream(), network.foundHosts().stream())
+                        .toList();
+        return AddressSelector.selectAll(
+                selectors,
+                new AddressPreference(
+                        first, network.namedHosts(), others, current.orElse(List.of())));
+    }
+
+    /// An address that has left this host is a floating one, so the peer does not return to it.
+    private List<InetAddress> stillKept(List<InetAddress> before, List<InetAddress> selected) {
+        return before.stream()
+                .filter(it -> selected.contains(it) || !current.orElse(List.of()).contains(it))
+                .toList();
+    }
+
+    private void reportKept(List<InetAddress> selected, List<InetAddress> preferred) {
+        LOG.log(
+                Level.WARNING,
+                "{0}: this peer keeps {1}, since other hosts may rely on it. A new peer would take"
+                        + " {2}. To move there, empty the file {3}, and restart the peer",
+                noMatch.target(),
+                text(selected),
+                text(preferred),
+                saved.file());
+    }
+
+    private static String text(List<InetAddress> addresses) {
+        return addresses.stream().map(Addresses::text).collect(Collectors.joining(","));
     }
 
     /// Empty if the key names only fixed addresses, or nothing has matched yet.

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// The addresses of this host.
 public final class OwnAddresses {
     /// A documentation address (RFC 5737), so only the default route leads to it.
-    private static final InetAddress DEFAULT_ROUTE_TARGET = InetAddress.ofLiteral("192.0.2.1");
+    static final InetAddress DEFAULT_ROUTE_TARGET = InetAddress.ofLiteral("192.0.2.1");
 
     /// Addresses also serve as host names, which must all fit into one gossiped value.
     private static final int MAX_ADDRESSES = 64;

@@ -163,6 +163,11 @@ public final class JGroupsNetwork implements Network {
                 .toList();
     }
 
+    /// The hosts that any target of `join` has given, including shared lists and multicast.
+    public List<InetAddress> foundHosts() {
+        return seeds.of(_ -> true).stream().map(InetSocketAddress::getAddress).toList();
+    }
+
     /// The hosts where earlier runs met peers.
     public List<InetAddress> rememberedHosts() {
         return rememberedHosts;

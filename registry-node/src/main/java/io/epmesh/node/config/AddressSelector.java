@@ -1,11 +1,9 @@
 package io.epmesh.node.config;
 
+import io.epmesh.base.system.AddressPreference;
 import io.epmesh.base.system.OwnAddresses;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,32 +19,33 @@ public sealed interface AddressSelector {
     /// This host's addresses in a network.
     record Network(Subnet subnet) implements AddressSelector {}
 
-    /// Selects one of the addresses that match now; empty if none does.
-    ///
-    /// @param inUse are preferred, so that an additional address moves nothing
-    default Optional<InetAddress> select(List<InetAddress> inUse) {
+    /// {@return the addresses that match now}
+    default List<InetAddress> matches() {
         return switch (this) {
-            case Fixed(InetAddress address) -> Optional.of(address);
-            case Interface(String name) ->
-                    best(OwnAddresses.ofInterfaces(name::equals).stream(), inUse);
+            case Fixed(InetAddress address) -> List.of(address);
+            case Interface(String name) -> OwnAddresses.ofInterfaces(name::equals);
             case Network(Subnet subnet) ->
-                    best(
-                            OwnAddresses.ofInterfaces(_ -> true).stream()
-                                    .filter(subnet::contains)
-                                    .filter(it ->
-                                            it.isLoopbackAddress()
-                                                    == subnet.base().isLoopbackAddress()),
-                            inUse);
+                    OwnAddresses.ofInterfaces(_ -> true).stream()
+                            .filter(subnet::contains)
+                            .filter(it ->
+                                    it.isLoopbackAddress() == subnet.base().isLoopbackAddress())
+                            .toList();
         };
+    }
+
+    /// Selects one of the addresses that match now; empty if none does.
+    default Optional<InetAddress> select(AddressPreference preference) {
+        List<InetAddress> matches = matches();
+        return matches.isEmpty() ? Optional.empty() : Optional.of(preference.best(matches));
     }
 
     /// Selects an address for each item, and keeps the first of each family. Empty unless all items
     /// match.
     static Optional<List<InetAddress>> selectAll(
-            List<AddressSelector> items, List<InetAddress> inUse) {
+            List<AddressSelector> items, AddressPreference preference) {
         List<InetAddress> selected = new ArrayList<>();
         for (AddressSelector item : items) {
-            Optional<InetAddress> match = item.select(inUse);
+            Optional<InetAddress> match = item.select(preference);
             if (match.isEmpty()) {
                 return Optional.empty();
             }
@@ -63,16 +62,7 @@ public sealed interface AddressSelector {
                         .anyMatch(it -> it.key().equals(setting.key()))
                 && Syntax.ADVERTISED
                         .read(setting.value())
-                        .filter(items -> selectAll(items, List.of()).isEmpty())
+                        .filter(items -> items.stream().anyMatch(it -> it.matches().isEmpty()))
                         .isPresent();
-    }
-
-    /// IPv4 comes before IPv6, then an address in use, then the lowest.
-    private static Optional<InetAddress> best(
-            Stream<InetAddress> matches, List<InetAddress> inUse) {
-        return matches.min(
-                Comparator.comparing((InetAddress it) -> it instanceof Inet6Address)
-                        .thenComparing(it -> !inUse.contains(it))
-                        .thenComparing(InetAddress::getAddress, Arrays::compareUnsigned));
     }
 }

@@ -3,6 +3,7 @@ package io.epmesh.node.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.system.AddressPreference;
 import io.epmesh.base.system.HostsLine;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.discovery.JoinTarget;
@@ -67,7 +68,8 @@ final class ConfigurationReader {
                 value(ConfigurationKey.TAKEOVER, "false", Syntax.BOOLEAN),
                 new Configuration.Host(
                         names,
-                        AddressSelector.selectAll(advertise, List.of()).orElse(List.of(loopback))),
+                        AddressSelector.selectAll(advertise, AddressPreference.NONE)
+                                .orElse(List.of(loopback))),
                 gossip,
                 nodeTls(gossip),
                 value(ConfigurationKey.LEAVE_ON_STOP, "false", Syntax.BOOLEAN),
@@ -116,7 +118,7 @@ final class ConfigurationReader {
                         ConfigurationKey.GOSSIP_ADDRESS,
                         Configuration.text(byDefault),
                         Syntax.SELECTOR);
-        InetAddress address = selector.select(List.of()).orElse(loopback);
+        InetAddress address = selector.select(AddressPreference.NONE).orElse(loopback);
         boolean staysOnLoopback =
                 selector instanceof AddressSelector.Fixed && address.isLoopbackAddress();
         boolean follows = !loopbackOnly && !sources.has(ConfigurationKey.GOSSIP_ADDRESS);

@@ -28,7 +28,7 @@ public final class DataModes implements AutoCloseable {
 
     private static final String FILES =
             "{inetrc,hosts,hosts.system,identity,*.journal,lock,mesh,members,peers,"
-                    + "epmd-port,epmd-address,port-base,epmd.log}";
+                    + "epmd-port,epmd-address,port-base,*.kept,epmd.log}";
     private static final String TLS_FILES = "{*.pem,*.args,ssl_dist.conf}";
 
     /// Marks a directory that several users share on purpose, such as `/tmp`.
