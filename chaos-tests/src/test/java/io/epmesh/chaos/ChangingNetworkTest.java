@@ -65,6 +65,57 @@ final class ChangingNetworkTest {
     }
 
     @Test
+    void networkOrInterface_withLowerAddresses_selectsTheRouteToTheSeed() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host seed = hosts.host(1);
+            Host other = hosts.host(2);
+            seed.run("ip", "address", "add", "10.1.0.1/32", "dev", "eth0").orFail();
+            addNetwork(other, "pods", "10.42.0.1/24");
+            Peer.start(seed, "gossip-address = eth0");
+            Peer.start(other, "join = h1\ngossip-address = 10.0.0.0/8\nadvertise = 10.0.0.0/8")
+                    .awaitHttp();
+
+            awaitAddress(other, seed.address());
+            awaitAddress(seed, other.address());
+            assertThat(seed.get("/api/v1/peers")).contains("[\"%s\"]".formatted(other.address()));
+            assertThat(other.epmesh("doctor").out())
+                    .contains("gossip-address: 10.0.0.0/8 selects " + other.address());
+        }
+    }
+
+    /// A peer with a fixed address leaves the same files as version 0.3.0.
+    @Test
+    void interface_peerHasWorkedAtAnotherOfItsAddresses_keepsThatOne() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host host = hosts.host(2);
+            String former = "10.213.77.102";
+            host.run("ip", "address", "add", former + "/24", "dev", "eth0").orFail();
+            Peer seed = Peer.first(hosts.host(1));
+            Peer peer = Peer.start(host, "join = h1\ngossip-address = " + former);
+            peer.awaitHttp();
+            awaitAddress(host, hosts.host(1).address());
+            awaitAddress(hosts.host(1), former);
+            peer.stop();
+
+            peer = Peer.start(host, "join = h1\ngossip-address = eth0");
+            peer.awaitHttp();
+            awaitAddress(host, former);
+
+            seed.kill();
+            peer.stop();
+            peer.restart();
+            peer.awaitHttp();
+            awaitAddress(host, former);
+
+            host.run("ip", "address", "del", former + "/24", "dev", "eth0").orFail();
+            awaitAddress(host, host.address());
+            assertThat(host.directory().resolve("data/gossip-address.kept"))
+                    .content()
+                    .doesNotContain(former);
+        }
+    }
+
+    @Test
     void seedKnowsItsNameAsLoopback_takesTheAddressThatOthersUse() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host seed = hosts.host(1);

@@ -18,6 +18,8 @@ import java.util.Optional;
 /// @param lastHeard time since it was last heard or reported, which may be long for a peer that is
 ///   no neighbour; zero for itself; empty: not heard in this run
 /// @param self whether it is the peer that answers
+/// @param relayPort of its relay, on the host of `gossipAddress`; 0: it has none, or the peer that
+///   answers is too old to say
 public record PeerEntry(
         String id,
         List<String> hosts,
@@ -29,7 +31,8 @@ public record PeerEntry(
         long incarnation,
         int names,
         Optional<Duration> lastHeard,
-        boolean self) {
+        boolean self,
+        int relayPort) {
 
     public PeerEntry {
         if (id.length() != 32 || !id.chars().allMatch(PeerEntry::isHexDigit)) {
@@ -37,9 +40,38 @@ public record PeerEntry(
                     "peer id: '%s' (expected: 32 lower-case hexadecimal digits)".formatted(id));
         }
         Ranges.check("epmdPort", epmdPort, 0, 0xffff);
+        Ranges.check("relayPort", relayPort, 0, 0xffff);
         Ranges.check("names", names, 0, Integer.MAX_VALUE);
         hosts = List.copyOf(hosts);
         advertise = List.copyOf(advertise);
+    }
+
+    /// A peer without a relay.
+    public PeerEntry(
+            String id,
+            List<String> hosts,
+            State state,
+            List<String> advertise,
+            int epmdPort,
+            String gossipAddress,
+            String version,
+            long incarnation,
+            int names,
+            Optional<Duration> lastHeard,
+            boolean self) {
+        this(
+                id,
+                hosts,
+                state,
+                advertise,
+                epmdPort,
+                gossipAddress,
+                version,
+                incarnation,
+                names,
+                lastHeard,
+                self,
+                0);
     }
 
     private static boolean isHexDigit(int c) {

@@ -15,6 +15,11 @@ final class CheckResults {
         found.add(new CheckResult(step, false, text, advice));
     }
 
+    /// Records a result before all others, because it may be their cause.
+    void first(CheckResult result) {
+        found.addFirst(result);
+    }
+
     /// Records something that works, but could be better.
     void note(String step, String text, String advice) {
         found.add(new CheckResult(step, true, text, advice));

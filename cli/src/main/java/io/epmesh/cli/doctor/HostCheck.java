@@ -29,7 +29,8 @@ final class HostCheck {
 
     List<CheckResult> run() {
         PortOccupant occupant = inspector.atPort(configuration.epmd().port());
-        PeerCheck peerCheck = new PeerCheck(configuration, inspector, results);
+        AddressChoice addresses = new AddressChoice(configuration, occupant);
+        PeerCheck peerCheck = new PeerCheck(addresses.effective(), inspector, results);
         HostFiles files = new HostFiles(configuration, id(occupant), results);
         settings(files);
         if (!(occupant instanceof PortOccupant.Peer)) {
@@ -37,6 +38,7 @@ final class HostCheck {
         }
         names(occupant);
         files.run();
+        addresses.report(results);
         peerCheck.seeds();
         if (!reportsPeerElsewhere(occupant)) {
             epmdPort(occupant);
@@ -49,6 +51,9 @@ final class HostCheck {
             results.attempt("node-tls", new TlsCheck(configuration, inspector, results)::run);
             new CablePorts(configuration, inspector, results).run();
             results.attempt("relay", this::relay);
+            ClosedRelayPort.among(peer.peers(), inspector)
+                    .reversed()
+                    .forEach(it -> results.first(it.result(configuration.relay().isOn())));
             peerCheck.run(peer);
             results.attempt("hosts file", this::hostsFile);
             results.attempt(

@@ -37,6 +37,7 @@ final class NodeCheck {
     private final CheckResults results = new CheckResults();
     private final PortCheck ports;
 
+    private List<PeerEntry> peers = List.of();
     private boolean hasPeer;
     private boolean isRegisteredHere;
 
@@ -87,6 +88,8 @@ final class NodeCheck {
                                         : NOT_BEAM));
         HostLookup lookup = new HostLookup(node.host(), inspector, results);
         Optional<InetAddress> host = usesMeshHost ? lookup.ofMeshHost() : lookup.run(entry, dns);
+        entry.flatMap(it -> ClosedRelayPort.before(it, peers, inspector))
+                .ifPresent(it -> report(it, host));
         Optional<InetSocketAddress> byEpmd = host.flatMap(it -> epmd(it, entry));
         // A node that is named by loopback need not listen at the address that its peer advertises.
         boolean isLocalOnly = !isMapped && node.hasLoopbackHost() && byEpmd.isPresent();
@@ -117,6 +120,17 @@ final class NodeCheck {
             results.excuse(
                     "mesh",
                     "it is reached through its host's epmd, but 'epmesh names' and names in DNS lack it until a peer there joins");
+        }
+    }
+
+    private void report(ClosedRelayPort closed, Optional<InetAddress> host) {
+        boolean isNeeded =
+                usesMeshHost
+                        || host.filter(HostAliases::isAlias).isPresent()
+                        || inspector.relayTo(epmdPort, node.toString()).isPresent();
+        results.first(closed.result(isNeeded));
+        if (isNeeded) {
+            ports.relayFailsAt(closed.address());
         }
     }
 
@@ -169,6 +183,7 @@ final class NodeCheck {
             return Optional.empty();
         }
         hasPeer = true;
+        peers = peer.peers();
         Optional<NodeEntry> found = inspector.lookup(epmdPort, node.toString());
         isRegisteredHere = found.filter(it -> isRegisteredWith(peer, it)).isPresent();
         isMapped = found.filter(it -> it.source() == NodeEntry.Source.MAPPING).isPresent();

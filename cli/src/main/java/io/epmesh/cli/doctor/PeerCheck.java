@@ -353,7 +353,8 @@ final class PeerCheck {
                     "no other peer found, although join is set",
                     "this takes a few seconds after a start; if join is ok above, make sure that"
                             + " mesh-name and key-file are the same on all hosts, and that this"
-                            + " host's gossip port is open to them");
+                            + " host's gossip port is open to them at "
+                            + Addresses.text(own.getLast()));
         } else {
             ok("peers", "this is the only peer, and join names no other host");
         }

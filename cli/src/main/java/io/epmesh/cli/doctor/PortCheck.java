@@ -35,6 +35,9 @@ final class PortCheck {
     /// Why the node must be left alone, if it must.
     private Optional<String> leftAlone = Optional.empty();
 
+    /// The closed port that keeps this host's relay from the node, if there is one.
+    private Optional<InetSocketAddress> closedRelay = Optional.empty();
+
     private record Answer(InetSocketAddress at, Identified identity) {}
 
     PortCheck(FullName node, Optional<Cookie> cookie, Inspector inspector, CheckResults results) {
@@ -57,6 +60,11 @@ final class PortCheck {
         obstacle = reason;
     }
 
+    /// Keeps [#identify] from blaming the node for the silence of this host's relay.
+    void relayFailsAt(InetSocketAddress closed) {
+        closedRelay = Optional.of(closed);
+    }
+
     /// Adds one result about a port.
     ///
     /// @param refusedAdvice the advice if the port cannot be reached
@@ -67,6 +75,14 @@ final class PortCheck {
                     step,
                     "port %d was not checked, since %s".formatted(port, leftAlone.get()),
                     "doctor does not connect to such a node: try it from one of your own nodes");
+            return;
+        }
+        if (closedRelay.isPresent() && at.getAddress().isLoopbackAddress()) {
+            obstacle = "the relay cannot reach " + Addresses.text(closedRelay.get());
+            results.failed(
+                    step,
+                    "the node was not checked, since " + obstacle,
+                    "open that port, and try again");
             return;
         }
         switch (inspector.identify(at)) {

@@ -85,6 +85,7 @@ record RememberedMember(
                 incarnation,
                 0,
                 Optional.empty(),
-                false);
+                false,
+                description.relayPort());
     }
 }

@@ -324,7 +324,8 @@ public final class ReplicatedMesh implements Mesh {
                 // All entries but the description. Subtracting avoids a scan of very many entries.
                 owner.entries().size() - (owner.entries().containsKey(PeerDescription.KEY) ? 1 : 0),
                 isSelf ? Optional.of(Duration.ZERO) : gossip.get().silence(owner.id()),
-                isSelf);
+                isSelf,
+                description.map(PeerDescription::relayPort).orElse(0));
     }
 
     private static boolean matches(PeerId id, Optional<PeerDescription> description, String peer) {

@@ -140,18 +140,22 @@ final class EntryCodec {
     }
 
     static void peer(FieldWriter out, PeerEntry peer) {
-        out.record(fields ->
-                fields.string(peer.id())
-                        .list(peer.hosts(), FieldWriter::string)
-                        .choice(peer.state(), PEER_STATES)
-                        .list(peer.advertise(), FieldWriter::string)
-                        .u16(peer.epmdPort())
-                        .string(peer.gossipAddress())
-                        .string(peer.version())
-                        .i64(peer.incarnation())
-                        .u32(peer.names())
-                        .optional(peer.lastHeard().map(Duration::toMillis), FieldWriter::i64)
-                        .bool(peer.self()));
+        out.record(fields -> {
+            fields.string(peer.id())
+                    .list(peer.hosts(), FieldWriter::string)
+                    .choice(peer.state(), PEER_STATES)
+                    .list(peer.advertise(), FieldWriter::string)
+                    .u16(peer.epmdPort())
+                    .string(peer.gossipAddress())
+                    .string(peer.version())
+                    .i64(peer.incarnation())
+                    .u32(peer.names())
+                    .optional(peer.lastHeard().map(Duration::toMillis), FieldWriter::i64)
+                    .bool(peer.self());
+            if (peer.relayPort() != 0) {
+                fields.u16(peer.relayPort());
+            }
+        });
     }
 
     static PeerEntry peer(FieldReader in) {
@@ -170,7 +174,8 @@ final class EntryCodec {
                                 f.i64("incarnation"),
                                 (int) f.u32("names"),
                                 f.optional("lastHeard", g -> Duration.ofMillis(g.i64("lastHeard"))),
-                                f.bool("self")));
+                                f.bool("self"),
+                                f.hasMore() ? f.u16("relayPort") : 0));
     }
 
     static void mapping(FieldWriter out, MappingEntry mapping) {

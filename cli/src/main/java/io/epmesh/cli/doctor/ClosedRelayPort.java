@@ -1,0 +1,70 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.base.network.HostPort;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/// The relay of another peer that is up, which this host cannot reach.
+///
+/// @param reason the system's message
+record ClosedRelayPort(PeerEntry peer, InetSocketAddress address, String reason) {
+    /// Tries all peers at once, since each one behind a firewall takes seconds.
+    static List<ClosedRelayPort> among(List<PeerEntry> peers, Inspector inspector) {
+        List<CompletableFuture<Optional<ClosedRelayPort>>> attempts =
+                peers.stream()
+                        .filter(it ->
+                                !it.self()
+                                        && it.state() == PeerEntry.State.UP
+                                        && it.relayPort() != 0)
+                        .map(it ->
+                                CompletableFuture.supplyAsync(
+                                        () -> attempt(it, inspector), Thread::startVirtualThread))
+                        .toList();
+        return attempts.stream().flatMap(it -> it.join().stream()).toList();
+    }
+
+    /// The closed port through which this host's relay would reach a node.
+    static Optional<ClosedRelayPort> before(
+            NodeEntry node, List<PeerEntry> peers, Inspector inspector) {
+        List<PeerEntry> owner =
+                peers.stream().filter(it -> node.peer().equals(Optional.of(it.id()))).toList();
+        return among(owner, inspector).stream().filter(it -> !it.isBypassedFor(node)).findAny();
+    }
+
+    private static Optional<ClosedRelayPort> attempt(PeerEntry peer, Inspector inspector) {
+        return HostPort.parseAddress(peer.gossipAddress())
+                .map(it -> new InetSocketAddress(it.getAddress(), peer.relayPort()))
+                .flatMap(
+                        at -> inspector.connect(at).map(why -> new ClosedRelayPort(peer, at, why)));
+    }
+
+    /// A relay dials a node directly if it is named by another address of its host.
+    private boolean isBypassedFor(NodeEntry node) {
+        return Addresses.parse(node.node().host())
+                .filter(named -> !named.equals(address.getAddress()))
+                .filter(named ->
+                        Stream.concat(peer.hosts().stream(), peer.advertise().stream())
+                                .flatMap(it -> Addresses.parseRemote(it).stream())
+                                .anyMatch(named::equals))
+                .isPresent();
+    }
+
+    /// @param isNeeded whether nodes of this host connect through that port; otherwise it is a note
+    CheckResult result(boolean isNeeded) {
+        String host = peer.hosts().isEmpty() ? peer.id() : peer.hosts().getFirst();
+        return new CheckResult(
+                "relay-port of " + host,
+                !isNeeded,
+                "%s cannot be reached from here: %s".formatted(Addresses.text(address), reason),
+                "open port %d of %s to this host, or publish it if that peer runs in a container;"
+                                .formatted(address.getPort(), host)
+                        + " until then, connections through this peer"
+                        + " do not reach the nodes there");
+    }
+}
