@@ -7,6 +7,7 @@ import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.DirectoryTrust;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.PortBase;
+import io.epmesh.node.config.Secrets;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.hosts.Inetrc;
@@ -200,8 +201,22 @@ final class EnvCommand implements Command {
         if (named.isEmpty()) {
             return "";
         }
+        String origin = extended != null ? "--extend" : INETRC;
+        if (extended != null && Files.exists(extended) && !Files.isRegularFile(extended)) {
+            throw new ConfigurationException(
+                    "--extend: %s is not a regular file (expected: an inetrc file)"
+                            .formatted(named));
+        }
         try {
             String own = Inetrc.ownPart(new ResolverFile(Path.of(named)).read());
+            // Otherwise the file would be damaged, or copied to one that every user may read.
+            if (Secrets.mayBeSecret(own) || !Inetrc.isInetrc(own)) {
+                throw new ConfigurationException(
+                        ("%s: %s is not an inetrc, and was left as it is (expected: settings of"
+                                        + " Erlang's resolver that each end in a dot,"
+                                        + " such as '{lookup, [native]}.')")
+                                .formatted(origin, named));
+            }
             if (Inetrc.hasOwnServers(own)) {
                 peer.terminal()
                         .error(
@@ -221,10 +236,7 @@ final class EnvCommand implements Command {
         } catch (IOException e) {
             throw new ConfigurationException(
                     "%s: cannot read %s: %s (expected: an inetrc file)"
-                            .formatted(
-                                    extended != null ? "--extend" : INETRC,
-                                    named,
-                                    FileErrors.reason(e)));
+                            .formatted(origin, named, FileErrors.reason(e)));
         }
     }
 

@@ -26,6 +26,9 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
     /// A list may start with a bracket too, as in `[brokers]`.
     private static final Pattern JSON = Pattern.compile("\\s*+(\\{|\\[(?!\\s*+\\p{L}))");
 
+    /// A token may begin with a bracket too, but has no fields.
+    private static final Pattern JSON_FIELD = Pattern.compile("\"\\w++\"\\s*+:");
+
     private static final Set<String> USED =
             Set.of("node", "host", "given", "address", "port", "override", "writer");
     private static final Set<String> IGNORED = Set.of("name", "when", "conflicts");
@@ -48,6 +51,9 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         MappingFile file = new MappingFile(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         if (JSON.matcher(text).lookingAt()) {
             file.readJson(text);
+            if (!JSON_FIELD.matcher(text).find()) {
+                file.hideContent("JSON as from 'epmesh mappings --format json'");
+            }
         } else {
             new MappingList(text, file).read();
         }
@@ -60,6 +66,19 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
             reading.run();
         } catch (IllegalArgumentException | UsageException e) {
             errors.add(new Diagnostic(position, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /// Replaces the errors with one that quotes nothing, for a file of another kind.
+    void hideContent(String expected) {
+        if (rows.isEmpty() && !errors.isEmpty()) {
+            String position = errors.getFirst().position();
+            errors.clear();
+            errors.add(
+                    new Diagnostic(
+                            position,
+                            "not a mapping. The text is not shown, since it may be a secret (expected: %s)"
+                                    .formatted(expected)));
         }
     }
 

@@ -34,6 +34,10 @@ final class MappingList {
     /// As in INI and YAML: `NODE = PORT`, `NODE: PORT`.
     private static final Pattern KEY = Pattern.compile("^(\\s*+[^\\s@]++@[^\\s:=]++)\\s*+(=|:\\s)");
 
+    /// Shows that a line is meant as a mapping, even if it is not valid.
+    private static final Pattern NODE_AND_PORT =
+            Pattern.compile("@[\\w.:-]++[\"']?[\\s,;|=].{0,300}\\b[0-9]++\\b");
+
     private final List<String> lines;
     private final MappingFile file;
     private @Nullable ListHeader header;
@@ -66,6 +70,9 @@ final class MappingList {
             } else if (!LAYOUT.matcher(line).matches()) {
                 file.attempt(position, () -> fields(line).ifPresent(it -> add(position, it)));
             }
+        }
+        if (header == null && lines.stream().noneMatch(NODE_AND_PORT.asPredicate())) {
+            file.hideContent(FORM + ", or a header with node and port, host or address");
         }
     }
 

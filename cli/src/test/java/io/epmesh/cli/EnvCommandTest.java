@@ -3,6 +3,7 @@ package io.epmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.session.SessionServer;
@@ -104,6 +105,54 @@ class EnvCommandTest {
         assertThat(own).content(StandardCharsets.ISO_8859_1).startsWith("%é\n").contains("4373");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(own)))
                 .isEqualTo("rw-r-----");
+    }
+
+    @Test
+    void otherFileThanAnInetrc_isNeitherChangedNorCopiedNorShown(@TempDir Path home)
+            throws Exception {
+        Path file = home.resolve("file");
+        MeshKey.create(file);
+        for (String content :
+                List.of(
+                        Files.readString(file),
+                        "Zq81Zq81Zq81Zq81=\n",
+                        "%Zq81Zq81Zq81Zq81\n",
+                        "join = Zq81\n",
+                        "[{kernel, []}].\n",
+                        "{deps, []}.\n",
+                        "{\"host\": 1}",
+                        "{lookup, [file]}",
+                        "\0\1")) {
+            Files.writeString(file, content);
+            assertThat(env(home, Map.of(), "--extend", "" + file)).as(content).isEqualTo(2);
+            assertThat(env(home, Map.of("ERL_INETRC", "" + file))).isEqualTo(2);
+            assertThat(text()).contains("is not an inetrc").doesNotContain("Zq81", "export");
+            assertThat(file).hasContent(content);
+            assertThat(home.resolve(".cache")).doesNotExist();
+        }
+        assertThat(env(home, Map.of(), "--extend", "" + home)).isEqualTo(2);
+        assertThat(text()).contains("not a regular file");
+    }
+
+    @Test
+    void extend_eachFormOfAnInetrc_isAcceptedTwice(@TempDir Path home) throws Exception {
+        for (String content :
+                List.of(
+                        "",
+                        "%%%%%%%%%%%%%%%%%%%%\n",
+                        "clear_ns.",
+                        "{'inet6', true} .% it's on\r\n",
+                        """
+                        {lookup,["file","native"]}.
+                        {host,{127,0,0,1},
+                         ["a. %\\"b"]}.
+                        {newer, 1}.
+                        """)) {
+            Path file = Files.writeString(home.resolve("file"), content);
+            assertThat(env(home, Map.of(), "--extend", "" + file)).as(content).isZero();
+            assertThat(env(home, Map.of(), "--extend", "" + file)).isZero();
+            assertThat(file).content().startsWith(content).containsOnlyOnce("4373");
+        }
     }
 
     @Test

@@ -33,14 +33,19 @@ final class ConfigurationFile {
         Secrets.refuseKey(line, origin);
         int equals = line.indexOf('=');
         if (equals < 0) {
-            throw new ConfigurationException(
-                    "'%s' (expected: key = value; from %s)".formatted(line, origin));
+            throw isHarmless(line)
+                    ? new ConfigurationException(
+                            "'%s' (expected: key = value; from %s)".formatted(line, origin))
+                    : notShown(origin);
         }
         // Web pages and word processors turn hyphens to dashes.
         String name = line.substring(0, equals).strip().replaceAll("[\u2010-\u2015\u2212]", "-");
         ConfigurationKey key =
                 ConfigurationKey.of(name)
-                        .orElseThrow(() -> Sources.unknown("key", name, keys(), origin));
+                        .orElseThrow(() ->
+                                isMeantAsKey(name, line)
+                                        ? Sources.unknown("key", name, keys(), origin)
+                                        : notShown(origin));
         Setting setting = Sources.normalize(key, line.substring(equals + 1), origin);
         Setting first = settings.putIfAbsent(key, setting);
         if (first != null) {
@@ -48,6 +53,27 @@ final class ConfigurationFile {
                     "%s: given twice (expected: once; from %s and %s)"
                             .formatted(name, first.origin(), origin));
         }
+    }
+
+    /// Whether a line begins with a key whose value is never a secret.
+    private static boolean isHarmless(String line) {
+        return ConfigurationKey.of(line.split(":?\\s", 2)[0])
+                .filter(it -> it != ConfigurationKey.JOIN && !it.key().endsWith("-file"))
+                .isPresent();
+    }
+
+    /// A token may have a `=` too, usually at its end, but it has no spaces.
+    private static boolean isMeantAsKey(String name, String line) {
+        return name.matches("[A-Za-z_. -]{1,40}")
+                && (line.contains(" =")
+                        || (!line.endsWith("=") && !Spelling.nearest(name, keys()).isEmpty()));
+    }
+
+    private static ConfigurationException notShown(String origin) {
+        return new ConfigurationException(
+                ("a line is not a setting. It is not shown, since it may be a secret (expected:"
+                                + " key = value, with a key from 'epmesh help start'; from %s)")
+                        .formatted(origin));
     }
 
     private static List<String> keys() {

@@ -1,6 +1,14 @@
 package io.epmesh.node.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Finds secrets that were given in the wrong place, before a message or `config show` repeats
@@ -23,6 +31,12 @@ public final class Secrets {
 
     private static final int MIN_TOKEN_LENGTH = 16;
 
+    /// One long word, unless it is only a rule of punctuation.
+    private static final Pattern TOKEN =
+            Pattern.compile("(?=\\p{Punct}*+\\p{Alnum})[!-~]{16,256}\\s*+");
+
+    private static final int SAMPLE_BYTES = 512;
+
     private Secrets() {}
 
     /// Checks a text that a message may repeat.
@@ -35,6 +49,40 @@ public final class Secrets {
                     ("%s holds the text of a key, which is not shown here. Put the text into the"
                                     + " variable %s, or name its file in key-file")
                             .formatted(place, KEY_VARIABLE));
+        }
+    }
+
+    /// {@return whether the content of a file looks like a key, a token or a cookie}
+    public static boolean mayBeSecret(String content) {
+        return KEY.matcher(content).lookingAt() || TOKEN.matcher(content).matches();
+    }
+
+    /// Checks that the log would not be appended to a secret or to the configuration.
+    ///
+    /// @param config the file of `--config`
+    public static void refuseAsLog(Configuration peer, Optional<Path> config)
+            throws ConfigurationException, IOException {
+        Path log =
+                peer.logFile().filter(Files::isRegularFile).filter(Files::isReadable).orElse(null);
+        if (log == null) {
+            return;
+        }
+        boolean isOtherFile;
+        try (InputStream in = Files.newInputStream(log)) {
+            isOtherFile = mayBeSecret(new String(in.readNBytes(SAMPLE_BYTES), ISO_8859_1));
+        }
+        Optional<Path> password =
+                Optional.of(Path.of(peer.value(ConfigurationKey.JOIN_PASSWORD_FILE)))
+                        .filter(Path::isAbsolute);
+        for (Optional<Path> input :
+                List.of(config, peer.gossip().keyFile(), peer.operatorFile(), password)) {
+            isOtherFile |=
+                    input.filter(Files::exists).isPresent() && Files.isSameFile(input.get(), log);
+        }
+        if (isOtherFile) {
+            throw new ConfigurationException(
+                    "log-file: %s holds a secret or the configuration (expected: a log, or a new file)"
+                            .formatted(log));
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The settings that connect Erlang's resolver to a peer, for the file that `ERL_INETRC` names.
 /// Immutable.
@@ -38,6 +39,19 @@ public final class Inetrc {
             Pattern.compile("\\{\\s*hosts_file\\s*,\\s*\"([^\"]*)\"");
     private static final Pattern OWN_DOMAIN = Pattern.compile("\\{\\s*domain\\s*,");
     private static final Pattern DOMAIN = Pattern.compile("\\.|\\w[\\w.-]*");
+
+    private static final Pattern STRING_OR_COMMENT =
+            Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|%[^\\n]*+");
+    private static final Pattern TERM = Pattern.compile("(?s)\\{.*}|'?clear_\\w+'?");
+
+    /// How the settings of Erlang's resolver begin.
+    private static final Pattern SETTING =
+            Pattern.compile(
+                    "'?clear_|\\{\\s*+'?(file|resolv_conf|hosts_file|registry|host"
+                            + "|domain|(alt_)?(nameserver|ns)"
+                            + "|search|lookup|cache_|timeout|retry|servfail_"
+                            + "|inet6|usevc|edns|udp|tcp|sctp"
+                            + "|recurse|dnssec_|random|socks5_)");
 
     private final Optional<InetSocketAddress> dnsPort;
     private final Path hostsFile;
@@ -83,6 +97,17 @@ public final class Inetrc {
     public static String ownPart(String text) {
         int mark = text.indexOf(MARK.strip());
         return mark < 0 ? text : text.substring(0, mark);
+    }
+
+    /// {@return whether a text has the outline of an inetrc} It has only comments, or complete
+    /// terms of which at least one is a known setting. Erlang checks the values.
+    public static boolean isInetrc(String text) {
+        String code = STRING_OR_COMMENT.matcher(text).replaceAll(" ").strip();
+        List<String> terms = Stream.of(code.split("\\.(\\s|$)")).map(String::strip).toList();
+        return code.isEmpty()
+                || (code.endsWith(".")
+                        && terms.stream().allMatch(TERM.asMatchPredicate())
+                        && terms.stream().anyMatch(it -> SETTING.matcher(it).lookingAt()));
     }
 
     /// {@return whether an application's settings choose other name servers than the system's}
