@@ -20,6 +20,11 @@ final class GivingWayTest {
             Peer moved;
             try (ErlangNode node = ErlangNode.launch(h1, "a", 4370, "-erl_epmd_port", "4370")) {
                 node.awaitStart();
+                Path data = h1.directory().resolve("data");
+                h1.epmesh("start", "--data-dir=" + data, "--metrics=127.0.0.1:4370");
+                assertThat(data.resolve("lock")).exists();
+                assertThat(data.resolve("port-base")).as("after a failed start").doesNotExist();
+
                 moved = Peer.joining(h1, h1);
                 moved.awaitEpmd();
                 assertThat(moved.log())

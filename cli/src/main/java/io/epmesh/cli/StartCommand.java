@@ -7,6 +7,7 @@ import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
 import io.epmesh.node.config.PortBase;
+import io.epmesh.node.config.Secrets;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.config.Sources;
 import io.epmesh.node.log.DaemonLog;
@@ -106,6 +107,7 @@ final class StartCommand implements Command {
             HostFacts facts = HostFacts.read(terminal.environment());
             Sources sources = PortBase.withSaved(sources(facts), facts);
             Configuration given = Configuration.of(sources, facts);
+            Secrets.refuseAsLog(given, Optional.ofNullable(config));
             DaemonLog.setUp(given.logLevel(), given.logFormat(), given.logFile());
             configuration = PortBase.giveWay(given, sources, facts);
         } catch (ConfigurationException | IOException e) {
@@ -113,7 +115,12 @@ final class StartCommand implements Command {
             return ExitCode.USAGE;
         }
         try {
-            return starter.run(configuration);
+            int exit = starter.run(configuration);
+            if (imports && exit == ExitCode.OK) {
+                // Root sees the port ranges of all nodes, which the service will not.
+                PortBase.saveMove(configuration);
+            }
+            return exit;
         } finally {
             DaemonLog.flush();
         }

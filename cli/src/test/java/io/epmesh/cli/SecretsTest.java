@@ -24,6 +24,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The key as text, in the right place and in wrong ones.
 class SecretsTest {
+    /// Tokens, cookies and passwords, as their files have them.
+    private static final List<String> SECRETS =
+            List.of(
+                    "Zq81/xGk2+Lw09aTTb3Zq81=",
+                    "ZqABCDEFGHIJKLMNOPQR",
+                    "dnsZqabcdefghijklmnopq==",
+                    "Zqabcdefgh=Zqabcdefgh",
+                    "Zq81@Zq81!Zq81,Zq81",
+                    "[1,Zq81Zq81Zq81Zq81",
+                    "Zq horse battery",
+                    "db:5432:app:me:Zq81",
+                    "USER=me\nPASSWORD=Zq81",
+                    "operator-file Zq81",
+                    "join jdbc:postgresql://me:Zq81@db/app?ssl=true");
+
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final List<Configuration> started = new ArrayList<>();
     private Path file;
@@ -90,6 +105,43 @@ class SecretsTest {
     void keyFile_importedAsMappings_isNotRepeated() {
         assertThat(run("mappings", Map.of(), "import", file.toString())).isEqualTo(ExitCode.USAGE);
         assertHasNoKey(output.toString(UTF_8));
+    }
+
+    @Test
+    void secretFile_asConfiguration_isNotRepeated() throws IOException {
+        for (String secret : SECRETS) {
+            Files.writeString(file, secret + "\n");
+            for (String command : List.of("start", "doctor", "env", "names")) {
+                output.reset();
+                assertThat(run(command, Map.of(), "--epmd-port=1", "--config=" + file)).isNotZero();
+                assertThat(output.toString(UTF_8)).contains(file + ":1").doesNotContain("Zq");
+            }
+        }
+    }
+
+    @Test
+    void secretFile_importedAsMappings_isNotRepeated() throws IOException {
+        for (String secret : SECRETS) {
+            Files.writeString(file, secret + "\n");
+            output.reset();
+            assertThat(run("mappings", Map.of(), "import", "" + file)).isEqualTo(ExitCode.USAGE);
+            assertThat(output.toString(UTF_8)).contains(file + ":1").doesNotContain("Zq");
+        }
+    }
+
+    @Test
+    void secretOrConfiguration_asLogFile_isRefused() throws IOException {
+        assertThat(start(Map.of(), "--log-file=" + file)).isEqualTo(ExitCode.USAGE);
+        Files.writeString(file, SECRETS.getFirst());
+        assertThat(start(Map.of(), "--log-file=" + file)).isEqualTo(ExitCode.USAGE);
+        Files.writeString(file, "http = off\n");
+        for (String option : List.of("--config=", "--join-password-file=")) {
+            assertThat(start(Map.of(), "--log-file=" + file, option + file))
+                    .isEqualTo(ExitCode.USAGE);
+        }
+        assertThat(output.toString(UTF_8).lines())
+                .hasSize(4)
+                .allMatch(it -> it.contains("log-file: "));
     }
 
     @Test

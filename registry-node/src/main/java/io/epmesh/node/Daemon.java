@@ -15,6 +15,7 @@ import io.epmesh.node.cables.TunnelKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Operator;
+import io.epmesh.node.config.PortBase;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.dns.PeerDns;
@@ -75,6 +76,7 @@ public final class Daemon {
 
     private final Configuration configuration;
     private final Operator operator;
+    private final SavedChoices choices;
     private final Lifetime lifetime;
     private final TaskThread scheduler;
     private final Optional<CertificateKeeper> certificates;
@@ -149,6 +151,7 @@ public final class Daemon {
             throws DataDirectory.InUseException, IOException {
         this.configuration = configuration;
         this.operator = operator;
+        choices = new SavedChoices(configuration.dataDir());
         lifetime = new Lifetime(configuration.epmd().stopsOnKill());
         Consumer<Throwable> onBug = lifetime::stopForBug;
         scheduler = new TaskThread("verify", onBug);
@@ -298,6 +301,7 @@ public final class Daemon {
     }
 
     private int run(Consumer<Ports> up) throws InterruptedException, IOException {
+        PortBase.saveMove(configuration);
         addListeners();
         certificates.ifPresentOrElse(
                 it -> it.start(), () -> CertificateKeeper.withdraw(configuration.dataDir()));
@@ -311,10 +315,14 @@ public final class Daemon {
                 .ifPresent(tunnel ->
                         nodes.describe(it -> it.withRelayPort(tunnel.getPort()).withAddsRules()));
 
-        Optional<EpmdServer> started = epmdStarter.start();
+        Optional<EpmdServer> started;
+        try {
+            started = epmdStarter.start();
+        } catch (IOException e) {
+            return failed(e, List.of());
+        }
         if (started.isEmpty()) {
-            close(List.of());
-            return 1;
+            return failed(List.of());
         }
         EpmdServer epmd = started.get();
         relay.attach(name -> epmd.connectionOf(name).join());
@@ -413,6 +421,11 @@ public final class Daemon {
 
     private int failed(IOException cannotListen, List<AutoCloseable> servers) {
         LOG.log(Level.ERROR, cannotListen.getMessage());
+        return failed(servers);
+    }
+
+    private int failed(List<AutoCloseable> servers) {
+        choices.restore(epmdStarter.hasEndedEpmd());
         close(servers);
         return 1;
     }

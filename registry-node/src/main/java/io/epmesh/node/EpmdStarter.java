@@ -54,6 +54,7 @@ final class EpmdStarter {
     private final Directory directory;
     private final Access access;
     private final SavedPort keptPort;
+    private boolean hasEndedEpmd; // owned by the thread that calls start
 
     EpmdStarter(
             Configuration configuration,
@@ -80,6 +81,11 @@ final class EpmdStarter {
                 configuration.takeover() || hasLostPort() ? takeOver() : bind(adopt(List.of()));
         server.ifPresent(it -> keptPort.served(it.port()));
         return server;
+    }
+
+    /// Whether [#start] has ended the epmd that it was to replace.
+    boolean hasEndedEpmd() {
+        return hasEndedEpmd;
     }
 
     /// Whether an epmd took the port while this peer was down. Any `erl` starts one if the port is
@@ -163,6 +169,7 @@ final class EpmdStarter {
             onSharedSockets.ifPresent(EpmdServer::close);
             return Optional.empty();
         }
+        hasEndedEpmd = ready.found();
         return onSharedSockets.isPresent() ? onSharedSockets : bind(adoptions);
     }
 

@@ -228,6 +228,23 @@ class DaemonTest {
     }
 
     @Test
+    void start_fails_leavesTheSavedChoicesAsTheyWere() throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, Nodes.LOOPBACK)) {
+            var failing = Map.of(ConfigurationKey.HTTP, "127.0.0.1:" + taken.getLocalPort());
+            assertThat(run(failing)).isEqualTo(1);
+            assertThat(temp).isDirectoryNotContaining("glob:**/{identity,mesh,epmd-port}");
+
+            RunningPeer.start(temp, Map.of()).close();
+            String port = Files.readString(temp.resolve("epmd-port"));
+            Files.writeString(temp.resolve("epmd-address"), "127.0.0.1\n");
+            assertThat(run(failing)).isEqualTo(1);
+            assertThat(temp.resolve("identity")).exists();
+            assertThat(temp.resolve("epmd-port")).hasContent(port);
+            assertThat(temp.resolve("epmd-address")).hasContent("127.0.0.1");
+        }
+    }
+
+    @Test
     void start_operatorFileThatEverybodyMayRead_isASentenceAndExit1() throws Exception {
         Path file = Files.writeString(temp.resolve("operator"), "0123456789abcdef");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));

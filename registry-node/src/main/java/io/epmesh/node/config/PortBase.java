@@ -66,8 +66,8 @@ public final class PortBase {
         }
     }
 
-    /// Moves to the spare base if that avoids a conflict, and logs and saves the move. A peer that
-    /// has run before never moves, because firewalls and other peers rely on its ports.
+    /// Moves to the spare base if that avoids a conflict, and logs the move. A peer that has run
+    /// before never moves, because firewalls and other peers rely on its ports.
     ///
     /// @param usual the configuration that `sources` and `facts` give
     public static Configuration giveWay(Configuration usual, Sources sources, HostFacts facts)
@@ -87,21 +87,29 @@ public final class PortBase {
         }
         LOG.log(
                 Level.WARNING,
-                "port-base: {0}, so this peer takes {1} and upwards from now on. Open its gossip"
+                "port-base: {0}, so this peer takes {1} and upwards. Open its gossip"
                         + " port to the other peers, or set port-base",
                 conflict.get(),
                 "" + SPARE);
+        return moved;
+    }
+
+    /// Saves the move that [#giveWay] has made, if it has made one.
+    public static void saveMove(Configuration peer) {
+        Path file = file(peer.dataDir());
+        if (!peer.settings().contains(setting("" + SPARE, file)) || Files.exists(file)) {
+            return;
+        }
         try {
-            save(usual.dataDir());
+            save(peer.dataDir());
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,
                     "port-base: cannot write {0}, and will keep trying: {1}",
                     file,
                     FileErrors.reason(e));
-            Thread.ofVirtual().name("port-base").start(() -> saveLater(usual.dataDir()));
+            Thread.ofVirtual().name("port-base").start(() -> saveLater(peer.dataDir()));
         }
-        return moved;
     }
 
     private static void save(Path dataDir) throws IOException {
