@@ -168,7 +168,12 @@ public final class PeerHandle {
 
     private Launcher.Result run(List<String> arguments) {
         try {
-            return launcher.run(arguments);
+            Launcher.Result result = launcher.run(arguments);
+            result.err()
+                    .lines()
+                    .filter(line -> line.startsWith("epmesh: warning: "))
+                    .forEach(line -> LOG.log(Level.WARNING, line));
+            return result;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot run epmesh " + arguments, e);
         } catch (InterruptedException e) {
