@@ -42,7 +42,7 @@ final class CutOracle {
         /// Whether it ends a put. A fix ends all puts that it knew, other writes those that they
         /// name.
         boolean ends(Put put) {
-            return write instanceof Put own && value(own).isFix()
+            return (write instanceof Put own && value(own).isFix())
                     ? knew(put.dot())
                     : write.superseded().contains(put.dot());
         }
