@@ -29,7 +29,7 @@ final class CutsWorkload implements Workload {
     @Override
     public void start(Clients clients, long seed) {
         for (int part = 0; part < ORDERERS; part++) {
-            new CableOrders(clients, part, ORDERERS, seed).start();
+            new RuleWriter(clients, part, ORDERERS, seed).start();
         }
         for (Host host : clients.hosts()) {
             Random random = new Random(seed ^ host.name().hashCode() * 53L);

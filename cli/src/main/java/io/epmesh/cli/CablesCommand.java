@@ -1,9 +1,9 @@
 package io.epmesh.cli;
 
 import io.epmesh.names.NaturalOrder;
-import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.RuleId;
-import io.epmesh.names.cuts.SortedCuts;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.SortedRules;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.cables.CableList;
 import io.epmesh.node.http.CableJson;
@@ -49,8 +49,8 @@ final class CablesCommand implements Command {
         });
     }
 
-    static Table table(List<CutEntry> entries) {
-        Table cuts =
+    static Table table(List<RuleEntry> entries) {
+        Table rules =
                 new Table(
                         "ONE",
                         "OTHER",
@@ -60,10 +60,10 @@ final class CablesCommand implements Command {
                         "BY",
                         "WHEN",
                         "RULE");
-        for (CutEntry cut : SortedCuts.of(entries)) {
-            List<String> sides = SortedCuts.sides(cut);
+        for (RuleEntry cut : SortedRules.of(entries)) {
+            List<String> sides = SortedRules.sides(cut);
             boolean isLowFirst = sides.getFirst().equals(cut.pair().low().toString());
-            cuts.row(
+            rules.row(
                     sides.getFirst(),
                     sides.getLast(),
                     (isLowFirst ? cut.lowToHigh() : cut.highToLow()).toString(),
@@ -73,11 +73,11 @@ final class CablesCommand implements Command {
                     cut.when().truncatedTo(ChronoUnit.SECONDS).toString(),
                     cut.rule().map(RuleId::toString).orElse("-"));
         }
-        return cuts;
+        return rules;
     }
 
     private static void tables(CableList list, List<PeerRef> orphaned, PrintStream out) {
-        table(list.cuts()).print(out);
+        table(list.rules()).print(out);
         out.println();
         Table cables =
                 new Table(

@@ -1,8 +1,8 @@
 package io.epmesh.cli;
 
-import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.RuleId;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.Sides;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -48,18 +48,18 @@ final class FixCommand implements Command {
             throw new UsageException("name two sides to fix, or use --rule or --all alone");
         }
         if (id != null) {
-            return peer.order(it -> text(it, "rule " + id), client -> client.end(id));
+            return peer.changeRules(it -> text(it, "rule " + id), client -> client.end(id));
         }
-        Optional<CutSides> sides =
+        Optional<Sides> sides =
                 all
                         ? Optional.empty()
-                        : Optional.of(Arguments.checked(() -> CutSides.parse(left, right)));
-        return peer.order(
-                it -> text(it, sides.map(CutSides::toString).orElse("all")),
+                        : Optional.of(Arguments.checked(() -> Sides.parse(left, right)));
+        return peer.changeRules(
+                it -> text(it, sides.map(Sides::toString).orElse("all")),
                 client -> client.fix(sides));
     }
 
-    private String text(CutResult result, String what) {
+    private String text(RuleResult result, String what) {
         String none = "nothing to fix: no %s is in force".formatted(all ? "rule" : "such rule");
         return result.report()
                 .map(it -> it.removed() > 0 ? "fixed " + what : none)

@@ -2,7 +2,7 @@ package io.epmesh.cli;
 
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.names.cuts.CutResult;
+import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
@@ -126,12 +126,12 @@ final class PeerOptions {
     }
 
     /// Asks the peer to cut or fix, and prints the outcome.
-    int order(Function<CutResult, String> done, Function<MeshClient, CutResult> order)
+    int changeRules(Function<RuleResult, String> done, Function<MeshClient, RuleResult> change)
             throws IOException {
         return withSession(
                 this::connectToWrite,
                 client -> {
-                    CutResult result = order.apply(client);
+                    RuleResult result = change.apply(client);
                     return switch (result.outcome()) {
                         case WriteOutcome.Done _ -> {
                             switch (format) {

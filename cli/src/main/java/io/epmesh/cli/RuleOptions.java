@@ -1,10 +1,10 @@
 package io.epmesh.cli;
 
 import io.epmesh.base.network.Effect;
-import io.epmesh.names.cuts.CutRequest;
-import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.Links;
-import io.epmesh.names.cuts.Partition;
+import io.epmesh.names.rules.Links;
+import io.epmesh.names.rules.Partition;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.Sides;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ final class RuleOptions {
 
     private final List<List<String>> groups = new ArrayList<>();
     private boolean oneWay;
-    private String duration = CutRequest.DEFAULT_DURATION;
+    private String duration = RuleRequest.DEFAULT_DURATION;
     private @Nullable Effect treatment;
 
     /// @param sender whose data a one-way rule affects
@@ -66,7 +66,7 @@ final class RuleOptions {
 
     /// A single operand is both sides.
     Links sides() {
-        return CutSides.parse(groups.getFirst(), groups.getLast());
+        return Sides.parse(groups.getFirst(), groups.getLast());
     }
 
     Links partition() {
@@ -79,16 +79,16 @@ final class RuleOptions {
     /// @throws UsageException if the options are not valid
     int send(PeerOptions peer, String done, Supplier<Links> links, Supplier<Effect> effect)
             throws IOException {
-        CutRequest request =
+        RuleRequest request =
                 Arguments.checked(() ->
-                        new CutRequest(
-                                links.get(), effect.get(), oneWay, CutRequest.lasts(duration)));
+                        new RuleRequest(
+                                links.get(), effect.get(), oneWay, RuleRequest.lasts(duration)));
         int pairs = request.links().all().size();
         String time = request.lasts().isPresent() ? "for " + duration : "until fixed";
         String text =
                 pairs == 0
                         ? "cut nothing: any two of these nodes share a group"
                         : "%s %d %s %s".formatted(done, pairs, pairs == 1 ? "pair" : "pairs", time);
-        return peer.order(_ -> text, client -> client.cut(request));
+        return peer.changeRules(_ -> text, client -> client.cut(request));
     }
 }

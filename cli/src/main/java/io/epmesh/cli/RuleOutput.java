@@ -1,8 +1,8 @@
 package io.epmesh.cli;
 
 import io.epmesh.names.NaturalOrder;
-import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.CutResult.Remark;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.RuleResult.Remark;
 import java.io.PrintStream;
 import java.util.Comparator;
 import java.util.List;
@@ -19,9 +19,11 @@ final class RuleOutput {
 
     private RuleOutput() {}
 
-    static void print(String done, CutResult result, PrintStream out) {
+    static void print(String done, RuleResult result, PrintStream out) {
         out.println(done);
-        result.report().flatMap(CutResult.Report::rule).ifPresent(it -> out.println("rule: " + it));
+        result.report()
+                .flatMap(RuleResult.Report::rule)
+                .ifPresent(it -> out.println("rule: " + it));
         result.report().stream()
                 .flatMap(it -> it.remaining().stream())
                 .forEach(it ->

@@ -171,7 +171,7 @@ final class RunCommand implements Command {
         if (peer.exitCode().isDone()) {
             terminal.error("the peer stopped before the command ended");
         } else if (exitCode != null && !exitCode.equals("0")) {
-            CutReport.print(peer.epmdPort(), terminal);
+            RuleReport.print(peer.epmdPort(), terminal);
         }
         process.ifPresent(ProcessHandle::destroyForcibly);
         Leftovers.kill("EPMESH_OPERATOR_FILE=" + token)

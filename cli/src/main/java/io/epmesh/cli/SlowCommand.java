@@ -1,7 +1,7 @@
 package io.epmesh.cli;
 
 import io.epmesh.base.network.Effect;
-import io.epmesh.names.cuts.CutRequest;
+import io.epmesh.names.rules.RuleRequest;
 import java.io.IOException;
 
 final class SlowCommand implements Command {
@@ -48,6 +48,6 @@ final class SlowCommand implements Command {
                 peer,
                 "slowed",
                 rule::sides,
-                () -> new Effect.Slow(CutRequest.delay(latency), CutRequest.delay(jitter)));
+                () -> new Effect.Slow(RuleRequest.delay(latency), RuleRequest.delay(jitter)));
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.names.cuts.CutResult;
+import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
@@ -190,14 +190,14 @@ class EpmeshTest {
                         Name unknown@h1 as a side to include such connections. A peer can tell \
                         nodes with TLS apart if each has its own user or systemd unit.
                         """);
-        mesh.ordered = CompletableFuture.completedFuture(CutResult.done(List.of()));
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of()));
         assertThat(run("cut", "a@h1", "b@h2", "--one-way", "--for", "ever")).isZero();
         assertThat(out()).isEqualTo("cut 1 pair until fixed\n");
         assertThat(run("cut", "a@h1", "b@h2", "--reset", "--format", "json")).isZero();
         assertThat(out()).isEqualTo("{\"result\":\"done\",\"remarks\":[]}\n");
         assertThat(run("cut", "a@h1", "b@h2", "--stall", "--for=90s")).isZero();
         assertThat(run("slow", "a@h1", "b@h2", "--latency=50ms", "--jitter", "5ms")).isZero();
-        mesh.ordered = Samples.fixed(1);
+        mesh.ruleResult = Samples.fixed(1);
         assertThat(run("fix", "b@h2", "a@h1")).isZero();
         assertThat(out()).endsWith("fixed b@h2 | a@h1\n");
         assertThat(run("fix", "--all")).isZero();
@@ -237,7 +237,7 @@ class EpmeshTest {
                 "partition a@h1 ,",
                 "fix --all a@h1 b@h2",
             })
-    void orders_badUsage_isSaidBeforeAnyPeerIsAsked(String line) {
+    void rules_badUsage_isSaidBeforeAnyPeerIsAsked(String line) {
         assertThat(run(line.split(" "))).isEqualTo(2);
         assertThat(err()).startsWith("epmesh: ").hasLineCount(1);
         assertThat(mesh.writes).isEmpty();
@@ -245,11 +245,11 @@ class EpmeshTest {
 
     @Test
     void fix_saysWhetherARuleEnded_andWhichRemain() {
-        mesh.ordered = Samples.fixed(0);
+        mesh.ruleResult = Samples.fixed(0);
         assertThat(run("fix", "--rule", "fedcba9876543210")).isZero();
         assertThat(out()).isEqualTo("nothing to fix: no such rule is in force\n");
         assertThat(mesh.writes).containsExactly("end fedcba9876543210");
-        mesh.ordered = Samples.fixed(1, new CutResult.Remaining(Samples.RULE, "wide"));
+        mesh.ruleResult = Samples.fixed(1, new RuleResult.Remaining(Samples.RULE, "wide"));
         assertThat(run("fix", "h1", "h2")).isZero();
         assertThat(out()).isEqualTo("fixed *@h1 | *@h2\nremains: fedcba9876543210 wide\n");
     }
@@ -262,11 +262,11 @@ class EpmeshTest {
     }
 
     @Test
-    void orders_refusedOrUnknown_haveTheirExitCodes() {
-        mesh.ordered = CompletableFuture.completedFuture(CutResult.refused("relay: off"));
+    void rules_refusedOrUnknown_haveTheirExitCodes() {
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("relay: off"));
         assertThat(run("cut", "a@h1", "b@h2")).isEqualTo(1);
         assertThat(err()).isEqualTo("epmesh: refused: relay: off\n");
-        mesh.ordered = CompletableFuture.completedFuture(CutResult.unknown("slow disk"));
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.unknown("slow disk"));
         assertThat(run("fix", "--all")).isEqualTo(3);
         assertThat(err())
                 .isEqualTo(

@@ -10,10 +10,10 @@ import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
-import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.CutResult.Remark;
-import io.epmesh.names.cuts.NodePair;
+import io.epmesh.names.rules.NodePair;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.RuleResult.Remark;
 import io.epmesh.node.Samples;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.cables.CableList;
@@ -104,9 +104,9 @@ class ListOrderTest {
 
     @Test
     void remarksOfACut() {
-        mesh.ordered =
+        mesh.ruleResult =
                 completedFuture(
-                        CutResult.done(ofHosts(it -> new Remark(Remark.Kind.SILENT, it, ""))));
+                        RuleResult.done(ofHosts(it -> new Remark(Remark.Kind.SILENT, it, ""))));
         assertThat(output("cut", "h1", "h2")).contains("silent: h2\nsilent: h10");
     }
 
@@ -159,8 +159,8 @@ class ListOrderTest {
     }
 
     /// Stalls what `low` sends.
-    private static CutEntry stall(String low, String high) {
-        return new CutEntry(
+    private static RuleEntry stall(String low, String high) {
+        return new RuleEntry(
                 new NodePair(NodePattern.parse(low), NodePattern.parse(high)),
                 Effect.stall(),
                 Effect.open(),

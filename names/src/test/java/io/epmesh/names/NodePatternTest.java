@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Key;
-import io.epmesh.names.cuts.NodePair;
+import io.epmesh.names.rules.NodePair;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

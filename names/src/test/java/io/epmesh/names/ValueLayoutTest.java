@@ -8,7 +8,7 @@ import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Key;
 import io.epmesh.names.NodeEntry.HostIs;
-import io.epmesh.names.cuts.CableOrder;
+import io.epmesh.names.rules.PairValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -46,8 +46,8 @@ class ValueLayoutTest {
             new NodeMapping(
                     FullName.parse("d@elsewhere"), 8001, "10.0.0.9", Optional.of("db"), "h1");
 
-    private static final CableOrder ORDER =
-            new CableOrder(
+    private static final PairValue ORDER =
+            new PairValue(
                     new Effect.Slow(Duration.ofMillis(50), Duration.ofMillis(5)),
                     Effect.stall(),
                     Optional.of(Duration.ofMinutes(10)),
@@ -126,7 +126,7 @@ class ValueLayoutTest {
                         00000000000927c0
                         0002 6831
                         """,
-                        value -> CableOrder.decode(value).map(Object.class::cast)));
+                        value -> PairValue.decode(value).map(Object.class::cast)));
     }
 
     @ParameterizedTest

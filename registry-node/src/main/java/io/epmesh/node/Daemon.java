@@ -7,9 +7,9 @@ import io.epmesh.epmd.EpmdServer;
 import io.epmesh.gossip.survey.Reach;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.node.adoption.RestartRecovery;
-import io.epmesh.node.cables.ConfirmedCuts;
+import io.epmesh.node.cables.ConfirmedRules;
 import io.epmesh.node.cables.ConnectionSources;
-import io.epmesh.node.cables.MeshCuts;
+import io.epmesh.node.cables.MeshRules;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.cables.TunnelKey;
 import io.epmesh.node.config.Configuration;
@@ -89,8 +89,8 @@ public final class Daemon {
     private final ConnectionSources sources;
     private final AccessRules access;
     private final PeerRelay relay;
-    private final MeshCuts cuts;
-    private final ConfirmedCuts orders;
+    private final MeshRules rules;
+    private final ConfirmedRules confirmedRules;
     private final PeerDns dns;
     private final ReplicatedMesh mesh;
     private final MeshSessions sessions;
@@ -215,17 +215,17 @@ public final class Daemon {
                         configuration.relay().meshAddresses(),
                         replication::table);
         relay = new PeerRelay(configuration, key, resolver, replication::table, sources);
-        cuts =
-                new MeshCuts(
+        rules =
+                new MeshRules(
                         replication::table,
                         changes -> replication.running().write(changes),
                         replication.events()::add,
                         onBug);
 
         // What clients talk to.
-        orders =
-                new ConfirmedCuts(
-                        cuts,
+        confirmedRules =
+                new ConfirmedRules(
+                        rules,
                         replication::table,
                         () -> replication.running().standings(Reach.MESH));
         dns = new PeerDns(configuration, replication, aliases, onBug);
@@ -246,7 +246,7 @@ public final class Daemon {
         sessions =
                 new MeshSessions(
                         mesh,
-                        orders,
+                        confirmedRules,
                         Optional.of(relay),
                         () ->
                                 Welcome.of(
@@ -294,7 +294,7 @@ public final class Daemon {
                         new PortWarning(configuration, scheduler),
                         adoption));
         network.onBound(relay::moveTo);
-        replication.onPublished(cuts::published);
+        replication.onPublished(rules::published);
         replication.onPublished((_, _) -> dns.changed());
         replication.onPublished(network::published);
         replication.onPublished((_, _) -> rights.published(replication.table()));
@@ -310,7 +310,7 @@ public final class Daemon {
         } catch (IOException e) {
             return failed(e, List.of());
         }
-        cuts.attach(relay.control());
+        rules.attach(relay.control());
         relay.address()
                 .ifPresent(tunnel ->
                         nodes.describe(it -> it.withRelayPort(tunnel.getPort()).withAddsRules()));
@@ -335,7 +335,7 @@ public final class Daemon {
                     HttpPorts.start(
                             configuration,
                             mesh,
-                            orders,
+                            confirmedRules,
                             operator,
                             nodes::hosts,
                             access::isMeshReader,
@@ -390,7 +390,7 @@ public final class Daemon {
                 new PeerMetrics(
                         new PeerMetrics.Sources(
                                 mesh,
-                                cuts,
+                                rules,
                                 epmd::statistics,
                                 () -> replication.running().statistics(),
                                 network::current,
@@ -454,6 +454,6 @@ public final class Daemon {
         certificates.ifPresent(it -> it.close());
         adoption.close();
         replication.close();
-        cuts.close();
+        rules.close();
     }
 }

@@ -69,7 +69,7 @@ class LayeringTest {
                 .resideInAnyPackage(ROOT + ".mesh", ROOT + ".local")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.epmesh.names.cuts", ROOT + ".cables", "io.epmesh.relay..")
+                .resideInAnyPackage("io.epmesh.names.rules", ROOT + ".cables", "io.epmesh.relay..")
                 .check(CLASSES);
     }
 

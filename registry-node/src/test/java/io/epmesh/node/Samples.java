@@ -9,10 +9,10 @@ import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
-import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.NodePair;
-import io.epmesh.names.cuts.RuleId;
+import io.epmesh.names.rules.NodePair;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.cables.CableList;
 import io.epmesh.node.disk.UnwrittenFile;
@@ -77,11 +77,12 @@ public final class Samples {
             Event.Draft.of(Event.Kind.REGISTERED).with("node", "a@h1").with("port", 40001);
 
     /// Remarks on what an order does not affect yet.
-    public static final List<CutResult.Remark> REMARKS =
+    public static final List<RuleResult.Remark> REMARKS =
             List.of(
-                    new CutResult.Remark(CutResult.Remark.Kind.NO_CABLE, "a@h1", "b@h2"),
-                    new CutResult.Remark(CutResult.Remark.Kind.UNATTRIBUTED, "unknown@h1", "c@h2"),
-                    new CutResult.Remark(CutResult.Remark.Kind.SILENT, "h3 (" + ID_2 + ")", ""));
+                    new RuleResult.Remark(RuleResult.Remark.Kind.NO_CABLE, "a@h1", "b@h2"),
+                    new RuleResult.Remark(
+                            RuleResult.Remark.Kind.UNATTRIBUTED, "unknown@h1", "c@h2"),
+                    new RuleResult.Remark(RuleResult.Remark.Kind.SILENT, "h3 (" + ID_2 + ")", ""));
 
     /// The id of a rule.
     public static final RuleId RULE = new RuleId(0xfedcba9876543210L);
@@ -90,7 +91,7 @@ public final class Samples {
     public static final CableList CABLES =
             new CableList(
                     List.of(
-                            new CutEntry(
+                            new RuleEntry(
                                     NodePair.of(NodePattern.parse("a@h1"), NodePattern.parse("h2")),
                                     new Effect.Slow(Duration.ofMillis(50), Duration.ofMillis(5)),
                                     Effect.stall(),
@@ -211,10 +212,11 @@ public final class Samples {
     private Samples() {}
 
     /// {@return the result of a fix}
-    public static CompletionStage<CutResult> fixed(int removed, CutResult.Remaining... remaining) {
-        CutResult.Report report =
-                new CutResult.Report(Optional.empty(), removed, List.of(remaining));
+    public static CompletionStage<RuleResult> fixed(
+            int removed, RuleResult.Remaining... remaining) {
+        RuleResult.Report report =
+                new RuleResult.Report(Optional.empty(), removed, List.of(remaining));
         return CompletableFuture.completedFuture(
-                new CutResult(new WriteOutcome.Done(), List.of(), Optional.of(report)));
+                new RuleResult(new WriteOutcome.Done(), List.of(), Optional.of(report)));
     }
 }

@@ -49,7 +49,7 @@ sealed interface Event {
         CUT,
         SLOW,
         FIX,
-        /// Removes stale cable orders.
+        /// Removes stale rules.
         SWEEP
     }
 

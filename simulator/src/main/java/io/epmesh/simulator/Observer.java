@@ -17,9 +17,9 @@ import io.epmesh.gossip.wire.MappingWrite;
 import io.epmesh.gossip.wire.MappingWrite.Put;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.cuts.EffectiveCuts;
-import io.epmesh.names.cuts.KnownCuts;
-import io.epmesh.names.cuts.RulePlanner;
+import io.epmesh.names.rules.KnownRules;
+import io.epmesh.names.rules.RulePlanner;
+import io.epmesh.names.rules.RuleTable;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,8 +50,8 @@ final class Observer {
 
     private final Set<Dot> superseded = new HashSet<>();
     private final Set<Key> touched = new HashSet<>();
-    private final Supplier<KnownCuts.Time> clock;
-    private final KnownCuts cuts = new KnownCuts();
+    private final Supplier<KnownRules.Time> clock;
+    private final KnownRules rules = new KnownRules();
     private Snapshot shown;
     private NameTable table;
     private final boolean isWatched;
@@ -63,7 +63,7 @@ final class Observer {
             PeerId self,
             WriteOracle writes,
             OwnerOracle owners,
-            Supplier<KnownCuts.Time> clock,
+            Supplier<KnownRules.Time> clock,
             boolean isWatched) {
         this.clock = clock;
         this.isWatched = isWatched;
@@ -83,17 +83,17 @@ final class Observer {
     }
 
     /// The cuts in effect.
-    EffectiveCuts cuts() {
-        return cuts.table(clock.get());
+    RuleTable rules() {
+        return rules.table(clock.get());
     }
 
     RulePlanner planner(String host) {
-        return new RulePlanner(cuts, cuts(), host);
+        return new RulePlanner(rules, rules(), host);
     }
 
     /// The changes that a sweep by this peer would make.
-    List<MappingChange> staleCuts() {
-        return cuts.stale(clock.get());
+    List<MappingChange> staleRules() {
+        return rules.stale(clock.get());
     }
 
     void published(Publication publication) {
@@ -112,7 +112,7 @@ final class Observer {
             }
         }
         touched.addAll(changes.mappings());
-        cuts.take(shown, changes.mappings(), clock.get());
+        rules.take(shown, changes.mappings(), clock.get());
         table = table.next(shown, changes);
         if (++published % TABLE_EVERY == 0) {
             checkTable();

@@ -27,12 +27,12 @@ import java.util.stream.Stream;
 record Schedule(int peers, long length, List<Fault> faults, List<Operation> operations) {
     private static final int LEAST_FAULTS = 10;
     private static final int LEAST_OPERATIONS = 200;
-    private static final int LEAST_ORDERS = 40;
+    private static final int LEAST_RULE_OPERATIONS = 40;
 
-    /// Index of the first cable order, higher than those of all other operations.
+    /// Index of the first operation on rules, higher than those of all other operations.
     private static final int FIRST_ORDER = 1_000;
 
-    private static final List<Act> ORDERS =
+    private static final List<Act> RULE_ACTS =
             List.of(Act.CUT, Act.CUT, Act.CUT, Act.SLOW, Act.FIX, Act.FIX, Act.SWEEP);
     private static final List<String> NAMES = List.of("a", "b", "c", "d");
 
@@ -45,7 +45,7 @@ record Schedule(int peers, long length, List<Fault> faults, List<Operation> oper
                 faults(random, peers, length),
                 Stream.concat(
                                 operations(streams, peers, length).stream(),
-                                orders(streams, peers, length).stream())
+                                ruleOperations(streams, peers, length).stream())
                         .toList());
     }
 
@@ -121,23 +121,23 @@ record Schedule(int peers, long length, List<Fault> faults, List<Operation> oper
         return operations;
     }
 
-    /// Cable orders, for few pairs so that they collide.
-    private static List<Operation> orders(Streams streams, int peers, long length) {
+    /// Rules and fixes, for few pairs so that they collide.
+    private static List<Operation> ruleOperations(Streams streams, int peers, long length) {
         SplittableRandom random = streams.of("orders");
-        int count = LEAST_ORDERS + random.nextInt(40);
-        List<Operation> orders = new ArrayList<>();
+        int count = LEAST_RULE_OPERATIONS + random.nextInt(40);
+        List<Operation> ruleOperations = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            orders.add(
+            ruleOperations.add(
                     new Operation(
                             FIRST_ORDER + i,
                             random.nextLong(length),
-                            ORDERS.get(random.nextInt(ORDERS.size())),
+                            RULE_ACTS.get(random.nextInt(RULE_ACTS.size())),
                             1 + random.nextInt(peers),
                             NAMES.get(random.nextInt(NAMES.size())),
                             "mesh",
                             1_024 + random.nextInt(60_000)));
         }
-        return orders;
+        return ruleOperations;
     }
 
     private static Act act(SplittableRandom random) {

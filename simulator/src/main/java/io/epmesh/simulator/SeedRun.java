@@ -126,9 +126,9 @@ final class SeedRun {
         long settled = settlement.await(CONVERGED_WITHIN);
         settlement.checkPromises();
         settlement.checkNames();
-        settlement.checkCuts();
+        settlement.checkRules();
         settlement.checkQuiet();
-        settlement.checkCutsEnded();
+        settlement.checkRulesEnded();
         settlement.checkDisks();
         settlement.checkHealthy();
         // Under faults the bounds of the LivenessOracle are wide. Here they are at their tightest.
@@ -174,7 +174,7 @@ final class SeedRun {
         Settlement settlement = new Settlement(mesh, core);
         long settled = settlement.await(CORE_CONVERGED_WITHIN);
         settlement.checkNames();
-        settlement.checkCuts();
+        settlement.checkRules();
         return settled;
     }
 }

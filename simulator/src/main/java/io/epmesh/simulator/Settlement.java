@@ -108,18 +108,18 @@ final class Settlement {
         }
     }
 
-    void checkCuts() {
+    void checkRules() {
         for (SimulatedPeer peer : peers) {
             peer.running()
                     .map(Replica::mappings)
-                    .ifPresent(known -> mesh.cuts.check(peer, known, peer.observer().cuts()));
+                    .ifPresent(known -> mesh.rules.check(peer, known, peer.observer().rules()));
         }
     }
 
     /// Called when the time of all temporary cuts is over.
-    void checkCutsEnded() {
+    void checkRulesEnded() {
         for (SimulatedPeer peer : peers) {
-            peer.observer().cuts().entries().stream()
+            peer.observer().rules().entries().stream()
                     .filter(cut -> cut.remaining().isPresent())
                     .findFirst()
                     .ifPresent(cut -> {

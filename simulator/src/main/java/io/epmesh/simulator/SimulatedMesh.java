@@ -16,7 +16,7 @@ import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.replica.Ready;
 import io.epmesh.gossip.replica.Replica;
 import io.epmesh.gossip.wire.Packet;
-import io.epmesh.names.cuts.KnownCuts;
+import io.epmesh.names.rules.KnownRules;
 import io.epmesh.simulator.SharedProcessor.Work;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ final class SimulatedMesh {
     final SimulatedNetwork network;
     final WriteOracle writes = new WriteOracle();
     final OwnerOracle owners = new OwnerOracle();
-    final CutOracle cuts = new CutOracle();
+    final RuleOracle rules = new RuleOracle();
 
     final SimulatedTransport transport;
     final SimulatedConnections connections;
@@ -164,7 +164,7 @@ final class SimulatedMesh {
                         identity.peer(),
                         writes,
                         owners,
-                        () -> new KnownCuts.Time(peer.clock(now()), wall(peer)),
+                        () -> new KnownRules.Time(peer.clock(now()), wall(peer)),
                         isWatched),
                 entries);
         transport.started(peer);
@@ -410,7 +410,7 @@ final class SimulatedMesh {
 
     private void persist(SimulatedPeer peer, Writes.Batch batch) {
         writes.staged(batch);
-        cuts.staged(batch, peer.running().map(Replica::mappings).orElse(Mappings.EMPTY), now());
+        rules.staged(batch, peer.running().map(Replica::mappings).orElse(Mappings.EMPTY), now());
         SimulatedDisk disk = peer.disk;
         int length = disk.append(batch.record());
         long run = peer.run();

@@ -12,10 +12,10 @@ import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
-import io.epmesh.names.cuts.CutRequest;
-import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.RuleId;
-import io.epmesh.names.cuts.RulePlanner;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.RulePlanner;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.Sides;
 import io.epmesh.simulator.Event.Operation;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,28 +76,28 @@ final class Users {
                 mesh.write(peer, NodeMapping.key(node), Optional.of(mapping.encode()));
             }
             case REMOVE -> remove(peer, NodeMapping.key(node));
-            case CUT -> order(operation, peer, Effect.stall());
-            case SLOW -> order(operation, peer, SLOW);
+            case CUT -> addRule(operation, peer, Effect.stall());
+            case SLOW -> addRule(operation, peer, SLOW);
             case FIX -> write(peer, planner(peer).fix(sides(operation)).changes());
             case SWEEP -> {
-                List<MappingChange> stale = peer.observer().staleCuts();
-                mesh.cuts.checkSweep(stale, mesh.now());
+                List<MappingChange> stale = peer.observer().staleRules();
+                mesh.rules.checkSweep(stale, mesh.now());
                 write(peer, stale);
             }
         }
         mesh.network.traffic.hit("operation " + operation.act());
     }
 
-    private void order(Operation operation, SimulatedPeer peer, Effect effect) {
+    private void addRule(Operation operation, SimulatedPeer peer, Effect effect) {
         Optional<Duration> lasts =
-                operation.port() % 3 == 0 ? Optional.of(CutOracle.BRIEF) : Optional.empty();
-        CutRequest request =
-                new CutRequest(sides(operation), effect, operation.port() % 5 == 0, lasts);
+                operation.port() % 3 == 0 ? Optional.of(RuleOracle.BRIEF) : Optional.empty();
+        RuleRequest request =
+                new RuleRequest(sides(operation), effect, operation.port() % 5 == 0, lasts);
         List<MappingChange> changes =
                 planner(peer)
                         .add(request, new RuleId(operation.index()), Optional.empty())
                         .changes();
-        mesh.cuts.checkRule(changes, peer.running().orElseThrow().mappings());
+        mesh.rules.checkRule(changes, peer.running().orElseThrow().mappings());
         write(peer, changes);
     }
 
@@ -125,10 +125,10 @@ final class Users {
     }
 
     /// One node or two.
-    private static CutSides sides(Operation operation) {
+    private static Sides sides(Operation operation) {
         String node = operation.name() + "@" + operation.part();
         List<String> left = operation.port() % 2 == 0 ? List.of(node) : List.of(node, "a@mesh");
-        return CutSides.parse(left, List.of("h1"));
+        return Sides.parse(left, List.of("h1"));
     }
 
     private NodeRegistration registration(Operation operation, FullName node, SimulatedPeer peer) {

@@ -3,7 +3,7 @@ package io.epmesh.cli.doctor;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.node.config.NodePorts;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.handshake.CookieResult;
@@ -39,7 +39,7 @@ interface Inspector {
     List<InetAddress> resolveAt(InetSocketAddress server, String host);
 
     /// Asks the peer at a port of this host for the cuts in force.
-    List<CutEntry> cuts(int port);
+    List<RuleEntry> rules(int port);
 
     /// Whether an address belongs to this host.
     boolean isOwn(InetAddress address);

@@ -8,9 +8,9 @@ import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.NodePair;
-import io.epmesh.names.cuts.SortedCuts;
+import io.epmesh.names.rules.NodePair;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.names.rules.SortedRules;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.mesh.Readiness;
@@ -219,7 +219,7 @@ final class NodeCheck {
         }
         found.filter(NodeEntry::conflicting).ifPresent(it -> conflict());
         dns = peer.dns();
-        cuts(hostNames(peer, found));
+        rules(hostNames(peer, found));
         hasContainerAddress =
                 found.filter(it -> ContainerCheck.applies(it, peer.peers())).isPresent();
         isInContainer =
@@ -244,12 +244,12 @@ final class NodeCheck {
                 .toList();
     }
 
-    private void cuts(List<String> hostNames) {
-        for (CutEntry cut : inspector.cuts(epmdPort)) {
+    private void rules(List<String> hostNames) {
+        for (RuleEntry cut : inspector.rules(epmdPort)) {
             NodePair pair = cut.pair();
             if (pair.low().matches(node, hostNames) || pair.high().matches(node, hostNames)) {
                 Effect effect = cut.lowToHigh().or(cut.highToLow());
-                String sides = String.join(" and ", SortedCuts.sides(cut));
+                String sides = String.join(" and ", SortedRules.sides(cut));
                 String text =
                         "a rule made on %s applies between %s: %s"
                                 .formatted(cut.writer(), sides, effect);

@@ -10,8 +10,8 @@ import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.SortedCuts;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.names.rules.SortedRules;
 import io.epmesh.node.config.NodePorts;
 import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.handshake.Cookie;
@@ -184,8 +184,8 @@ final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
-    public List<CutEntry> cuts(int port) {
-        return query(port, client -> SortedCuts.of(client.cables().cuts()));
+    public List<RuleEntry> rules(int port) {
+        return query(port, client -> SortedRules.of(client.cables().rules()));
     }
 
     @Override

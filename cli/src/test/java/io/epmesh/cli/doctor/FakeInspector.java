@@ -4,7 +4,7 @@ import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.node.config.NodePorts;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.handshake.CookieResult;
@@ -28,7 +28,7 @@ final class FakeInspector implements Inspector {
     final Map<String, NodeEntry> nodes = new HashMap<>();
     final Map<String, InetAddress> hosts = new HashMap<>();
     final Map<String, InetAddress> meshHosts = new HashMap<>();
-    final List<CutEntry> cuts = new ArrayList<>();
+    final List<RuleEntry> rules = new ArrayList<>();
     final Set<InetAddress> own = new HashSet<>();
     final Set<InetSocketAddress> open = new HashSet<>();
     final Map<Integer, String> holders = new HashMap<>();
@@ -108,8 +108,8 @@ final class FakeInspector implements Inspector {
     }
 
     @Override
-    public List<CutEntry> cuts(int port) {
-        return answer(cuts);
+    public List<RuleEntry> rules(int port) {
+        return answer(rules);
     }
 
     @Override

@@ -11,8 +11,8 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.PeerEntry;
-import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.NodePair;
+import io.epmesh.names.rules.NodePair;
+import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.handshake.HandshakeResult;
 import io.epmesh.node.mesh.DivergenceTimes;
@@ -321,8 +321,8 @@ class NodeCheckTest {
     @Test
     void run_cutInForce_isWrong() {
         for (String other : List.of("h2", "h3")) {
-            inspector.cuts.add(
-                    new CutEntry(
+            inspector.rules.add(
+                    new RuleEntry(
                             NodePair.of(NodePattern.parse("h1"), NodePattern.parse(other)),
                             Effect.open(),
                             Effect.stall(),
@@ -336,8 +336,8 @@ class NodeCheckTest {
 
     @Test
     void run_cut_sortsNumbersInItsSidesAsNumbers() {
-        inspector.cuts.add(
-                new CutEntry(
+        inspector.rules.add(
+                new RuleEntry(
                         NodePair.of(NodePattern.parse("h10"), NodePattern.parse("h2")),
                         Effect.stall(),
                         Effect.stall(),

@@ -1,16 +1,16 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.rules.RuleEntry;
 import java.util.List;
 
-/// The cables of the mesh and the orders for them.
+/// The cables of the mesh and the rules for them.
 ///
-/// @param cuts the orders that apply, sorted by pair
+/// @param rules the rules that apply, sorted by pair
 /// @param cables grouped by relay, the oldest of each first
 /// @param silent peers whose relay did not answer
-public record CableList(List<CutEntry> cuts, List<CableEntry> cables, List<String> silent) {
+public record CableList(List<RuleEntry> rules, List<CableEntry> cables, List<String> silent) {
     public CableList {
-        cuts = List.copyOf(cuts);
+        rules = List.copyOf(rules);
         cables = List.copyOf(cables);
         silent = List.copyOf(silent);
     }

@@ -1,7 +1,7 @@
 package io.epmesh.node.cables;
 
 import io.epmesh.base.threads.TaskThread;
-import io.epmesh.names.cuts.CutResult;
+import io.epmesh.names.rules.RuleResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 /// Runs commands one after another, so that each sees what the previous one wrote. The thread owns
 /// the mutable state; any thread may add a command.
 final class CommandQueue {
-    private static final CompletionStage<CutResult> STOPPED =
-            CompletableFuture.completedStage(CutResult.refused("this peer has stopped"));
+    private static final CompletionStage<RuleResult> STOPPED =
+            CompletableFuture.completedStage(RuleResult.refused("this peer has stopped"));
 
     private final TaskThread thread;
 
@@ -26,7 +26,7 @@ final class CommandQueue {
     }
 
     /// @param command begins on the thread
-    CompletionStage<CutResult> add(Supplier<CompletionStage<CutResult>> command) {
+    CompletionStage<RuleResult> add(Supplier<CompletionStage<RuleResult>> command) {
         try {
             return CompletableFuture.supplyAsync(() -> isClosed ? STOPPED : append(command), thread)
                     .thenCompose(Function.identity());
@@ -35,8 +35,8 @@ final class CommandQueue {
         }
     }
 
-    private CompletionStage<CutResult> append(Supplier<CompletionStage<CutResult>> command) {
-        CompletionStage<CutResult> result = idle.thenComposeAsync(_ -> command.get(), thread);
+    private CompletionStage<RuleResult> append(Supplier<CompletionStage<RuleResult>> command) {
+        CompletionStage<RuleResult> result = idle.thenComposeAsync(_ -> command.get(), thread);
         idle = result.handle((_, _) -> true);
         return result;
     }

@@ -4,8 +4,8 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
-import io.epmesh.names.cuts.EffectiveCuts;
-import io.epmesh.names.cuts.Links;
+import io.epmesh.names.rules.Links;
+import io.epmesh.names.rules.RuleTable;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// @param fresh the nodes that are about to tell their true names, which need not be guessed
 record NameCheck(NameTable names, StoppedNodes stopped, Set<NodeEntry> fresh) {
     /// The reason to refuse a command: a name that no node, cable or rule has.
-    Optional<String> unknown(Links links, List<CableEntry> cables, EffectiveCuts table) {
+    Optional<String> unknown(Links links, List<CableEntry> cables, RuleTable table) {
         Set<NodePattern> inRules = new HashSet<>();
         table.entries().forEach(it -> inRules.addAll(List.of(it.pair().low(), it.pair().high())));
         Set<FullName> nodes = new HashSet<>(names.names());

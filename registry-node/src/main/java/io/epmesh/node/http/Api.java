@@ -6,7 +6,7 @@ import io.epmesh.names.Glob;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.cables.CableList;
-import io.epmesh.node.cables.Cuts;
+import io.epmesh.node.cables.Rules;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
@@ -33,15 +33,15 @@ final class Api {
     private static final Executor WRITER = Thread.ofVirtual().name("http-writer")::start;
 
     private final Mesh mesh;
-    private final Cuts cuts;
-    private final CableOrders orders;
+    private final Rules rules;
+    private final RuleResource ruleResource;
     private final MappingResource mappings;
     private final Monitoring monitoring;
 
-    Api(Mesh mesh, Cuts cuts, Monitoring monitoring) {
+    Api(Mesh mesh, Rules rules, Monitoring monitoring) {
         this.mesh = mesh;
-        this.cuts = cuts;
-        this.orders = new CableOrders(cuts);
+        this.rules = rules;
+        this.ruleResource = new RuleResource(rules);
         this.mappings = new MappingResource(mesh);
         this.monitoring = monitoring;
     }
@@ -96,7 +96,7 @@ final class Api {
             return switch (method.name()) {
                 case "PUT" -> mappings.put(path, headers, body);
                 case "DELETE" -> mappings.delete(path, headers);
-                default -> orders.post(path, body);
+                default -> ruleResource.post(path, body);
             };
         } catch (IllegalArgumentException e) {
             return badRequest(e);
@@ -115,7 +115,7 @@ final class Api {
         if (MappingResource.isResource(path)) {
             return List.of("GET", "PUT", "DELETE");
         }
-        return List.of(CableOrders.isResource(path) ? "POST" : "GET");
+        return List.of(RuleResource.isResource(path) ? "POST" : "GET");
     }
 
     private static boolean isResource(String path) {
@@ -132,7 +132,7 @@ final class Api {
                     EventStreams.PATH ->
                     true;
             default ->
-                    CableOrders.isResource(path)
+                    RuleResource.isResource(path)
                             || MappingResource.isResource(path)
                             || Dashboard.has(path)
                             || (path.startsWith(NODES) && path.length() > NODES.length());
@@ -170,7 +170,7 @@ final class Api {
                     done(Reply.list("peers", mesh.peers(), _ -> true, MeshJson::peer));
             case "/api/v1/mappings" ->
                     done(Reply.list("mappings", mesh.mappings(), _ -> true, MeshJson::mapping));
-            case "/api/v1/cables" -> cuts.cables().thenApplyAsync(this::cables, WRITER);
+            case "/api/v1/cables" -> rules.cables().thenApplyAsync(this::cables, WRITER);
             case "/api/v1/services" ->
                     done(
                             Reply.ok(out ->

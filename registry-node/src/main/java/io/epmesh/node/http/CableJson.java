@@ -2,9 +2,9 @@ package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.base.network.Effect;
-import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.CutResult.Remark;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.RuleResult.Remark;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.cables.CableList;
 import io.epmesh.node.mesh.Status;
@@ -25,7 +25,7 @@ public final class CableJson {
             throws IOException {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
-            MeshJson.array(json, "cuts", list.cuts(), CableJson::cut);
+            MeshJson.array(json, "cuts", list.rules(), CableJson::cut);
             MeshJson.array(json, "cables", list.cables(), CableJson::cable);
             MeshJson.array(json, "silent", list.silent(), JsonGenerator::writeString);
             if (!orphaned.isEmpty()) {
@@ -37,7 +37,7 @@ public final class CableJson {
 
     /// Writes `{"result":"done","remarks":[…]}`, with either the new `rule`, or `removed` and
     /// `remaining`.
-    public static void done(OutputStream out, CutResult result) throws IOException {
+    public static void done(OutputStream out, RuleResult result) throws IOException {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
             json.writeStringField("result", "done");
@@ -49,7 +49,7 @@ public final class CableJson {
         }
     }
 
-    private static void report(JsonGenerator json, CutResult.Report report) throws IOException {
+    private static void report(JsonGenerator json, RuleResult.Report report) throws IOException {
         if (report.rule().isPresent()) {
             json.writeStringField("rule", report.rule().get().toString());
         } else {
@@ -58,14 +58,15 @@ public final class CableJson {
         }
     }
 
-    private static void remaining(JsonGenerator json, CutResult.Remaining rule) throws IOException {
+    private static void remaining(JsonGenerator json, RuleResult.Remaining rule)
+            throws IOException {
         json.writeStartObject();
         json.writeStringField("rule", rule.rule().toString());
         json.writeStringField("text", rule.text());
         json.writeEndObject();
     }
 
-    private static void cut(JsonGenerator json, CutEntry cut) throws IOException {
+    private static void cut(JsonGenerator json, RuleEntry cut) throws IOException {
         json.writeStartObject();
         json.writeStringField("low", cut.pair().low().toString());
         json.writeStringField("high", cut.pair().high().toString());

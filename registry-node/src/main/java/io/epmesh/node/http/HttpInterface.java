@@ -1,7 +1,7 @@
 package io.epmesh.node.http;
 
 import io.epmesh.base.threads.IoThread;
-import io.epmesh.node.cables.Cuts;
+import io.epmesh.node.cables.Rules;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.node.session.MeshSessions;
 import io.epmesh.node.session.WriteStallTimeout;
@@ -60,7 +60,7 @@ public final class HttpInterface implements AutoCloseable {
     static HttpInterface start(
             InetSocketAddress address,
             Mesh mesh,
-            Cuts cuts,
+            Rules rules,
             AccessPolicy policy,
             Monitoring monitoring)
             throws IOException {
@@ -78,7 +78,7 @@ public final class HttpInterface implements AutoCloseable {
         ChannelGroup accepted = new DefaultChannelGroup(group.next(), true);
         Connections connections =
                 new Connections(
-                        accepted, new Api(mesh, cuts, monitoring), new EventStreams(mesh), policy);
+                        accepted, new Api(mesh, rules, monitoring), new EventStreams(mesh), policy);
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(group)

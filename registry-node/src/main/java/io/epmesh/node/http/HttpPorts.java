@@ -1,7 +1,7 @@
 package io.epmesh.node.http;
 
 import io.epmesh.base.system.OwnAddresses;
-import io.epmesh.node.cables.Cuts;
+import io.epmesh.node.cables.Rules;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.Mesh;
@@ -26,7 +26,7 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
     public static HttpPorts start(
             Configuration configuration,
             Mesh mesh,
-            Cuts cuts,
+            Rules rules,
             Operator operator,
             Supplier<List<String>> hostNames,
             Predicate<InetAddress> readers,
@@ -43,7 +43,7 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
                                     local,
                                     hostNames,
                                     it -> readers.test(it) || OwnAddresses.contains(it));
-            http = Optional.of(HttpInterface.start(address, mesh, cuts, policy, monitoring));
+            http = Optional.of(HttpInterface.start(address, mesh, rules, policy, monitoring));
         }
         if (configuration.metrics().isEmpty()) {
             return new HttpPorts(http, Optional.empty());
@@ -53,7 +53,7 @@ public record HttpPorts(Optional<HttpInterface> http, Optional<HttpInterface> me
                     HttpInterface.start(
                             configuration.metrics().get(),
                             mesh,
-                            cuts,
+                            rules,
                             new AccessPolicy.Monitoring(),
                             monitoring);
             System.getLogger(HttpPorts.class.getName())

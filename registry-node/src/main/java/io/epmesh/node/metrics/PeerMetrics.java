@@ -7,9 +7,9 @@ import io.epmesh.gossip.runtime.GossipStatistics;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.node.cables.CableEntry;
-import io.epmesh.node.cables.MeshCuts;
+import io.epmesh.node.cables.MeshRules;
 import io.epmesh.node.config.SoftwareVersion;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.dns.DnsStatistics;
@@ -42,7 +42,7 @@ public final class PeerMetrics {
     /// The sources read at each scrape.
     public record Sources(
             Mesh mesh,
-            MeshCuts cuts,
+            MeshRules rules,
             Supplier<EpmdStatistics> epmd,
             Supplier<GossipStatistics> gossip,
             Supplier<Optional<JGroupsNetwork>> network,
@@ -60,7 +60,7 @@ public final class PeerMetrics {
         return sources.mesh()
                 .statusNearby()
                 .thenCombineAsync(
-                        sources.cuts().ownCables(),
+                        sources.rules().ownCables(),
                         (status, cables) -> {
                             Exposition out = new Exposition();
                             build(out);
@@ -323,13 +323,13 @@ public final class PeerMetrics {
                         "epmesh_cable_orders",
                         MetricType.GAUGE,
                         "Pairs of nodes that are cut or slowed.")
-                .sample(sources.cuts().orders().stream().map(CutEntry::pair).distinct().count());
+                .sample(sources.rules().entries().stream().map(RuleEntry::pair).distinct().count());
         out.metric(
                 "epmesh_cable_resets_total",
                 MetricType.COUNTER,
                 "Connections that the relay reset at a limit.");
         for (Gatekeeper.Limit limit : Gatekeeper.Limit.values()) {
-            out.sample(sources.cuts().resets(limit), "limit", lower(limit));
+            out.sample(sources.rules().resets(limit), "limit", lower(limit));
         }
     }
 

@@ -5,7 +5,7 @@ import io.epmesh.names.MappingEntry;
 import io.epmesh.names.NameUpdate;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
-import io.epmesh.names.cuts.CutResult;
+import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Readiness;
@@ -45,9 +45,10 @@ sealed interface Answer {
     /// A rule or fix was accepted.
     ///
     /// @param report the same in each part; empty from older peers
-    record Ordered(boolean more, List<CutResult.Remark> remarks, Optional<CutResult.Report> report)
+    record RulesChanged(
+            boolean more, List<RuleResult.Remark> remarks, Optional<RuleResult.Report> report)
             implements Answer {
-        Ordered(boolean more, List<CutResult.Remark> remarks) {
+        RulesChanged(boolean more, List<RuleResult.Remark> remarks) {
             this(more, remarks, Optional.empty());
         }
     }

@@ -5,11 +5,11 @@ import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.base.network.Effect;
 import io.epmesh.names.NodePattern;
-import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.CutResult.Remark;
-import io.epmesh.names.cuts.NodePair;
-import io.epmesh.names.cuts.RuleId;
+import io.epmesh.names.rules.NodePair;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.RuleResult.Remark;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.relay.CableView;
 import io.epmesh.relay.Treatment;
@@ -88,7 +88,7 @@ final class CableCodec {
                 in.list("left", f -> f.string("left")), in.list("right", f -> f.string("right")));
     }
 
-    static void answer(FieldWriter out, Answer.Ordered answer) {
+    static void answer(FieldWriter out, Answer.RulesChanged answer) {
         out.bool(answer.more()).list(answer.remarks(), CableCodec::remark);
         answer.report()
                 .ifPresent(it ->
@@ -97,26 +97,27 @@ final class CableCodec {
                                 .list(it.remaining(), CableCodec::remaining));
     }
 
-    static Answer.Ordered answer(FieldReader in) {
-        return new Answer.Ordered(
+    static Answer.RulesChanged answer(FieldReader in) {
+        return new Answer.RulesChanged(
                 in.bool("more"),
                 in.list("remarks", CableCodec::remark),
                 in.hasMore() ? Optional.of(report(in)) : Optional.empty());
     }
 
-    private static CutResult.Report report(FieldReader in) {
-        return new CutResult.Report(
+    private static RuleResult.Report report(FieldReader in) {
+        return new RuleResult.Report(
                 in.optional("rule", CableCodec::ruleId),
                 (int) in.u32("removed"),
                 in.list("remaining", CableCodec::remaining));
     }
 
-    private static void remaining(FieldWriter out, CutResult.Remaining rule) {
+    private static void remaining(FieldWriter out, RuleResult.Remaining rule) {
         out.record(fields -> fields.string(rule.rule().toString()).string(rule.text()));
     }
 
-    private static CutResult.Remaining remaining(FieldReader in) {
-        return in.record("remaining", it -> new CutResult.Remaining(ruleId(it), it.string("text")));
+    private static RuleResult.Remaining remaining(FieldReader in) {
+        return in.record(
+                "remaining", it -> new RuleResult.Remaining(ruleId(it), it.string("text")));
     }
 
     private static RuleId ruleId(FieldReader in) {
@@ -151,7 +152,7 @@ final class CableCodec {
 
     static void row(FieldWriter out, CableRow row) {
         switch (row) {
-            case CableRow.Cut(CutEntry cut) -> out.u8(0).record(fields -> cut(fields, cut));
+            case CableRow.Cut(RuleEntry cut) -> out.u8(0).record(fields -> cut(fields, cut));
             case CableRow.Cable(CableEntry cable) ->
                     out.u8(1).record(fields -> cable(fields, cable));
             case CableRow.Silent(String peer) -> out.u8(2).record(fields -> fields.string(peer));
@@ -168,7 +169,7 @@ final class CableCodec {
         };
     }
 
-    private static void cut(FieldWriter out, CutEntry cut) {
+    private static void cut(FieldWriter out, RuleEntry cut) {
         out.string(cut.pair().low().toString()).string(cut.pair().high().toString());
         out.put(cut.lowToHigh()).put(cut.highToLow());
         out.optional(cut.remaining().map(Duration::toMillis), FieldWriter::i64)
@@ -177,7 +178,7 @@ final class CableCodec {
         cut.rule().ifPresent(id -> out.string(id.toString()));
     }
 
-    private static CutEntry cutEntry(FieldReader in) {
+    private static RuleEntry cutEntry(FieldReader in) {
         String low = in.string("low");
         String high = in.string("high");
         NodePair pair;
@@ -186,7 +187,7 @@ final class CableCodec {
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }
-        return new CutEntry(
+        return new RuleEntry(
                 pair,
                 Effect.read(in),
                 Effect.read(in),

@@ -1,6 +1,6 @@
 package io.epmesh.node.session;
 
-import io.epmesh.names.cuts.CutEntry;
+import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.cables.CableList;
 import java.util.AbstractList;
@@ -9,7 +9,7 @@ import java.util.List;
 
 /// One row of a [CableList], which is sent in parts.
 sealed interface CableRow {
-    record Cut(CutEntry entry) implements CableRow {}
+    record Cut(RuleEntry entry) implements CableRow {}
 
     record Cable(CableEntry entry) implements CableRow {}
 
@@ -18,13 +18,13 @@ sealed interface CableRow {
 
     /// A lazy view of a list as rows.
     static List<CableRow> rows(CableList list) {
-        int cables = list.cuts().size();
+        int cables = list.rules().size();
         int silent = cables + list.cables().size();
         return new AbstractList<>() {
             @Override
             public CableRow get(int index) {
                 if (index < cables) {
-                    return new Cut(list.cuts().get(index));
+                    return new Cut(list.rules().get(index));
                 }
                 return index < silent
                         ? new Cable(list.cables().get(index - cables))
@@ -39,16 +39,16 @@ sealed interface CableRow {
     }
 
     static CableList list(List<CableRow> rows) {
-        List<CutEntry> cuts = new ArrayList<>();
+        List<RuleEntry> rules = new ArrayList<>();
         List<CableEntry> cables = new ArrayList<>();
         List<String> silent = new ArrayList<>();
         for (CableRow row : rows) {
             switch (row) {
-                case Cut(CutEntry entry) -> cuts.add(entry);
+                case Cut(RuleEntry entry) -> rules.add(entry);
                 case Cable(CableEntry entry) -> cables.add(entry);
                 case Silent(String peer) -> silent.add(peer);
             }
         }
-        return new CableList(cuts, cables, silent);
+        return new CableList(rules, cables, silent);
     }
 }

@@ -10,10 +10,10 @@ import io.epmesh.names.NameUpdate;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.names.cuts.CutRequest;
-import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.RuleId;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.Sides;
 import io.epmesh.node.cables.CableList;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.config.Setting;
@@ -274,39 +274,39 @@ public final class MeshClient implements AutoCloseable {
     }
 
     /// Cuts or slows cables.
-    public CutResult cut(CutRequest request) {
-        return order(RuleRequests.add(request));
+    public RuleResult cut(RuleRequest request) {
+        return changeRules(RuleRequests.add(request));
     }
 
     /// Opens cables.
     ///
     /// @param sides which ones; empty: all that are cut or slowed
-    public CutResult fix(Optional<CutSides> sides) {
-        return order(RuleRequests.fix(sides));
+    public RuleResult fix(Optional<Sides> sides) {
+        return changeRules(RuleRequests.fix(sides));
     }
 
     /// Ends one rule.
-    public CutResult end(RuleId rule) {
-        return order(new Request.FixRule(rule.toString()));
+    public RuleResult end(RuleId rule) {
+        return changeRules(new Request.FixRule(rule.toString()));
     }
 
-    private CutResult order(Request request) {
+    private RuleResult changeRules(Request request) {
         if (RuleRequests.isNew(request) && (welcome.features() & Welcome.RULE_IDS) == 0) {
-            return CutResult.refused("the peer is too old for this command. Upgrade it");
+            return RuleResult.refused("the peer is too old for this command. Upgrade it");
         }
-        List<Answer.Ordered> parts = new ArrayList<>();
+        List<Answer.RulesChanged> parts = new ArrayList<>();
         WriteOutcome outcome =
                 write(
                         request,
                         answer -> {
-                            Answer.Ordered part = expect(Answer.Ordered.class, answer);
+                            Answer.RulesChanged part = expect(Answer.RulesChanged.class, answer);
                             parts.add(part);
                             return part.more();
                         });
-        return new CutResult(
+        return new RuleResult(
                 outcome,
                 parts.stream().flatMap(it -> it.remarks().stream()).toList(),
-                parts.stream().findFirst().flatMap(Answer.Ordered::report));
+                parts.stream().findFirst().flatMap(Answer.RulesChanged::report));
     }
 
     /// Makes the peer leave the mesh and shut down.

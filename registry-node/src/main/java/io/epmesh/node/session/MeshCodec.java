@@ -229,7 +229,7 @@ final class MeshCodec {
                     body.bool(more).list(events, EntryCodec::event);
             case Answer.Registered(long creation, String resume) ->
                     body.u32(creation).string(resume);
-            case Answer.Ordered accepted -> CableCodec.answer(body, accepted);
+            case Answer.RulesChanged accepted -> CableCodec.answer(body, accepted);
             case Answer.Cables(var more, var rows) -> body.bool(more).list(rows, CableCodec::row);
             case Answer.Route(var route) ->
                     body.optional(route, (out, it) -> out.string(it.address()).u16(it.port()));

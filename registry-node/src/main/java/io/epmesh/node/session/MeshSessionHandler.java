@@ -15,8 +15,8 @@ import io.epmesh.names.Glob;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NameWatch;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.cuts.CutResult;
-import io.epmesh.node.cables.Cuts;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.node.cables.Rules;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Mesh;
 import io.netty.buffer.ByteBuf;
@@ -54,7 +54,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     private static final System.Logger LOG = System.getLogger(MeshSessionHandler.class.getName());
 
     private final Mesh mesh;
-    private final Cuts cuts;
+    private final Rules rules;
     private final List<Setting> settings;
     private final Rights rights;
     private final NodeAccess nodes;
@@ -62,7 +62,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     private final SessionOutput output;
     private final Watches watches;
     private final HeldRequests held;
-    private final SessionOrders orders;
+    private final SessionRules sessionRules;
 
     /// The client's registration, granted or pending.
     private @Nullable SessionRegistration registration;
@@ -78,7 +78,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
 
     MeshSessionHandler(
             Mesh mesh,
-            Cuts cuts,
+            Rules rules,
             List<Setting> settings,
             Rights rights,
             NodeAccess nodes,
@@ -86,8 +86,8 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             Registrar registrar,
             SessionOutput output) {
         this.mesh = mesh;
-        this.cuts = cuts;
-        this.orders = new SessionOrders(cuts);
+        this.rules = rules;
+        this.sessionRules = new SessionRules(rules);
         this.settings = settings;
         this.rights = rights;
         this.nodes = nodes;
@@ -222,12 +222,12 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             ctx, frame, mesh.status(), status -> one(new Answer.StatusIs(status)));
             case Request.GetReadiness(var host) ->
                     output.write(frame, new Answer.ReadinessIs(mesh.readiness(host)));
-            case Request.ForRules change -> order(ctx, frame, orders.apply(change));
+            case Request.ForRules change -> awaitRules(ctx, frame, sessionRules.apply(change));
             case Request.Cables _ ->
                     awaitRetained(
                             ctx,
                             frame,
-                            cuts.cables(),
+                            rules.cables(),
                             cables ->
                                     parts(
                                             CableRow.rows(cables).iterator(),
@@ -274,7 +274,8 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         ctx.pipeline().remove(this);
     }
 
-    private void order(ChannelHandlerContext ctx, Frame frame, CompletionStage<CutResult> stage) {
+    private void awaitRules(
+            ChannelHandlerContext ctx, Frame frame, CompletionStage<RuleResult> stage) {
         awaitParts(
                 ctx,
                 frame,
@@ -285,7 +286,8 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                                         result.remarks().iterator(),
                                         CABLES_PER_PART,
                                         (more, part) ->
-                                                new Answer.Ordered(more, part, result.report()))
+                                                new Answer.RulesChanged(
+                                                        more, part, result.report()))
                                 : one(answer(result.outcome())));
     }
 
@@ -469,7 +471,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         ended = true;
         output.end();
         watches.close();
-        orders.end();
+        sessionRules.end();
         if (registration != null) {
             registration.end();
         }

@@ -3,8 +3,8 @@ package io.epmesh.node.session;
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.SourceShares;
-import io.epmesh.node.cables.Cuts;
 import io.epmesh.node.cables.PeerRelay;
+import io.epmesh.node.cables.Rules;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Mesh;
 import io.netty.buffer.ByteBuf;
@@ -60,7 +60,7 @@ public final class MeshSessions {
     public static final int SEND_BUFFER = 128 << 10;
 
     private final Mesh mesh;
-    private final Cuts cuts;
+    private final Rules rules;
     private final Supplier<Welcome> welcome;
     private final Supplier<List<Setting>> settings;
     private final SessionAccess access;
@@ -80,13 +80,13 @@ public final class MeshSessions {
     /// @param settings what `config show` prints now
     public MeshSessions(
             Mesh mesh,
-            Cuts cuts,
+            Rules rules,
             Optional<PeerRelay> relay,
             Supplier<Welcome> welcome,
             Supplier<List<Setting>> settings,
             SessionAccess access) {
         this.mesh = mesh;
-        this.cuts = cuts;
+        this.rules = rules;
         this.welcome = welcome;
         this.settings = settings;
         this.access = access;
@@ -155,7 +155,7 @@ public final class MeshSessions {
                         new WriteStallTimeout(),
                         new MeshSessionHandler(
                                 mesh,
-                                cuts,
+                                rules,
                                 settings.get(),
                                 rights(isLocal, hello.token()),
                                 nodes,

@@ -2,9 +2,9 @@ package io.epmesh.node.session;
 
 import io.epmesh.base.network.Effect;
 import io.epmesh.names.NodePattern;
-import io.epmesh.names.cuts.CutRequest;
-import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.Partition;
+import io.epmesh.names.rules.Partition;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.Sides;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import java.util.Optional;
 final class RuleRequests {
     private RuleRequests() {}
 
-    static Request add(CutRequest rule) {
+    static Request add(RuleRequest rule) {
         Optional<Long> lasts = rule.lasts().map(Duration::toMillis);
         Effect effect = rule.effect();
         Request.Cut.Treatment treatment =
@@ -27,18 +27,18 @@ final class RuleRequests {
                             rule.oneWay(),
                             treatment,
                             lasts);
-            case CutSides sides when effect instanceof Effect.Slow ->
+            case Sides sides when effect instanceof Effect.Slow ->
                     new Request.Slow(
                             sides(sides),
                             rule.oneWay(),
                             effect.latency().toMillis(),
                             effect.jitter().toMillis(),
                             lasts);
-            case CutSides sides -> new Request.Cut(sides(sides), rule.oneWay(), treatment, lasts);
+            case Sides sides -> new Request.Cut(sides(sides), rule.oneWay(), treatment, lasts);
         };
     }
 
-    static Request fix(Optional<CutSides> sides) {
+    static Request fix(Optional<Sides> sides) {
         return new Request.Fix(sides.map(RuleRequests::sides));
     }
 
@@ -50,7 +50,7 @@ final class RuleRequests {
                         && slow.sides().left().equals(slow.sides().right()));
     }
 
-    private static Request.Sides sides(CutSides sides) {
+    private static Request.Sides sides(Sides sides) {
         return new Request.Sides(texts(sides.left()), texts(sides.right()));
     }
 

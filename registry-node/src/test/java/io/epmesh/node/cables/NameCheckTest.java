@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.MeshState;
 import io.epmesh.names.NameTable;
-import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.EffectiveCuts;
+import io.epmesh.names.rules.RuleTable;
+import io.epmesh.names.rules.Sides;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -57,9 +57,9 @@ class NameCheckTest {
         return Stream.of(nodes)
                 .filter(it ->
                         check.unknown(
-                                        CutSides.parse(List.of(it), List.of("*")),
+                                        Sides.parse(List.of(it), List.of("*")),
                                         List.of(),
-                                        EffectiveCuts.EMPTY)
+                                        RuleTable.EMPTY)
                                 .isEmpty());
     }
 }

@@ -8,8 +8,8 @@ import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.gossip.WriteOutcome;
-import io.epmesh.names.cuts.CutRequest;
-import io.epmesh.names.cuts.CutSides;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.Sides;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.session.MeshClient;
@@ -288,7 +288,7 @@ class DashboardTest {
             }
             show("h2", "/");
             browser.awaitText(".map .title", "far4");
-            String cuts =
+            String rules =
                     """
                     import('/mesh.js').then(({mesh}) => {
                       const all = [...document.querySelectorAll('.map .title')].map(e => e.textContent);
@@ -300,7 +300,7 @@ class DashboardTest {
                       return cuts.length;
                     })
                     """;
-            assertThat(browser.eval(cuts)).isEqualTo(21.0);
+            assertThat(browser.eval(rules)).isEqualTo(21.0);
             for (int width : List.of(1280, 390)) {
                 browser.size(width, 800);
                 browser.click("#pick-h1"); // redraws the map
@@ -363,12 +363,12 @@ class DashboardTest {
     /// The list was once rebuilt each second to update the time left, and the focus was lost.
     @Test
     void rule_keepsTheFocus_whileItsTimeRunsDown() throws Exception {
-        CutRequest cut =
-                new CutRequest(
-                        CutSides.parse(List.of("h1"), List.of("h2")),
+        RuleRequest cut =
+                new RuleRequest(
+                        Sides.parse(List.of("h1"), List.of("h2")),
                         Effect.stall(),
                         false,
-                        CutRequest.lasts("30s"));
+                        RuleRequest.lasts("30s"));
         session(it -> it.cut(cut));
         try {
             show("h1", "/");

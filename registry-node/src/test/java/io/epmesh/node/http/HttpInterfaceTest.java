@@ -4,7 +4,7 @@ import static io.epmesh.base.network.Addresses.LOOPBACK_V4;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.epmesh.names.cuts.CutResult;
+import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
@@ -327,7 +327,7 @@ class HttpInterfaceTest {
     }
 
     @Test
-    void orders_reachTheMesh() throws IOException {
+    void rules_reachTheMesh() throws IOException {
         assertThat(post("cut", "{\"left\":[\"a@h1\",\"h3\"],\"right\":[\"*@h2\"]}").body())
                 .isEqualTo(
                         """
@@ -350,9 +350,9 @@ class HttpInterfaceTest {
                         "slow 50 ms a@h1 | b@h2 <-> PT10M",
                         "fix a@h1 | b@h2",
                         "fix all");
-        mesh.ordered = CompletableFuture.completedFuture(CutResult.refused("relay: off"));
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.refused("relay: off"));
         assertError(post("fix", "{\"all\":true}"), 409, "relay: off");
-        mesh.ordered = CompletableFuture.completedFuture(CutResult.unknown("slow disk"));
+        mesh.ruleResult = CompletableFuture.completedFuture(RuleResult.unknown("slow disk"));
         assertError(
                 post("fix", "{\"all\":true}"),
                 504,
@@ -377,14 +377,14 @@ class HttpInterfaceTest {
                 "fix | {'all':true,'left':[]} | left, right and all (expected: two sides, or all)",
                 "fix | {'all':true,'rule':''} | rule with sides or all (expected: rule alone)",
             })
-    void orders_badBody_isSaid(String order, String body, String error) throws IOException {
+    void rules_badBody_isSaid(String order, String body, String error) throws IOException {
         String text = body == null ? "" : body.replace('\'', '"');
         assertError(post(order, text), 400, error);
         assertThat(mesh.writes).isEmpty();
     }
 
     @Test
-    void orders_otherMethodsAndTooMuch_areRefused() throws IOException {
+    void rules_otherMethodsAndTooMuch_areRefused() throws IOException {
         Response response = get("/api/v1/cables/cut");
         assertError(response, 405, "GET (expected: POST)");
         assertThat(response.head()).containsIgnoringCase("allow: POST");

@@ -12,13 +12,13 @@ import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.names.cuts.CutRequest;
-import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.CutSides;
-import io.epmesh.names.cuts.RuleId;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.Sides;
 import io.epmesh.node.Samples;
 import io.epmesh.node.cables.CableList;
-import io.epmesh.node.cables.Cuts;
+import io.epmesh.node.cables.Rules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -31,7 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// A mesh that answers what a test sets, and records what is written.
-public final class FakeMesh implements Mesh, Cuts {
+public final class FakeMesh implements Mesh, Rules {
     /// Names of the mesh; those of host h1 are local.
     public volatile List<NodeEntry> names = List.of(Samples.LIVE, Samples.MAPPED);
 
@@ -56,8 +56,8 @@ public final class FakeMesh implements Mesh, Cuts {
             CompletableFuture.completedFuture(new WriteOutcome.Done());
 
     /// The result of orders for cables.
-    public volatile CompletionStage<CutResult> ordered =
-            CompletableFuture.completedFuture(CutResult.done(Samples.REMARKS));
+    public volatile CompletionStage<RuleResult> ruleResult =
+            CompletableFuture.completedFuture(RuleResult.done(Samples.REMARKS));
 
     /// The result of [#history()].
     public volatile NameHistory history = NameHistory.begin(7, NameTable.empty(MeshState.id(1)));
@@ -183,12 +183,12 @@ public final class FakeMesh implements Mesh, Cuts {
     }
 
     @Override
-    public CompletionStage<CutResult> hold(CutRequest request, CompletionStage<Void> released) {
+    public CompletionStage<RuleResult> hold(RuleRequest request, CompletionStage<Void> released) {
         return cut(request);
     }
 
     @Override
-    public CompletionStage<CutResult> cut(CutRequest request) {
+    public CompletionStage<RuleResult> cut(RuleRequest request) {
         writes.add(
                 "%s %s %s %s"
                         .formatted(
@@ -196,19 +196,19 @@ public final class FakeMesh implements Mesh, Cuts {
                                 request.links(),
                                 request.oneWay() ? "->" : "<->",
                                 request.lasts().map(Duration::toString).orElse("ever")));
-        return ordered;
+        return ruleResult;
     }
 
     @Override
-    public CompletionStage<CutResult> end(RuleId rule) {
+    public CompletionStage<RuleResult> end(RuleId rule) {
         writes.add("end " + rule);
-        return ordered;
+        return ruleResult;
     }
 
     @Override
-    public CompletionStage<CutResult> fix(Optional<CutSides> sides) {
-        writes.add("fix " + sides.map(CutSides::toString).orElse("all"));
-        return ordered;
+    public CompletionStage<RuleResult> fix(Optional<Sides> sides) {
+        writes.add("fix " + sides.map(Sides::toString).orElse("all"));
+        return ruleResult;
     }
 
     @Override

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.epmd.EpmdStatistics;
 import io.epmesh.gossip.MembershipStatistics;
 import io.epmesh.gossip.runtime.GossipStatistics;
-import io.epmesh.node.cables.MeshCuts;
+import io.epmesh.node.cables.MeshRules;
 import io.epmesh.node.dns.DnsStatistics;
 import io.epmesh.node.mesh.FakeMesh;
 import java.time.Duration;
@@ -25,8 +25,8 @@ class PeerMetricsTest {
 
     @Test
     void text_isNotWrittenByWhoBringsTheFigures() throws Exception {
-        try (MeshCuts cuts =
-                new MeshCuts(
+        try (MeshRules rules =
+                new MeshRules(
                         () -> mesh.history().table(),
                         _ -> new CompletableFuture<>(),
                         _ -> {},
@@ -35,7 +35,7 @@ class PeerMetricsTest {
                     new PeerMetrics(
                             new PeerMetrics.Sources(
                                     mesh,
-                                    cuts,
+                                    rules,
                                     this::epmd,
                                     PeerMetricsTest::gossip,
                                     Optional::empty,

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Effect;
 import io.epmesh.names.NodePattern;
-import io.epmesh.names.cuts.CutEntry;
-import io.epmesh.names.cuts.CutResult;
-import io.epmesh.names.cuts.CutResult.Remark;
-import io.epmesh.names.cuts.NodePair;
-import io.epmesh.names.cuts.RuleId;
+import io.epmesh.names.rules.NodePair;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.RuleResult.Remark;
 import io.epmesh.node.Samples;
 import java.io.IOException;
 import java.time.Instant;
@@ -19,23 +19,23 @@ import org.junit.jupiter.api.Test;
 class CableCodecTest {
     /// For [MeshCodecTest], which also tries it with the fields of a later version.
     static final Answer RULE =
-            new Answer.Ordered(
+            new Answer.RulesChanged(
                     false,
                     List.of(new Remark(Remark.Kind.OLD_RELAY, "h3", "")),
                     Optional.of(
-                            new CutResult.Report(
+                            new RuleResult.Report(
                                     Optional.of(Samples.RULE),
                                     2,
                                     List.of(
-                                            new CutResult.Remaining(
+                                            new RuleResult.Remaining(
                                                     Samples.RULE, "*@h1 | *@h2: stall")))));
 
     static final int REPORT_BYTES = 69;
 
     @Test
     void answers_ofAnOlderPeer_haveNoReport() throws IOException {
-        check("cut", MessageType.CUT, new Answer.Ordered(false, Samples.REMARKS));
-        check("fix", MessageType.FIX, new Answer.Ordered(false, List.of()));
+        check("cut", MessageType.CUT, new Answer.RulesChanged(false, Samples.REMARKS));
+        check("fix", MessageType.FIX, new Answer.RulesChanged(false, List.of()));
     }
 
     @Test
@@ -55,8 +55,8 @@ class CableCodecTest {
         Optional<RuleId> id = Optional.of(Samples.RULE);
 
         NodePair pair = NodePair.of(NodePattern.parse("a@h1"), NodePattern.parse("b@h2"));
-        CutEntry entry =
-                new CutEntry(
+        RuleEntry entry =
+                new RuleEntry(
                         pair,
                         Effect.stall(),
                         Effect.open(),

@@ -1,0 +1,168 @@
+package io.epmesh.names.rules;
+
+import io.epmesh.base.network.Effect;
+import io.epmesh.gossip.Dot;
+import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.NodePattern;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// Works out what a command writes. A write supersedes only the values that it names, so the other
+/// rules for a pair stay. Each plan must be written before the next is made.
+///
+/// @param table the rules of `known` that are in force
+/// @param writer canonical host of the peer that writes
+public record RulePlanner(KnownRules known, RuleTable table, String writer) {
+    /// What a command does.
+    ///
+    /// @param changes to be written together. A new rule comes before the removal of what it
+    ///   replaces
+    /// @param removed how many rules end or lose pairs
+    /// @param remaining the rules that may still apply between the sides of a fix
+    public record Plan(List<MappingChange> changes, int removed, List<Rule> remaining) {}
+
+    /// Plans a new rule. It replaces a rule with the same sides and direction. A partition replaces
+    /// what earlier partitions cut between the nodes that it lists.
+    ///
+    /// @param holder the peer that ends the rule when its session closes
+    public Plan add(RuleRequest request, RuleId id, Optional<PeerId> holder) {
+        Map<NodePair, PairValue> values = request.values(writer, id, holder);
+        Links.Form form = request.links().form();
+        List<NodePattern> listed = request.links().patterns();
+        Map<Dot, RuleEntry> ended = new LinkedHashMap<>();
+        for (Rule rule : table.rules()) {
+            if (rule.form() == form && form == Links.Form.PARTITION) {
+                ended.putAll(
+                        parts(rule, it -> covers(listed, it.low()) && covers(listed, it.high())));
+            } else if (rule.form() == form && hasSameLinks(rule, values)) {
+                ended.putAll(rule.parts());
+            }
+        }
+        Set<Dot> kept = kept(ended);
+        List<MappingChange> changes = new ArrayList<>();
+        values.forEach((pair, value) -> {
+            Set<Dot> superseded = new HashSet<>(known.dots(pair.key()));
+            superseded.removeAll(kept);
+            changes.add(MappingChange.replace(pair.key(), superseded, value.encode()));
+        });
+        changes.addAll(removals(ended, values.keySet()));
+        return new Plan(changes, ids(ended).size(), List.of());
+    }
+
+    /// Plans to end the rules within two sides. A named pair that has no such rule is taken out of
+    /// the rules that list it. A rule against `*` stays whole: the node would change sides.
+    public Plan fix(Sides sides) {
+        List<NodePair> named = sides.pairs();
+        Map<Dot, RuleEntry> ended = new LinkedHashMap<>();
+        table.rules().stream()
+                .filter(rule -> rule.pairs().stream().allMatch(it -> covers(named, it)))
+                .forEach(rule -> ended.putAll(rule.parts()));
+        List<NodePair> rest =
+                named.stream()
+                        .filter(pair ->
+                                ended.values().stream().noneMatch(it -> pair.covers(it.pair())))
+                        .toList();
+        table.rules().stream()
+                .filter(rule -> rule.isolated().isEmpty())
+                .forEach(rule -> ended.putAll(parts(rule, it -> covers(rest, it))));
+        Predicate<NodePair> overlaps = pair -> named.stream().anyMatch(pair::overlaps);
+        List<Rule> remaining =
+                table.rules().stream()
+                        .filter(rule -> !ended.keySet().containsAll(parts(rule, overlaps).keySet()))
+                        .toList();
+        return new Plan(fixes(named, ended), ids(ended).size(), remaining);
+    }
+
+    /// Plans to end all rules.
+    public Plan fixAll() {
+        Map<Dot, RuleEntry> ended = new LinkedHashMap<>();
+        table.rules().forEach(rule -> ended.putAll(rule.parts()));
+        return new Plan(fixes(List.of(), ended), table.rules().size(), List.of());
+    }
+
+    /// Plans to end one rule. It stores no fix, which would void other rules made at the same time.
+    public Plan end(RuleId id) {
+        return table.rules().stream()
+                .filter(rule -> rule.id().equals(id))
+                .findFirst()
+                .map(rule -> new Plan(removals(rule.parts(), Set.of()), 1, List.of()))
+                .orElseGet(() -> new Plan(List.of(), 0, List.of()));
+    }
+
+    /// Stores a fix for each pair that keeps no rule, even if it had none: another peer may have
+    /// cut it without this one knowing yet.
+    private List<MappingChange> fixes(List<NodePair> named, Map<Dot, RuleEntry> ended) {
+        Set<Dot> kept = kept(ended);
+        Set<NodePair> open = new TreeSet<>(named);
+        ended.values().forEach(it -> open.add(it.pair()));
+        open.removeIf(pair -> !Collections.disjoint(kept, known.dots(pair.key())));
+        List<MappingChange> changes = removals(ended, open);
+        open.forEach(
+                it -> changes.add(MappingChange.put(it.key(), PairValue.fix(writer).encode())));
+        return changes;
+    }
+
+    /// @param written the pairs whose values another change supersedes
+    private List<MappingChange> removals(Map<Dot, RuleEntry> ended, Set<NodePair> written) {
+        List<MappingChange> changes = new ArrayList<>();
+        ended.forEach((dot, entry) -> {
+            if (!written.contains(entry.pair())) {
+                changes.add(MappingChange.end(entry.pair().key(), Set.of(dot)));
+            }
+        });
+        if (!changes.isEmpty()) {
+            changes.addFirst(new LastFix(writer, ids(ended)).change());
+        }
+        return changes;
+    }
+
+    private Set<Dot> kept(Map<Dot, RuleEntry> ended) {
+        return table.rules().stream()
+                .flatMap(rule -> rule.parts().keySet().stream())
+                .filter(dot -> !ended.containsKey(dot))
+                .collect(Collectors.toSet());
+    }
+
+    private static List<RuleId> ids(Map<Dot, RuleEntry> parts) {
+        return parts.values().stream().flatMap(it -> it.rule().stream()).distinct().toList();
+    }
+
+    private static Map<Dot, RuleEntry> parts(Rule rule, Predicate<NodePair> wanted) {
+        Map<Dot, RuleEntry> parts = new LinkedHashMap<>(rule.parts());
+        parts.values().removeIf(it -> !wanted.test(it.pair()));
+        return parts;
+    }
+
+    private static boolean hasSameLinks(Rule rule, Map<NodePair, PairValue> values) {
+        return rule.parts().size() == values.size()
+                && rule.parts().values().stream()
+                        .allMatch(old -> {
+                            PairValue value = values.get(old.pair());
+                            return value != null
+                                    && isOpen(value.lowToHigh()) == isOpen(old.lowToHigh())
+                                    && isOpen(value.highToLow()) == isOpen(old.highToLow());
+                        });
+    }
+
+    private static boolean isOpen(Effect effect) {
+        return effect instanceof Effect.Open;
+    }
+
+    private static boolean covers(List<NodePair> named, NodePair pair) {
+        return named.stream().anyMatch(it -> it.covers(pair));
+    }
+
+    private static boolean covers(List<NodePattern> listed, NodePattern pattern) {
+        return listed.stream().anyMatch(it -> it.covers(pattern));
+    }
+}

@@ -1,0 +1,204 @@
+package io.epmesh.node.cables;
+
+import io.epmesh.base.network.Effect;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.UnavailableException;
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.gossip.survey.Standing;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.Sides;
+import io.epmesh.node.lookup.TargetLocator;
+import io.epmesh.relay.CableView;
+import io.epmesh.relay.Policy;
+import io.epmesh.relay.Treatment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Answers a command only when it is in force on the relays of other hosts too: their peers have
+/// the write, and their cables are cut or open as it says. A relay that does not confirm that in
+/// time is reported as silent. Thread-safe.
+///
+/// @param survey asks all peers what they know
+/// @param policy how cables must be treated now
+/// @param sleep completes after that many milliseconds
+public record ConfirmedRules(
+        Rules rules,
+        Supplier<Policy> policy,
+        Supplier<NameTable> names,
+        Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey,
+        LongSupplier nanoTime,
+        Function<Long, CompletionStage<?>> sleep)
+        implements Rules {
+    /// No question is begun after this time, since clients wait only 5 s for the whole command.
+    private static final Duration PATIENCE = Duration.ofMillis(1_400);
+
+    private static final long FIRST_PAUSE_MILLIS = 10;
+
+    /// Waits in real time.
+    public ConfirmedRules(
+            MeshRules rules,
+            Supplier<NameTable> names,
+            Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey) {
+        this(
+                rules,
+                rules::policy,
+                names,
+                survey,
+                System::nanoTime,
+                millis ->
+                        new CompletableFuture<>()
+                                .completeOnTimeout(true, millis, TimeUnit.MILLISECONDS));
+    }
+
+    @Override
+    public CompletionStage<CableList> cables() {
+        return rules.cables();
+    }
+
+    @Override
+    public CompletionStage<RuleResult> cut(RuleRequest request) {
+        return rules.cut(request).thenCompose(this::confirmed);
+    }
+
+    @Override
+    public CompletionStage<RuleResult> hold(RuleRequest request, CompletionStage<Void> released) {
+        return rules.hold(request, released).thenCompose(this::confirmed);
+    }
+
+    /// A fix has no remarks: it must succeed while hosts are down.
+    @Override
+    public CompletionStage<RuleResult> fix(Optional<Sides> sides) {
+        return rules.fix(sides).thenCompose(result -> confirmed(result).thenApply(_ -> result));
+    }
+
+    @Override
+    public CompletionStage<RuleResult> end(RuleId rule) {
+        return rules.end(rule).thenCompose(result -> confirmed(result).thenApply(_ -> result));
+    }
+
+    private CompletionStage<RuleResult> confirmed(RuleResult result) {
+        List<PeerId> relays =
+                TargetLocator.tunnels(names.get()).keySet().stream()
+                        .filter(peer -> !result.remarks().contains(silent(peer)))
+                        .toList();
+        if (relays.isEmpty() || !(result.outcome() instanceof WriteOutcome.Done)) {
+            return CompletableFuture.completedFuture(result);
+        }
+        return await(
+                        relays,
+                        silent(relays),
+                        nanoTime.getAsLong() + PATIENCE.toNanos(),
+                        FIRST_PAUSE_MILLIS)
+                .exceptionally(failure -> {
+                    if (UnavailableException.reason(failure).isEmpty()) {
+                        throw new CompletionException(failure);
+                    }
+                    return silent(relays); // it is written, but this peer is too busy to ask
+                })
+                .thenApply(
+                        late -> Stream.concat(result.remarks().stream(), late.stream()).distinct())
+                .thenApply(all -> new RuleResult(result.outcome(), all.toList(), result.report()));
+    }
+
+    /// {@return a remark for each relay that has not confirmed by the deadline}
+    ///
+    /// @param before the remarks of the previous round
+    private CompletionStage<List<Remark>> await(
+            List<PeerId> relays, List<Remark> before, long deadline, long pause) {
+        return unconfirmed(relays, before, deadline)
+                .thenCompose(late -> {
+                    if (late.isEmpty() || isPast(deadline - TimeUnit.MILLISECONDS.toNanos(pause))) {
+                        return CompletableFuture.completedFuture(late);
+                    }
+                    return sleep.apply(pause)
+                            .thenCompose(_ -> await(relays, late, deadline, 2 * pause));
+                });
+    }
+
+    private CompletionStage<List<Remark>> unconfirmed(
+            List<PeerId> relays, List<Remark> before, long deadline) {
+        return survey.get()
+                .thenCompose(standings -> {
+                    List<PeerId> late =
+                            relays.stream()
+                                    .filter(it ->
+                                            !hasAllWrites(
+                                                    standings.getOrDefault(it, Optional.empty())))
+                                    .toList();
+                    if (!late.isEmpty()) {
+                        return CompletableFuture.completedFuture(silent(late));
+                    }
+                    return isPast(deadline)
+                            ? CompletableFuture.completedFuture(before)
+                            : rules.cables().thenApply(list -> notFollowing(relays, list));
+                });
+    }
+
+    private static boolean hasAllWrites(Optional<Standing> standing) {
+        return standing.isPresent()
+                && standing.get().differences().stream()
+                        .noneMatch(it -> it.owner().isEmpty() && it.missing() > 0);
+    }
+
+    private List<Remark> notFollowing(List<PeerId> relays, CableList list) {
+        Policy wanted = policy.get();
+        List<String> hosts =
+                list.cables().stream()
+                        .filter(it -> !follows(it.cable(), wanted))
+                        .map(CableEntry::peer)
+                        .distinct()
+                        .toList();
+        NameTable now = names.get();
+        List<Remark> remarks = new ArrayList<>();
+        for (PeerId relay : relays) {
+            if (list.silent().contains(RelayCables.label(now, relay))) {
+                remarks.add(silent(relay));
+            } else if (hosts.contains(RelayCables.host(now, relay))) {
+                remarks.add(
+                        RuleRemarks.isOld(now, relay)
+                                ? RuleRemarks.about(now, relay, Remark.Kind.OLD_RELAY)
+                                : silent(relay));
+            }
+        }
+        return remarks;
+    }
+
+    private static boolean follows(CableView cable, Policy policy) {
+        Treatment wanted = policy.between(cable.source(), cable.target(), Policy.Span.WHOLE);
+        return follows(cable.treatment().toTarget(), wanted.toTarget())
+                && follows(cable.treatment().toSource(), wanted.toSource());
+    }
+
+    /// Only one of a tunnel's two relays delays each direction, so the other shows it as open.
+    private static boolean follows(Effect actual, Effect wanted) {
+        return actual.equals(wanted)
+                || (wanted instanceof Effect.Slow && actual instanceof Effect.Open);
+    }
+
+    private boolean isPast(long deadline) {
+        return nanoTime.getAsLong() - deadline > 0;
+    }
+
+    private List<Remark> silent(List<PeerId> peers) {
+        return peers.stream().map(this::silent).toList();
+    }
+
+    private Remark silent(PeerId peer) {
+        return RuleRemarks.about(names.get(), peer, Remark.Kind.SILENT);
+    }
+}

@@ -1,0 +1,468 @@
+package io.epmesh.node.cables;
+
+import io.epmesh.base.threads.TaskThread;
+import io.epmesh.gossip.Changes;
+import io.epmesh.gossip.Key;
+import io.epmesh.gossip.Limits;
+import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.Event;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Verifier;
+import io.epmesh.names.rules.KnownRules;
+import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.RuleTable;
+import io.epmesh.names.rules.Sides;
+import io.epmesh.node.cables.RuleCommands.Decision;
+import io.epmesh.node.mesh.SharedQuery;
+import io.epmesh.relay.Gatekeeper;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// The rules of the mesh as this peer knows them. Applies them to its relay, and removes those that
+/// have ended. The thread `rules` owns the mutable state; any thread may call.
+public final class MeshRules implements Rules, AutoCloseable {
+    private static final Logger LOG = System.getLogger(MeshRules.class.getName());
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final int SWEEP_TICKS = 30;
+    private static final int MAX_PENDING_COMMANDS = 256;
+
+    /// A second until a new node is asked for its name, and as long for the answer to spread.
+    private static final long NAME_MILLIS = 2_000;
+
+    /// An arbitrary id that elects the sweeping peer: the one that [Verifier] chooses for it.
+    private static final PeerId SWEEP_ELECTION_ID = new PeerId(0, 0);
+
+    private final TaskThread thread;
+    private final CommandQueue queue;
+    private final StoppedNodes stopped;
+    private final Supplier<KnownRules.Time> clock;
+    private final Supplier<NameTable> names;
+    private final Function<List<MappingChange>, CompletionStage<WriteOutcome>> write;
+    private final Consumer<List<Event.Draft>> events;
+    private final SharedQuery<CableList> listing = new SharedQuery<>(this::list);
+
+    /// One permit per command in progress. Further ones are refused, which bounds the thread's
+    /// queue.
+    private final Semaphore commandPermits = new Semaphore(MAX_PENDING_COMMANDS);
+
+    /// Published changes that were not read yet. One task reads them all.
+    private final AtomicReference<Optional<PendingChanges>> pending =
+            new AtomicReference<>(Optional.empty());
+
+    private KnownRules knownRules = new KnownRules();
+    private Optional<PeerId> self = Optional.empty();
+    private int ticks;
+
+    /// The ids of the held rules whose sessions are open.
+    private final Set<RuleId> holding = new HashSet<>();
+
+    /// Completes when the relay follows `table`.
+    private volatile CompletionStage<Void> governed = CompletableFuture.completedFuture(null);
+
+    /// Whether [#tick] will run.
+    private boolean ticking;
+
+    /// Runs when the next rule ends, if that is within a tick.
+    private Optional<Future<?>> expiry = Optional.empty();
+
+    private boolean hasWritten;
+
+    /// Written by the thread `rules`, like `control`.
+    private volatile RuleTable table = RuleTable.EMPTY;
+
+    /// Empty until [#attach].
+    private volatile Optional<CableControl> control = Optional.empty();
+
+    /// The identity that published last; written by the publishing thread.
+    private volatile Optional<PeerId> publisher = Optional.empty();
+
+    /// @param changed keys since the last snapshot that was read
+    private record PendingChanges(Snapshot newest, Set<Key> changed) {
+        static Optional<PendingChanges> add(
+                Optional<PendingChanges> before, Snapshot newest, List<Key> keys) {
+            Set<Key> changed = new HashSet<>(keys);
+            before.ifPresent(it -> changed.addAll(it.changed()));
+            return Optional.of(new PendingChanges(newest, changed));
+        }
+    }
+
+    /// @param write to the replicated state
+    /// @param events gets an event for each cut and fix
+    /// @param onBug called when a broken invariant has stopped the thread: the peer must stop too
+    public MeshRules(
+            Supplier<NameTable> names,
+            Function<List<MappingChange>, CompletionStage<WriteOutcome>> write,
+            Consumer<List<Event.Draft>> events,
+            Consumer<Throwable> onBug) {
+        this(
+                names,
+                write,
+                events,
+                () -> new KnownRules.Time(System.nanoTime(), System.currentTimeMillis()),
+                onBug);
+    }
+
+    MeshRules(
+            Supplier<NameTable> names,
+            Function<List<MappingChange>, CompletionStage<WriteOutcome>> write,
+            Consumer<List<Event.Draft>> events,
+            Supplier<KnownRules.Time> clock,
+            Consumer<Throwable> onBug) {
+        this.clock = clock;
+        this.names = names;
+        this.write = write;
+        this.events = events;
+        this.thread = new TaskThread("rules", onBug);
+        this.queue = new CommandQueue(thread);
+        this.stopped = new StoppedNodes(() -> clock.get().nanos());
+    }
+
+    /// Reads a published change. Called on the gossip thread. The first change of a run is applied
+    /// to the relay before this returns, so no lookup is answered earlier.
+    public void published(Snapshot snapshot, Changes changes) {
+        stopped.published(names.get());
+        boolean isNewIdentity = !publisher.equals(Optional.of(snapshot.self()));
+        List<Key> keys = changes.mappings().stream().filter(KnownRules::reads).toList();
+        if (keys.isEmpty() && !isNewIdentity) {
+            return;
+        }
+        publisher = Optional.of(snapshot.self());
+        boolean isScheduled =
+                pending.getAndUpdate(before -> PendingChanges.add(before, snapshot, keys))
+                        .isPresent();
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        if (isNewIdentity || !isScheduled) {
+            run(() -> {
+                try {
+                    applyChanges();
+                } finally {
+                    applied.complete(null);
+                }
+            });
+        }
+        if (isNewIdentity && !thread.isShutdown()) {
+            applied.join();
+        }
+    }
+
+    /// Starts to govern the cables of this peer's relay. Existing rules apply to them when this
+    /// returns. Called once at the start, by a thread that may wait.
+    public void attach(CableControl relay) {
+        CompletableFuture<CompletionStage<Void>> begun = new CompletableFuture<>();
+        run(() -> {
+            try {
+                control = Optional.of(relay);
+                begun.complete(relay.govern(policy()));
+            } finally {
+                begun.complete(CompletableFuture.completedFuture(null)); // if a bug came first
+            }
+        });
+        if (!thread.isShutdown()) {
+            begun.thenCompose(Function.identity()).join();
+        }
+    }
+
+    @Override
+    public CompletionStage<CableList> cables() {
+        return listing.ask();
+    }
+
+    private CompletionStage<CableList> list() {
+        return meshCables()
+                .thenApply(
+                        cables -> new CableList(table.entries(), cables.cables(), cables.silent()));
+    }
+
+    private CompletionStage<MeshCables> meshCables() {
+        return control.map(CableControl::meshCables).orElseGet(MeshRules::noCables);
+    }
+
+    private static CompletionStage<MeshCables> noCables() {
+        return CompletableFuture.completedFuture(new MeshCables(List.of(), List.of()));
+    }
+
+    /// {@return the rules that apply, sorted by pair}
+    public List<RuleEntry> entries() {
+        return table.entries();
+    }
+
+    /// {@return how many connections this peer's relay has reset at a limit}
+    public long resets(Gatekeeper.Limit limit) {
+        return control.map(it -> it.resets(limit)).orElse(0L);
+    }
+
+    /// {@return the cables of this peer's relay}
+    public CompletionStage<List<CableEntry>> ownCables() {
+        return control.map(CableControl::cables)
+                .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
+    }
+
+    @Override
+    public CompletionStage<RuleResult> cut(RuleRequest request) {
+        RuleId id = new RuleId(ThreadLocalRandom.current().nextLong());
+        return submit(this::meshCables, commands -> commands.cut(request, id, Optional.empty()));
+    }
+
+    @Override
+    public CompletionStage<RuleResult> hold(RuleRequest request, CompletionStage<Void> released) {
+        RuleId id = new RuleId(ThreadLocalRandom.current().nextLong());
+        Optional<PeerId> holder = Optional.of(names.get().snapshot().self());
+        run(() -> holding.add(id));
+        Runnable release =
+                () -> {
+                    holding.remove(id);
+                    removeReleased();
+                };
+        return submit(this::meshCables, commands -> commands.cut(request, id, holder))
+                .whenComplete((_, _) -> released.thenRunAsync(release, this::run));
+    }
+
+    /// Each tick repeats this, for writes that failed and for the rules of an earlier run.
+    private void removeReleased() {
+        self.ifPresent(it -> remove(knownRules.released(it, holding)));
+    }
+
+    private void remove(List<MappingChange> ended) {
+        if (!ended.isEmpty()) {
+            writeFrom(0, ended).thenAccept(it -> LOG.log(Level.DEBUG, "cables: removed: {0}", it));
+        }
+    }
+
+    @Override
+    public CompletionStage<RuleResult> fix(Optional<Sides> sides) {
+        return sides.isPresent()
+                ? submit(this::meshCables, commands -> commands.fix(sides.get()))
+                : submit(MeshRules::noCables, RuleCommands::fixAll); // waits for no other peer
+    }
+
+    @Override
+    public CompletionStage<RuleResult> end(RuleId rule) {
+        return submit(MeshRules::noCables, commands -> commands.end(rule));
+    }
+
+    /// Decides on the thread `rules`, and answers after the change is applied to the relay.
+    private CompletionStage<RuleResult> submit(
+            Supplier<CompletionStage<MeshCables>> query, Function<RuleCommands, Decision> decide) {
+        if (!commandPermits.tryAcquire()) {
+            return refused(
+                    "%d cuts and fixes are already in progress. Try again later"
+                            .formatted(MAX_PENDING_COMMANDS));
+        }
+        Set<NodeEntry> fresh = freshNodes();
+        Function<Set<NodeEntry>, CompletionStage<RuleResult>> attempt =
+                unnamed ->
+                        query.get()
+                                .thenCompose(it ->
+                                        queue.add(() ->
+                                                execute(decide.apply(commands(it, unnamed)))));
+        return attempt.apply(fresh)
+                .thenCompose(result ->
+                        !fresh.isEmpty() && result.outcome() instanceof WriteOutcome.Refused
+                                ? afterNames().thenCompose(_ -> attempt.apply(Set.of()))
+                                : CompletableFuture.completedFuture(result))
+                .whenComplete((_, _) -> commandPermits.release());
+    }
+
+    /// The nodes that have only just registered, so that their true names are still to come. Tests
+    /// start nodes and cut them at once.
+    private Set<NodeEntry> freshNodes() {
+        Instant recently = Instant.ofEpochMilli(clock.get().wallMillis() - NAME_MILLIS);
+        return names.get().entries().stream()
+                .filter(it ->
+                        it.hostIs() == NodeEntry.HostIs.ASSUMED
+                                && it.mayAsk()
+                                && it.since().isAfter(recently))
+                .collect(Collectors.toSet());
+    }
+
+    private static CompletionStage<Boolean> afterNames() {
+        return new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, NAME_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private RuleCommands commands(MeshCables cables, Set<NodeEntry> fresh) {
+        boolean hasRelay = control.filter(CableControl::isOn).isPresent();
+        NameTable now = names.get();
+        return new RuleCommands(
+                now, cables, hasRelay, table, knownRules, new NameCheck(now, stopped, fresh));
+    }
+
+    private CompletionStage<RuleResult> execute(Decision decision) {
+        return switch (decision) {
+            case Decision.Refused(String reason) -> refused(reason);
+            case Decision.Write(var changes, var remarks, var report) -> {
+                hasWritten |= !changes.isEmpty();
+                yield writeFrom(0, changes)
+                        .thenComposeAsync(it -> governed.thenApply(_ -> it), thread)
+                        .thenApply(it -> new RuleResult(it, remarks, Optional.of(report)));
+            }
+        };
+    }
+
+    /// Writes in parts. A fix can exceed one write, if peers accepted cuts on both sides of a
+    /// partition.
+    private CompletionStage<WriteOutcome> writeFrom(int first, List<MappingChange> changes) {
+        if (changes.isEmpty()) {
+            return CompletableFuture.completedFuture(new WriteOutcome.Done());
+        }
+        int end = Math.min(first + Limits.CHANGES, changes.size());
+        return write.apply(changes.subList(first, end))
+                .thenCompose(outcome ->
+                        switch (outcome) {
+                            case WriteOutcome.Done _ when end < changes.size() ->
+                                    writeFrom(end, changes);
+                            case WriteOutcome.Refused(String reason) when first > 0 ->
+                                    partly(first, changes.size(), reason);
+                            case WriteOutcome _ -> CompletableFuture.completedFuture(outcome);
+                        });
+    }
+
+    /// Reports a partial write as unknown, because a refusal would mean that nothing has changed.
+    private static CompletionStage<WriteOutcome> partly(int done, int all, String reason) {
+        return CompletableFuture.completedFuture(
+                new WriteOutcome.Unknown(
+                        "only %d of %d pairs were changed (%s). Repeat the command for the rest"
+                                .formatted(done, all, reason)));
+    }
+
+    private static CompletionStage<RuleResult> refused(String reason) {
+        return CompletableFuture.completedFuture(RuleResult.refused(reason));
+    }
+
+    /// Commands in progress are still answered; later ones are refused.
+    @Override
+    public void close() {
+        run(queue::close);
+    }
+
+    private void applyChanges() {
+        pending.getAndSet(Optional.empty())
+                .ifPresent(it -> applyChanges(it.newest(), it.changed()));
+    }
+
+    private void applyChanges(Snapshot snapshot, Collection<Key> changed) {
+        if (self.equals(Optional.of(snapshot.self()))) {
+            knownRules.take(snapshot, changed, clock.get());
+        } else { // a new run, under another identity
+            self = Optional.of(snapshot.self());
+            knownRules = new KnownRules();
+            knownRules.take(snapshot, snapshot.mappings().keySet(), clock.get());
+        }
+        refresh();
+    }
+
+    private void tick() {
+        ticking = false;
+        expire();
+        removeReleased();
+        if (++ticks % SWEEP_TICKS == 0) {
+            sweep();
+        }
+    }
+
+    /// An older peer reads only the newest value of a pair, and sweeps the others away with it. So
+    /// a value next to others is removed as soon as it is stale.
+    private void expire() {
+        refresh();
+        if (hasWritten) {
+            remove(
+                    knownRules.stale(clock.get()).stream()
+                            .filter(it -> knownRules.dots(it.key()).size() > 1)
+                            .toList());
+        }
+    }
+
+    /// Recomputes the rules in force. Schedules a tick while there are rules, because they expire.
+    private void refresh() {
+        if (knownRules.size() > 0 && !ticking) {
+            ticking = schedule(this::tick, TICK).isPresent();
+        }
+        KnownRules.Time now = clock.get();
+        expiry.ifPresent(it -> it.cancel(false));
+        expiry =
+                knownRules
+                        .nextEnd(now)
+                        .filter(it -> it.compareTo(TICK) < 0)
+                        .flatMap(it -> schedule(this::expire, it));
+        RuleTable before = table;
+        RuleTable after = knownRules.table(now);
+        table = after;
+        events.accept(RuleEvents.between(before, after, knownRules));
+        if (!after.hasSameRules(before)) {
+            control.ifPresent(relay -> governed = relay.govern(policy()));
+        }
+    }
+
+    /// The task runs apart from its timer, since a cancelled timer would hide its exception.
+    private Optional<Future<?>> schedule(Runnable task, Duration delay) {
+        try {
+            return Optional.of(
+                    thread.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS));
+        } catch (RejectedExecutionException closed) {
+            return Optional.empty(); // the peer has stopped
+        }
+    }
+
+    /// Removes stale rules. Only one elected peer does so, because the mesh remembers every writer
+    /// forever.
+    private void sweep() {
+        List<MappingChange> stale = knownRules.stale(clock.get());
+        Snapshot snapshot = names.get().snapshot();
+        if (!stale.isEmpty()
+                && Verifier.of(SWEEP_ELECTION_ID, snapshot).equals(Optional.of(snapshot.self()))) {
+            remove(stale);
+        }
+    }
+
+    RulePolicy policy() {
+        return new RulePolicy(table, this::isSlowedElsewhere, names);
+    }
+
+    /// Whether a node's host has its own relay, which then delays what that node sends.
+    private boolean isSlowedElsewhere(FullName sender) {
+        NameTable now = names.get();
+        String here = now.snapshot().self().toString();
+        return now.lookup(sender)
+                .filter(entry -> entry.state() == NodeEntry.State.UP)
+                .flatMap(NodeEntry::peer)
+                .filter(peer -> !peer.equals(here))
+                .flatMap(peer -> now.description(PeerId.parse(peer)))
+                .filter(peer -> peer.relayPort() > 0)
+                .isPresent();
+    }
+
+    private void run(Runnable task) {
+        try {
+            thread.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.log(Level.DEBUG, "cables: skipped a task, this peer has stopped");
+        }
+    }
+}

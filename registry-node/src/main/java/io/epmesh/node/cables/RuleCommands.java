@@ -1,0 +1,150 @@
+package io.epmesh.node.cables;
+
+import io.epmesh.gossip.MappingChange;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.rules.KnownRules;
+import io.epmesh.names.rules.NodePair;
+import io.epmesh.names.rules.Rule;
+import io.epmesh.names.rules.RuleId;
+import io.epmesh.names.rules.RulePlanner;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.RuleTable;
+import io.epmesh.names.rules.Sides;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Decides what a command changes, from what is known at the moment.
+///
+/// @param hasRelay whether this peer has one
+/// @param table the rules that apply
+/// @param knownRules all known rules
+record RuleCommands(
+        NameTable names,
+        MeshCables cables,
+        boolean hasRelay,
+        RuleTable table,
+        KnownRules knownRules,
+        NameCheck nameCheck) {
+    private static final int MAX_RULES_IN_REFUSAL = 10;
+    private static final int MAX_RULES_IN_REPORT = 100;
+
+    /// Well below what one write can supersede.
+    private static final int MAX_PER_PAIR = 1_000;
+
+    /// The decision on a command.
+    sealed interface Decision {
+        /// The command is refused.
+        ///
+        /// @param reason one sentence with the value and the expectation
+        record Refused(String reason) implements Decision {}
+
+        /// The command is accepted.
+        ///
+        /// @param changes to be written together, unless they exceed one write
+        /// @param remarks what the command does not do yet
+        record Write(List<MappingChange> changes, List<Remark> remarks, RuleResult.Report report)
+                implements Decision {}
+    }
+
+    Decision cut(RuleRequest request, RuleId id, Optional<PeerId> holder) {
+        RulePlanner.Plan plan = planner().add(request, id, holder);
+        Optional<RuleId> rule = Optional.of(id).filter(_ -> !request.links().all().isEmpty());
+        int perPair = puts(plan).mapToInt(it -> stored(it) + added(it)).max().orElse(0);
+        if (perPair > MAX_PER_PAIR) {
+            return new Decision.Refused(
+                    "rules for one pair: %d (expected: at most %d)"
+                            .formatted(perPair, MAX_PER_PAIR));
+        }
+        return relayOff()
+                .or(() -> nameCheck.unknown(request.links(), cables.cables(), table))
+                .or(() -> tooMany(plan))
+                .<Decision>map(Decision.Refused::new)
+                .orElseGet(() ->
+                        new Decision.Write(
+                                plan.changes(),
+                                new RuleRemarks(request, names, cables).remarks(perPair),
+                                new RuleResult.Report(rule, plan.removed(), List.of())));
+    }
+
+    Decision fix(Sides sides) {
+        RulePlanner.Plan plan = planner().fix(sides);
+        if (plan.removed() == 0 && !plan.remaining().isEmpty()) {
+            return new Decision.Refused(partial(sides, plan.remaining()));
+        }
+        return nameCheck
+                .unknown(sides, cables.cables(), table)
+                .or(() -> tooMany(plan))
+                .<Decision>map(Decision.Refused::new)
+                .orElseGet(() -> write(plan));
+    }
+
+    Decision fixAll() {
+        return write(planner().fixAll());
+    }
+
+    Decision end(RuleId rule) {
+        return write(planner().end(rule));
+    }
+
+    private static Decision write(RulePlanner.Plan fix) {
+        List<RuleResult.Remaining> remaining =
+                fix.remaining().stream()
+                        .limit(MAX_RULES_IN_REPORT)
+                        .map(it -> new RuleResult.Remaining(it.id(), it.toString()))
+                        .toList();
+        return new Decision.Write(
+                fix.changes(),
+                List.of(),
+                new RuleResult.Report(Optional.empty(), fix.removed(), remaining));
+    }
+
+    private Optional<String> relayOff() {
+        return hasRelay || names.descriptions().values().stream().anyMatch(it -> it.relayPort() > 0)
+                ? Optional.empty()
+                : Optional.of(
+                        "relay: off (expected: relay = all or module on the hosts concerned)");
+    }
+
+    private Optional<String> tooMany(RulePlanner.Plan plan) {
+        int added = puts(plan).mapToInt(this::added).sum();
+        return added <= 0 || knownRules.size() + added <= KnownRules.LIMIT
+                ? Optional.empty()
+                : Optional.of(
+                        "cuts: %d new, %d already in the mesh (expected: at most %d in total)"
+                                .formatted(added, knownRules.size(), KnownRules.LIMIT));
+    }
+
+    private static Stream<MappingChange> puts(RulePlanner.Plan plan) {
+        return plan.changes().stream()
+                .filter(it -> it.key().kind() == NodePair.KIND && it.value().isPresent());
+    }
+
+    private int stored(MappingChange put) {
+        return knownRules.dots(put.key()).size();
+    }
+
+    private int added(MappingChange put) {
+        return 1 - put.only().map(Set::size).orElseGet(() -> stored(put));
+    }
+
+    private static String partial(Sides sides, List<Rule> wider) {
+        String text =
+                wider.stream()
+                        .limit(MAX_RULES_IN_REFUSAL)
+                        .map(rule -> rule.id() + " " + rule)
+                        .collect(Collectors.joining("; "));
+        return "'%s' is only part of these rules: %s%s (expected: the sides or the id of a rule)"
+                .formatted(sides, text, wider.size() > MAX_RULES_IN_REFUSAL ? "; …" : "");
+    }
+
+    private RulePlanner planner() {
+        return new RulePlanner(
+                knownRules, table, names.hostsHere().stream().findFirst().orElse(""));
+    }
+}

@@ -1,0 +1,39 @@
+package io.epmesh.node.cables;
+
+import io.epmesh.base.network.Effect;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.rules.RuleTable;
+import io.epmesh.relay.Policy;
+import io.epmesh.relay.Policy.Span;
+import io.epmesh.relay.Treatment;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Decides how this peer's relay treats cables, from a table of rules.
+///
+/// @param table the rules that apply
+/// @param slowedElsewhere whether the relay on the sender's own host delays its data. A cable
+///   between two hosts is in both relays, and only one may delay it
+/// @param names supplies the current name table
+record RulePolicy(RuleTable table, Predicate<FullName> slowedElsewhere, Supplier<NameTable> names)
+        implements Policy {
+    @Override
+    public Treatment between(String source, String target, Span span) {
+        Optional<FullName> from = FullName.read(source);
+        Optional<FullName> to = FullName.read(target);
+        if (from.isEmpty() || to.isEmpty()) {
+            return Treatment.OPEN; // no rule can name it
+        }
+        return new Treatment(
+                effect(from.get(), to.get(), span), effect(to.get(), from.get(), span));
+    }
+
+    private Effect effect(FullName sender, FullName receiver, Span span) {
+        Effect effect = table.effect(sender, receiver, names.get());
+        return effect instanceof Effect.Slow && span == Span.HALF && slowedElsewhere.test(sender)
+                ? Effect.open()
+                : effect;
+    }
+}

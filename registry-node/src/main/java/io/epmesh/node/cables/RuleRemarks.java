@@ -1,0 +1,109 @@
+package io.epmesh.node.cables;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodePattern;
+import io.epmesh.names.rules.Links;
+import io.epmesh.names.rules.NodeMatcher;
+import io.epmesh.names.rules.NodePair;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.node.lookup.TargetLocator;
+import io.epmesh.relay.CableView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Finds what a new rule does not do yet, from the names and cables of the mesh.
+record RuleRemarks(RuleRequest request, NameTable names, MeshCables cables) {
+    /// Older relays look for ended rules this often.
+    private static final Duration OLD_TICK = Duration.ofSeconds(1);
+
+    /// @param rulesPerPair the most rules that one of its pairs will have
+    List<Remark> remarks(int rulesPerPair) {
+        List<Remark> remarks = new ArrayList<>();
+        List<NodePattern> patterns = request.links().patterns();
+        Set<NodePair> pairs = Set.copyOf(request.links().pairs());
+        Set<NodePair> joined = new HashSet<>();
+        Map<String, List<NodePattern>> byEnd = new HashMap<>();
+        for (CableEntry entry : cables.cables()) {
+            CableView cable = entry.cable();
+            List<NodePattern> sources =
+                    byEnd.computeIfAbsent(cable.source(), it -> matching(patterns, it));
+            List<NodePattern> targets =
+                    byEnd.computeIfAbsent(cable.target(), it -> matching(patterns, it));
+            List<NodePair> affected =
+                    sources.stream()
+                            .flatMap(source -> targets.stream().map(it -> NodePair.of(source, it)))
+                            .filter(pairs::contains)
+                            .toList();
+            joined.addAll(affected);
+            if (!targets.isEmpty()
+                    && ((affected.isEmpty() && isUnattributed(cable)) || isAmbiguous(cable))) {
+                remarks.add(new Remark(Remark.Kind.UNATTRIBUTED, cable.source(), cable.target()));
+            }
+        }
+        for (Links.Link link : request.links().all()) {
+            // A host of a group may have only one node.
+            boolean isOptional = link.from().equals(link.to()) && !joined.isEmpty();
+            if (!joined.contains(link.pair()) && !isOptional) {
+                remarks.add(
+                        new Remark(
+                                Remark.Kind.NO_CABLE,
+                                link.from().toString(),
+                                link.to().toString()));
+            }
+        }
+        cables.silent().forEach(peer -> remarks.add(new Remark(Remark.Kind.SILENT, peer, "")));
+        if (rulesPerPair > 1 || needsNewRelay(patterns)) {
+            TargetLocator.tunnels(names).keySet().stream()
+                    .filter(peer -> isOld(names, peer))
+                    .forEach(peer -> remarks.add(about(names, peer, Remark.Kind.OLD_RELAY)));
+        }
+        return remarks.stream().distinct().toList();
+    }
+
+    static boolean isOld(NameTable names, PeerId peer) {
+        return names.description(peer).filter(it -> !it.addsRules()).isPresent();
+    }
+
+    static Remark about(NameTable names, PeerId peer, Remark.Kind kind) {
+        return new Remark(kind, RelayCables.label(names, peer), "");
+    }
+
+    private boolean needsNewRelay(List<NodePattern> patterns) {
+        return patterns.equals(List.of(NodePattern.ANY))
+                || request.lasts().filter(it -> it.compareTo(OLD_TICK) < 0).isPresent()
+                || patterns.stream()
+                        .filter(NodePattern::isName)
+                        .map(it -> FullName.parse(it.toString()))
+                        .anyMatch(it ->
+                                names.entries(it).isEmpty()
+                                        && new NodeMatcher(names, it).isAssumed());
+    }
+
+    private static boolean isUnattributed(CableView cable) {
+        return cable.source().startsWith("unknown@") || cable.source().startsWith("?@");
+    }
+
+    private boolean isAmbiguous(CableView cable) {
+        return FullName.read(cable.source())
+                .filter(it -> NodeMatcher.isAmbiguous(names, it))
+                .isPresent();
+    }
+
+    /// The patterns that mean the end of a cable. `*` does only if no other does.
+    private List<NodePattern> matching(List<NodePattern> patterns, String end) {
+        List<NodePattern> all =
+                FullName.read(end).stream()
+                        .flatMap(
+                                it -> patterns.stream().filter(new NodeMatcher(names, it)::matches))
+                        .toList();
+        return all.stream().filter(it -> all.size() == 1 || !it.isAny()).toList();
+    }
+}

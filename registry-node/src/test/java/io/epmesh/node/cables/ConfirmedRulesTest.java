@@ -1,0 +1,120 @@
+package io.epmesh.node.cables;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.base.network.Effect;
+import io.epmesh.gossip.Digest;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.survey.Difference;
+import io.epmesh.gossip.survey.Standing;
+import io.epmesh.names.MeshState;
+import io.epmesh.names.PeerDescription;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.RuleResult;
+import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.Sides;
+import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.relay.CableView;
+import io.epmesh.relay.Treatment;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+/// The peer on h1 has written a reset, and asks the relay on h2. Time passes only while it waits.
+class ConfirmedRulesTest {
+    private static final PeerDescription OLD =
+            new PeerDescription(4369, "1", "10.0.0.2:4370", List.of("h2"), List.of("10.0.0.2"))
+                    .withRelayPort(4372);
+    private static final String H2 = "h2 (%s)".formatted(MeshState.id(2));
+    private static final Remark SILENT = new Remark(Remark.Kind.SILENT, H2, "");
+
+    private final MeshState mesh = new MeshState();
+    private final FakeMesh written = new FakeMesh();
+    private long millis;
+    private long arrivalMillis;
+    private long surveyMillis;
+
+    ConfirmedRulesTest() {
+        mesh.describe(2, OLD.withAddsRules());
+        written.ruleResult = CompletableFuture.completedFuture(RuleResult.done(List.of()));
+        treat(Treatment.RESET);
+    }
+
+    @Test
+    void cut_writeArrivesLate_waitsForIt() {
+        arrivalMillis = 500;
+
+        assertThat(remarks()).isEmpty();
+        assertThat(millis).isGreaterThanOrEqualTo(500);
+    }
+
+    @Test
+    void cut_writeNeverArrives_givesUpInTime() {
+        arrivalMillis = Long.MAX_VALUE;
+
+        assertThat(remarks()).containsExactly(SILENT);
+        assertThat(millis).isLessThanOrEqualTo(1_400);
+    }
+
+    @Test
+    void cut_relayIsSilentAtTheLastQuestion_isARemark() {
+        written.cables = new CableList(List.of(), List.of(), List.of(H2));
+
+        assertThat(remarks()).containsExactly(SILENT);
+    }
+
+    @Test
+    void cut_noTimeIsLeftForTheLastQuestion_isARemark() {
+        surveyMillis = 2_000;
+
+        assertThat(remarks()).containsExactly(SILENT);
+    }
+
+    @Test
+    void cut_cableStaysOpen_isARemarkThatSaysIfTheRelayIsOld() {
+        treat(Treatment.OPEN);
+        assertThat(remarks()).containsExactly(SILENT);
+
+        mesh.describe(2, OLD);
+        assertThat(remarks()).containsExactly(new Remark(Remark.Kind.OLD_RELAY, H2, ""));
+    }
+
+    private void treat(Treatment treatment) {
+        CableView cable =
+                new CableView(
+                        "a@h1", "b@h2", CableView.State.JOINED, treatment, Duration.ZERO, 0, 0);
+        written.cables = new CableList(List.of(), List.of(new CableEntry("h2", cable)), List.of());
+    }
+
+    private List<Remark> remarks() {
+        Rules confirmed =
+                new ConfirmedRules(
+                        written,
+                        () -> (_, _, _) -> Treatment.RESET,
+                        () -> mesh.table(1),
+                        this::survey,
+                        () -> millis * 1_000_000,
+                        this::sleep);
+        Sides sides = Sides.parse(List.of("h1"), List.of("h2"));
+        return confirmed
+                .cut(new RuleRequest(sides, Effect.reset(), false, Optional.empty()))
+                .toCompletableFuture()
+                .resultNow()
+                .remarks();
+    }
+
+    private CompletionStage<Long> sleep(long time) {
+        millis += time;
+        return CompletableFuture.completedFuture(millis);
+    }
+
+    private CompletionStage<Map<PeerId, Optional<Standing>>> survey() {
+        Difference writes = new Difference(Optional.empty(), millis < arrivalMillis ? 1 : 0, 0);
+        Standing standing = new Standing(new Digest(0, 0), Optional.empty(), List.of(writes));
+        return sleep(surveyMillis).thenApply(_ -> Map.of(MeshState.id(2), Optional.of(standing)));
+    }
+}
