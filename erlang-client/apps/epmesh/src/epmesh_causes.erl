@@ -109,7 +109,7 @@ text(cut, Node, Facts) ->
     {
         "A cut is in force between this node and ~ts. 'epmesh cables' shows when it ends, and"
         " 'epmesh fix ~ts' ends it now.",
-        [Node, sides(Facts)]
+        [Node, fix_arguments(Facts)]
     };
 text(port_closed, Node, Facts) ->
     {
@@ -204,8 +204,9 @@ family(inet6) -> "IPv6".
 posix(timeout) -> "no answer";
 posix(Reason) -> inet:format_error(Reason).
 
-sides(#{order := #{low := Low, high := High}}) -> [$", Low, "\" \"", High, $"];
-sides(_) -> "--all".
+fix_arguments(#{order := #{rule := Id}}) -> ["--rule ", Id];
+fix_arguments(#{order := #{low := Low, high := High}}) -> [$", Low, "\" \"", High, $"];
+fix_arguments(_) -> "--all".
 
 mesh_hint(#{in_mesh := true}) -> " With -epmd_module epmesh_epmd the mesh would find the node.";
 mesh_hint(#{in_mesh := false}) -> "".

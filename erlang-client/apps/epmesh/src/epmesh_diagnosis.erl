@@ -351,7 +351,7 @@ check_cable(Node) ->
     end.
 
 first_cut(Node) ->
-    hd([#{order => Order} || Order <- cuts(Node)] ++ [#{}]).
+    hd([#{order => Rule} || Rule <- cuts(Node)] ++ [#{}]).
 
 %% The handshake cannot show a cut, since it uses another name. A cut only applies to connections
 %% through a relay, whose port is not the node's own.
@@ -361,7 +361,7 @@ check_cuts(Node, Port) ->
             ok;
         {ok, _} ->
             case cuts(Node) of
-                [Order | _] -> pang(cut, #{order => Order});
+                [Rule | _] -> pang(cut, #{order => Rule});
                 [] -> ok
             end;
         {error, not_found} ->
@@ -372,14 +372,14 @@ check_cuts(Node, Port) ->
             check_no_peer(Reason)
     end.
 
-%% The orders that cut this node from another, in either direction.
+%% The rules that cut this node from another, in either direction.
 cuts(Node) ->
     Peers = ask_peer(peers),
     [Ours, Theirs] = [{Each, hosts(Each, Peers)} || Each <- [atom_to_binary(node(), utf8), Node]],
     [
-        Order
-     || {cut, #{low := Low, high := High} = Order} <- cables(),
-        is_cut(maps:get(low_to_high, Order)) orelse is_cut(maps:get(high_to_low, Order)),
+        Rule
+     || {cut, #{low := Low, high := High} = Rule} <- cables(),
+        is_cut(maps:get(low_to_high, Rule)) orelse is_cut(maps:get(high_to_low, Rule)),
         (matches(Low, Ours) andalso matches(High, Theirs)) orelse
             (matches(Low, Theirs) andalso matches(High, Ours))
     ].

@@ -289,7 +289,8 @@ cut(Shared) ->
     ?assertMatch({pang, #{cause := cut}}, diagnose(B, a@localhost)),
     {ok, _} = call(A, {epmesh, cut_cables, [a@localhost, b@localhost, #{treatment => reset}]}),
     until(fun() -> call(A, {erlang, nodes, []}) =:= [] end),
-    pang(A, b@localhost, cut, "'epmesh fix \"a@localhost\" \"b@localhost\"' ends it"),
+    [Id] = [binary_to_list(It) || {cut, #{rule := It}} <- call(A, {epmesh, cables, []})],
+    pang(A, b@localhost, cut, "'epmesh fix --rule " ++ Id ++ "' ends it"),
     ?assertEqual(ok, diagnose(A, c@localhost)),
     ok = call(A, {epmesh, fix_cables, []}),
     ?assertEqual(ok, diagnose(A, b@localhost)).
