@@ -44,7 +44,8 @@ public record ConfirmedRules(
         LongSupplier nanoTime,
         Function<Long, CompletionStage<?>> sleep)
         implements Rules {
-    /// No question is begun after this time, since clients wait only 5 s for the whole command.
+    /// No round of questions is begun after this time, since clients wait only 5 s for the whole
+    /// command.
     private static final Duration PATIENCE = Duration.ofMillis(1_400);
 
     private static final long FIRST_PAUSE_MILLIS = 10;
@@ -99,9 +100,11 @@ public record ConfirmedRules(
         if (relays.isEmpty() || !(result.outcome() instanceof WriteOutcome.Done)) {
             return CompletableFuture.completedFuture(result);
         }
+        boolean hasSilent =
+                result.remarks().stream().anyMatch(it -> it.kind() == Remark.Kind.SILENT);
         return await(
                         relays,
-                        silent(relays),
+                        hasSilent,
                         nanoTime.getAsLong() + PATIENCE.toNanos(),
                         FIRST_PAUSE_MILLIS)
                 .exceptionally(failure -> {
@@ -117,21 +120,22 @@ public record ConfirmedRules(
 
     /// {@return a remark for each relay that has not confirmed by the deadline}
     ///
-    /// @param before the remarks of the previous round
+    /// @param hasSilent whether the answer already names a silent relay. A listing would wait for
+    ///   it again, so after the deadline the others need only have the write
     private CompletionStage<List<Remark>> await(
-            List<PeerId> relays, List<Remark> before, long deadline, long pause) {
-        return unconfirmed(relays, before, deadline)
+            List<PeerId> relays, boolean hasSilent, long deadline, long pause) {
+        return unconfirmed(relays, hasSilent, deadline)
                 .thenCompose(late -> {
                     if (late.isEmpty() || isPast(deadline - TimeUnit.MILLISECONDS.toNanos(pause))) {
                         return CompletableFuture.completedFuture(late);
                     }
                     return sleep.apply(pause)
-                            .thenCompose(_ -> await(relays, late, deadline, 2 * pause));
+                            .thenCompose(_ -> await(relays, hasSilent, deadline, 2 * pause));
                 });
     }
 
     private CompletionStage<List<Remark>> unconfirmed(
-            List<PeerId> relays, List<Remark> before, long deadline) {
+            List<PeerId> relays, boolean hasSilent, long deadline) {
         return survey.get()
                 .thenCompose(standings -> {
                     List<PeerId> late =
@@ -143,8 +147,8 @@ public record ConfirmedRules(
                     if (!late.isEmpty()) {
                         return CompletableFuture.completedFuture(silent(late));
                     }
-                    return isPast(deadline)
-                            ? CompletableFuture.completedFuture(before)
+                    return hasSilent && isPast(deadline)
+                            ? CompletableFuture.completedFuture(List.<Remark>of())
                             : rules.cables().thenApply(list -> notFollowing(relays, list));
                 });
     }

@@ -68,8 +68,11 @@ class ConfirmedRulesTest {
     }
 
     @Test
-    void cut_noTimeIsLeftForTheLastQuestion_isARemark() {
+    void cut_anotherPeerDelaysTheSurvey_stillJudgesTheRelayByItsCables() {
         surveyMillis = 2_000;
+        assertThat(remarks()).isEmpty();
+
+        treat(Treatment.OPEN);
 
         assertThat(remarks()).containsExactly(SILENT);
     }
