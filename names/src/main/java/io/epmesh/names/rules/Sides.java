@@ -37,10 +37,12 @@ public record Sides(List<NodePattern> left, List<NodePattern> right) implements 
     private static void checkGroup(List<NodePattern> group) {
         long globs = group.stream().filter(it -> !it.isName()).count();
         long pairs = group.size() * (group.size() - 1L) / 2 + globs;
-        if (pairs == 0 || (group.size() > 1 && group.contains(NodePattern.ANY))) {
+        if (pairs == 0) {
+            throw overlap(group.getFirst(), group.getFirst());
+        }
+        if (group.size() > 1 && group.contains(NodePattern.ANY)) {
             throw new IllegalArgumentException(
-                    "group: %.200s (expected: two nodes or more, a host, a pattern, or * alone)"
-                            .formatted(text(group)));
+                    "group: %.200s (expected: * alone)".formatted(text(group)));
         }
         Ranges.check("pairs", pairs, 1, LIMIT);
     }

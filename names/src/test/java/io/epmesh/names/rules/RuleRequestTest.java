@@ -35,6 +35,13 @@ class RuleRequestTest {
     }
 
     @Test
+    void sides_oneNodeTwice_overlap() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Sides.parse(List.of("a@h1"), List.of("a@h1")))
+                .withMessageStartingWith("sides overlap");
+    }
+
+    @Test
     void islands_ofNobodyOrTooMany_areRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Sides.parse(List.of(), List.of("h1")))
