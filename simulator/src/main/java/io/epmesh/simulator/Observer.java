@@ -88,7 +88,7 @@ final class Observer {
     }
 
     RulePlanner planner(String host) {
-        return new RulePlanner(rules, rules(), host);
+        return new RulePlanner(rules, rules(), table, host);
     }
 
     /// The changes that a sweep by this peer would make.

@@ -60,6 +60,11 @@ public final class NodeMatcher {
                         .isPresent();
     }
 
+    /// {@return the name that cables to the node have}
+    public FullName listed() {
+        return listed;
+    }
+
     /// {@return whether the node is listed with an assumed host part}
     public boolean isAssumed() {
         return isAssumed;

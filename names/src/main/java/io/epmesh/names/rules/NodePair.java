@@ -52,12 +52,6 @@ public record NodePair(NodePattern low, NodePattern high) implements Comparable<
         return high.isAny() ? Optional.of(low) : Optional.empty();
     }
 
-    /// Whether all cables of another pair belong to this one; false if that is unclear.
-    public boolean covers(NodePair other) {
-        return (low.covers(other.low) && high.covers(other.high))
-                || (low.covers(other.high) && high.covers(other.low));
-    }
-
     /// Whether a cable may belong to both pairs. Two isolated groups do not count as overlapping,
     /// so that each can be fixed alone.
     public boolean overlaps(NodePair other) {

@@ -4,6 +4,7 @@ import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
+import io.epmesh.names.NameTable;
 import io.epmesh.names.NodePattern;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
 ///
 /// @param table the rules of `known` that are in force
 /// @param writer canonical host of the peer that writes
-public record RulePlanner(KnownRules known, RuleTable table, String writer) {
+public record RulePlanner(KnownRules known, RuleTable table, NameTable names, String writer) {
     /// What a command does.
     ///
     /// @param changes to be written together. A new rule comes before the removal of what it
@@ -38,12 +39,17 @@ public record RulePlanner(KnownRules known, RuleTable table, String writer) {
     public Plan add(RuleRequest request, RuleId id, Optional<PeerId> holder) {
         Map<NodePair, PairValue> values = request.values(writer, id, holder);
         Links.Form form = request.links().form();
+        Coverage coverage = new Coverage(names);
         List<NodePattern> listed = request.links().patterns();
         Map<Dot, RuleEntry> ended = new LinkedHashMap<>();
         for (Rule rule : table.rules()) {
             if (rule.form() == form && form == Links.Form.PARTITION) {
                 ended.putAll(
-                        parts(rule, it -> covers(listed, it.low()) && covers(listed, it.high())));
+                        parts(
+                                rule,
+                                it ->
+                                        coverage.covers(listed, it.low())
+                                                && coverage.covers(listed, it.high())));
             } else if (rule.form() == form && hasSameLinks(rule, values)) {
                 ended.putAll(rule.parts());
             }
@@ -62,19 +68,21 @@ public record RulePlanner(KnownRules known, RuleTable table, String writer) {
     /// Plans to end the rules within two sides. A named pair that has no such rule is taken out of
     /// the rules that list it. A rule against `*` stays whole: the node would change sides.
     public Plan fix(Sides sides) {
+        Coverage coverage = new Coverage(names);
         List<NodePair> named = sides.pairs();
         Map<Dot, RuleEntry> ended = new LinkedHashMap<>();
         table.rules().stream()
-                .filter(rule -> rule.pairs().stream().allMatch(it -> covers(named, it)))
+                .filter(rule -> rule.pairs().stream().allMatch(it -> coverage.covers(named, it)))
                 .forEach(rule -> ended.putAll(rule.parts()));
         List<NodePair> rest =
                 named.stream()
                         .filter(pair ->
-                                ended.values().stream().noneMatch(it -> pair.covers(it.pair())))
+                                ended.values().stream()
+                                        .noneMatch(it -> coverage.covers(pair, it.pair())))
                         .toList();
         table.rules().stream()
                 .filter(rule -> rule.isolated().isEmpty())
-                .forEach(rule -> ended.putAll(parts(rule, it -> covers(rest, it))));
+                .forEach(rule -> ended.putAll(parts(rule, it -> coverage.covers(rest, it))));
         Predicate<NodePair> overlaps = pair -> named.stream().anyMatch(pair::overlaps);
         List<Rule> remaining =
                 table.rules().stream()
@@ -156,13 +164,5 @@ public record RulePlanner(KnownRules known, RuleTable table, String writer) {
 
     private static boolean isOpen(Effect effect) {
         return effect instanceof Effect.Open;
-    }
-
-    private static boolean covers(List<NodePair> named, NodePair pair) {
-        return named.stream().anyMatch(it -> it.covers(pair));
-    }
-
-    private static boolean covers(List<NodePattern> listed, NodePattern pattern) {
-        return listed.stream().anyMatch(it -> it.covers(pattern));
     }
 }

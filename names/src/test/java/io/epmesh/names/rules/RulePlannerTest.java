@@ -6,6 +6,7 @@ import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.names.FullName;
+import io.epmesh.names.MeshState;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -42,6 +43,16 @@ class RulePlannerTest {
         assertThat(store.fix(sides("a@h1", "h2")).removed()).isZero();
         assertThat(store.fix(sides("c@h3", "*")).removed()).isZero();
         assertThat(store.effect("c@h3", "d@h3")).isEqualTo(Effect.open());
+    }
+
+    @Test
+    void fix_byOtherNamesOfTheNodes_endsTheirRule() {
+        store.mesh.describe(1, "10.0.0.1", "h1");
+        store.mesh.describe(2, "10.0.0.2", "h2", "10.0.0.2");
+        store.mesh.register(1, MeshState.assumed("a@h1", 1));
+        add(sides("a@127.0.0.1", "b@10.0.0.2"), Effect.stall());
+
+        assertThat(store.fix(sides("a@h1", "h2")).removed()).isOne();
     }
 
     @Test

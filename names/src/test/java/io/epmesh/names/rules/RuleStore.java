@@ -49,7 +49,7 @@ final class RuleStore {
     }
 
     RulePlanner planner() {
-        return new RulePlanner(known, table, "h1");
+        return new RulePlanner(known, table, mesh.table(1), "h1");
     }
 
     /// Ends a rule as the end of its session does.

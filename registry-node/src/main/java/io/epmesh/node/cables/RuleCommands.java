@@ -145,6 +145,6 @@ record RuleCommands(
 
     private RulePlanner planner() {
         return new RulePlanner(
-                knownRules, table, names.hostsHere().stream().findFirst().orElse(""));
+                knownRules, table, names, names.hostsHere().stream().findFirst().orElse(""));
     }
 }

@@ -43,8 +43,11 @@ record RuleRemarks(RuleRequest request, NameTable names, MeshCables cables) {
                             .filter(pairs::contains)
                             .toList();
             joined.addAll(affected);
-            if (!targets.isEmpty()
-                    && ((affected.isEmpty() && isUnattributed(cable)) || isAmbiguous(cable))) {
+            boolean isInDoubt = (affected.isEmpty() && isUnattributed(cable)) || isAmbiguous(cable);
+            // A pattern may match the true host part of a node, which cables to that node lack.
+            List<NodePattern> asTarget =
+                    byEnd.computeIfAbsent(listed(cable.source()), it -> matching(patterns, it));
+            if ((isInDoubt && !targets.isEmpty()) || !asTarget.equals(sources)) {
                 remarks.add(new Remark(Remark.Kind.UNATTRIBUTED, cable.source(), cable.target()));
             }
         }
@@ -89,6 +92,12 @@ record RuleRemarks(RuleRequest request, NameTable names, MeshCables cables) {
 
     private static boolean isUnattributed(CableView cable) {
         return cable.source().startsWith("unknown@") || cable.source().startsWith("?@");
+    }
+
+    private String listed(String end) {
+        return FullName.read(end)
+                .map(it -> new NodeMatcher(names, it).listed().toString())
+                .orElse(end);
     }
 
     private boolean isAmbiguous(CableView cable) {

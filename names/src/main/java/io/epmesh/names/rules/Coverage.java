@@ -1,0 +1,44 @@
+package io.epmesh.names.rules;
+
+import io.epmesh.names.FullName;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodePattern;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Says whether the patterns of a command include those of a rule, which may name a node in another
+/// way. Confined to one command.
+final class Coverage {
+    private final NameTable names;
+    private final Map<NodePattern, NodeMatcher> nodes = new HashMap<>();
+
+    Coverage(NameTable names) {
+        this.names = names;
+    }
+
+    boolean covers(List<NodePair> named, NodePair pair) {
+        return named.stream().anyMatch(it -> covers(it, pair));
+    }
+
+    boolean covers(NodePair wide, NodePair pair) {
+        return (covers(wide.low(), pair.low()) && covers(wide.high(), pair.high()))
+                || (covers(wide.low(), pair.high()) && covers(wide.high(), pair.low()));
+    }
+
+    boolean covers(List<NodePattern> listed, NodePattern pattern) {
+        return listed.stream().anyMatch(it -> covers(it, pattern));
+    }
+
+    private boolean covers(NodePattern wide, NodePattern pattern) {
+        if (!pattern.isName()) {
+            return wide.covers(pattern);
+        }
+        return (!wide.isName() || wide.name().equals(pattern.name()))
+                && nodes.computeIfAbsent(pattern, this::matcher).matches(wide);
+    }
+
+    private NodeMatcher matcher(NodePattern name) {
+        return new NodeMatcher(names, FullName.parse(name.toString()));
+    }
+}

@@ -1,0 +1,46 @@
+package io.epmesh.node.cables;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.base.network.Effect;
+import io.epmesh.names.MeshState;
+import io.epmesh.names.rules.RuleRequest;
+import io.epmesh.names.rules.RuleResult.Remark;
+import io.epmesh.names.rules.Sides;
+import io.epmesh.relay.CableView;
+import io.epmesh.relay.Treatment;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class RuleRemarksTest {
+    @Test
+    void remarks_patternMatchesOnlyTheTrueHostPartOfAnAssumedNode_sayItIsNotAttributed() {
+        assertThat(remarks("*@db.test"))
+                .containsExactly(new Remark(Remark.Kind.UNATTRIBUTED, "a@db.test", "b@h2"));
+        assertThat(remarks("a@db.test")).isEmpty();
+        assertThat(remarks("h1")).isEmpty();
+    }
+
+    private static List<Remark> remarks(String side) {
+        MeshState mesh = new MeshState();
+        mesh.describe(1, "10.0.0.1", "h1");
+        mesh.register(1, MeshState.assumed("a@h1", 1));
+        CableView cable =
+                new CableView(
+                        "a@db.test",
+                        "b@h2",
+                        CableView.State.JOINED,
+                        Treatment.OPEN,
+                        Duration.ZERO,
+                        0,
+                        0);
+        Sides sides = Sides.parse(List.of(side), List.of("*"));
+        return new RuleRemarks(
+                        new RuleRequest(sides, Effect.stall(), false, Optional.empty()),
+                        mesh.table(1),
+                        new MeshCables(List.of(new CableEntry("h1", cable)), List.of()))
+                .remarks(1);
+    }
+}
