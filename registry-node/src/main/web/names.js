@@ -3,6 +3,7 @@
 import {h, show, state} from '/dom.js';
 import {address, age, count, plural} from '/format.js';
 import {joining} from '/joining.js';
+import {fromStatus, warning} from '/warning.js';
 import {hostOf, mesh, stateOf} from '/mesh.js';
 import {compare} from '/order.js';
 import {rows} from '/rows.js';
@@ -45,8 +46,9 @@ export function namesView(argument, {search}) {
     fill,
   });
   const join = joining();
+  const behind = warning();
   const element = [
-    h('div', {}, join.element, h('div', {class: 'bar'}, h('h1', {}, 'Names'), wanted, total,
+    h('div', {}, join.element, behind.element, h('div', {class: 'bar'}, h('h1', {}, 'Names'), wanted, total,
       h('span', {class: 'push'}, copied,
         h('button', {onclick: () => save('csv')}, 'Save CSV'),
         h('button', {onclick: () => save('json')}, 'Save JSON')))),
@@ -167,6 +169,7 @@ export function namesView(argument, {search}) {
     go: () => true,
     update(parts) {
       join.update();
+      behind.update(fromStatus(mesh.status));
       if (parts.has('all')) rebuild();
       else if (parts.has('names') || parts.has('peers')) rebuildTimer ??= setTimeout(rebuild, 200);
     },

@@ -41,6 +41,8 @@ h2$ epmesh wait --timeout 1s 2>&1; echo $?
 h2$ epmesh status
 join …: cannot connect to …
 not joined: …
+h2$ epmesh mappings 2>&1
+…not caught up since it started, and cannot reach 10.213.77.1. …
 h2$ GET /readyz?mesh
 HTTP/1.… 503 …
 h2$ GET /readyz
@@ -77,6 +79,11 @@ h2$ epmesh peers
 …h1 left…
 h2$ grep -c ' h1$' data/hosts || true
 0
+h2$ epmesh mappings 2>&1
+…has not caught up…
+h2$ ^C
+h2$ epmesh start --insecure-gossip --gossip-address 10.0.0.2
+h2$ test "$(epmesh remove-node a@b 2>&1)" = 'no mapping of a@b'
 """);
     }
 

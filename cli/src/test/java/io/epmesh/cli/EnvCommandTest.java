@@ -141,6 +141,7 @@ class EnvCommandTest {
                         "",
                         "%%%%%%%%%%%%%%%%%%%%\n",
                         "clear_ns.",
+                        "%{lookup,[file,native]}.",
                         "{'inet6', true} .% it's on\r\n",
                         """
                         {lookup,["file","native"]}.

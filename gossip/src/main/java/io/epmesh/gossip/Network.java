@@ -46,6 +46,11 @@ public interface Network extends AutoCloseable {
         return false;
     }
 
+    /// Whether its seeds name only this peer. Once true, it stays true.
+    default boolean isOnlySeed() {
+        return false;
+    }
+
     /// Shuts down gracefully within 2 s, and frees everything. Idempotent.
     @Override
     void close();

@@ -66,7 +66,16 @@ record KeptAddresses(Configuration configuration, ConfigurationKey key) {
                 .flatMap(host -> ask(host, self).stream())
                 .findFirst()
                 .map(this::addresses)
-                .orElseGet(() -> matches.stream().flatMap(it -> lowest(it, met).stream()).toList());
+                .orElseGet(() -> guess(matches, met));
+    }
+
+    private List<InetAddress> guess(List<List<InetAddress>> matches, List<InetAddress> met) {
+        LOG.log(
+                Level.WARNING,
+                "{0}: no other peer can say which address this one had before, so it assumes the"
+                        + " lowest match. Check it with ''epmesh doctor'', and set {0} if it is wrong",
+                key.key());
+        return matches.stream().flatMap(it -> lowest(it, met).stream()).toList();
     }
 
     /// The answer is not authenticated, but can only choose among the addresses that the key

@@ -34,6 +34,7 @@ public final class InitialDiscovery {
     private volatile @Nullable Listening port;
 
     private volatile boolean isOver;
+    private volatile boolean isOnlySeed;
 
     private record Listening(InetSocketAddress bound, InetSocketAddress advertised, long since) {
         /// Any address of this host counts, since its name often resolves to 127.0.1.1. But if this
@@ -84,16 +85,29 @@ public final class InitialDiscovery {
         return isOver;
     }
 
+    /// Whether `join` leads to no other host, whatever earlier runs have met. Once true, it stays
+    /// true.
+    public boolean isOnlySeed() {
+        Listening own = port;
+        if (!isOnlySeed && (targets.isEmpty() || (own != null && namesOnly(own)))) {
+            isOnlySeed = true;
+        }
+        return isOnlySeed;
+    }
+
     private boolean hasEnded() {
         List<InetSocketAddress> known = remembered;
         Listening own = port;
         if (known == null || own == null) {
             return known != null && known.isEmpty() && targets.isEmpty();
         }
+        return known.stream().allMatch(own::isAt)
+                ? isOnlySeed()
+                : nanoTime.getAsLong() - own.since() >= REJOIN_NANOS;
+    }
+
+    private boolean namesOnly(Listening own) {
         long searched = nanoTime.getAsLong() - own.since();
-        if (!known.stream().allMatch(own::isAt)) {
-            return searched >= REJOIN_NANOS;
-        }
         Map<JoinTarget, List<InetSocketAddress>> found = answers.get();
         return targets.stream()
                 .allMatch(target ->

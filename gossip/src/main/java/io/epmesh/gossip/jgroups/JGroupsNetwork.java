@@ -236,6 +236,11 @@ public final class JGroupsNetwork implements Network {
     }
 
     @Override
+    public boolean isOnlySeed() {
+        return search.isOnlySeed();
+    }
+
+    @Override
     public void view(Set<PeerId> living) {
         book.view(living);
     }

@@ -197,6 +197,11 @@ public final class Gossip implements AutoCloseable {
         return hasCaughtUp;
     }
 
+    /// See [Network#isOnlySeed].
+    public boolean isOnlySeed() {
+        return network.isOnlySeed();
+    }
+
     /// Waits until this peer has the mappings of the other members, or for at most three seconds.
     ///
     /// @param missesMembers whether members of an earlier run have not appeared yet
@@ -204,7 +209,8 @@ public final class Gossip implements AutoCloseable {
     ///   cannot ask
     public CompletionStage<Set<PeerId>> catchUp(BooleanSupplier missesMembers) {
         CompletableFuture<Set<PeerId>> answer = new CompletableFuture<>();
-        BooleanSupplier expectsOthers = () -> !hasJoined() || missesMembers.getAsBoolean();
+        BooleanSupplier expectsOthers =
+                () -> !(hasCaughtUp || isOnlySeed()) || missesMembers.getAsBoolean();
         inbox.request(
                 (core, now) -> core.survey().barrier().await(expectsOthers, answer, now),
                 reason -> answer.completeExceptionally(new UnavailableException(reason)));

@@ -31,9 +31,9 @@ public final class Secrets {
 
     private static final int MIN_TOKEN_LENGTH = 16;
 
-    /// One long word, unless it is only a rule of punctuation.
+    /// One long word, unless it is only a rule of punctuation, or an Erlang term in a comment.
     private static final Pattern TOKEN =
-            Pattern.compile("(?=\\p{Punct}*+\\p{Alnum})[!-~]{16,256}\\s*+");
+            Pattern.compile("(?!%++\\{.*}\\.)(?=\\p{Punct}*+\\p{Alnum})[!-~]{16,256}\\s*+");
 
     private static final int SAMPLE_BYTES = 512;
 

@@ -5,6 +5,7 @@ import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.OwnerView;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.runtime.Gossip;
 import io.epmesh.names.EventHistory;
 import io.epmesh.names.FullName;
@@ -40,6 +41,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -148,32 +150,55 @@ public final class ReplicatedMesh implements Mesh {
     private Optional<Staleness> staleness(Set<PeerId> unconfirmed) {
         List<String> hosts =
                 Stream.concat(
-                                unconfirmed.stream().map(this::host),
+                                hosts(unconfirmed),
                                 published.absent().get().stream()
                                         .map(it -> it.description().hosts().getFirst()))
                         .distinct()
                         .sorted(NaturalOrder.TEXTS)
                         .toList();
         boolean caughtUp = hasCaughtUp();
-        return caughtUp && hosts.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Staleness(caughtUp, hosts));
+        if (caughtUp && hosts.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Staleness(caughtUp, hosts.isEmpty() ? failingSeeds() : hosts));
     }
 
-    private String host(PeerId peer) {
-        return table().description(peer).map(it -> it.hosts().getFirst()).orElse(peer.toString());
+    private List<String> failingSeeds() {
+        return readiness(Optional.empty()).problems().stream()
+                .map(JoinProblem::target)
+                .distinct()
+                .toList();
+    }
+
+    /// The id stands for a host name that several peers have, so that `forget` accepts it.
+    private Stream<String> hosts(Set<PeerId> peers) {
+        if (peers.isEmpty()) {
+            return Stream.empty();
+        }
+        NameTable now = table();
+        Map<String, Long> uses =
+                now.descriptions().values().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        it -> it.hosts().getFirst(), Collectors.counting()));
+        return peers.stream()
+                .map(peer ->
+                        now.description(peer)
+                                .map(it -> it.hosts().getFirst())
+                                .filter(host -> uses.getOrDefault(host, 0L) == 1)
+                                .orElse(peer.toString()));
     }
 
     /// To have joined is not enough, since a restarted peer joins alone after some seconds.
     private boolean hasCaughtUp() {
         Gossip now = gossip.get();
-        return now.hasCaughtUp() || (now.hasJoined() && published.absent().get().isEmpty());
+        return now.hasCaughtUp() || (now.isOnlySeed() && published.absent().get().isEmpty());
     }
 
     private boolean isAlone() {
         return table().snapshot().owners().size() == 1
                 && published.absent().get().isEmpty()
-                && gossip.get().hasJoined();
+                && hasCaughtUp();
     }
 
     @Override

@@ -6,7 +6,8 @@ import java.util.List;
 /// or a listing, as a warning.
 ///
 /// @param caughtUp whether the peer has received another one's state since its start
-/// @param unreached the hosts of the members whose changes it may lack, sorted
+/// @param unreached the hosts of the members whose changes it may lack; if it knows no member, the
+///   items of `join` that fail
 public record Staleness(boolean caughtUp, List<String> unreached) {
     private static final int MAX_NAMED = 8;
 
@@ -16,13 +17,14 @@ public record Staleness(boolean caughtUp, List<String> unreached) {
 
     /// {@return the warning, in one line}
     public String sentence() {
-        if (unreached.isEmpty()) {
-            return "this peer has not caught up with its mesh since it started. Changes made on"
-                    + " other hosts may be missing here, and may still win. See 'epmesh status'.";
+        if (caughtUp) {
+            return ("this peer cannot reach %s. Changes made there may be missing here, and may"
+                            + " still win. If a host is gone for good, run 'epmesh forget HOST'.")
+                    .formatted(hosts());
         }
-        return ("this peer %scannot reach %s. Changes made there may be missing here, and may"
-                        + " still win. If a host is gone for good, run 'epmesh forget HOST'.")
-                .formatted(caughtUp ? "" : "has not caught up since it started, and ", hosts());
+        return ("this peer has not caught up since it started%s. Changes made on other hosts may"
+                        + " be missing here, and may still win. See 'epmesh doctor'.")
+                .formatted(unreached.isEmpty() ? "" : ", and cannot reach " + hosts());
     }
 
     private String hosts() {

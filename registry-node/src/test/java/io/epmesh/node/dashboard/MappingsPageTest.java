@@ -88,6 +88,21 @@ class MappingsPageTest {
         }
     }
 
+    @Test
+    void names_whileAPeerIsDown_warn() throws Exception {
+        try (MeshOfThree mesh = MeshOfThree.plain(temp);
+                Browser browser = Browser.startOrSkip(temp)) {
+            browser.open("http://127.0.0.1:%d/#/names".formatted(mesh.peer(0).httpPort()));
+            try (RunningPeer _ = mesh.another("h4", Map.of())) {
+                browser.eval("location.hash = '#/peers'");
+                awaitText(browser, "h4");
+                browser.eval("location.hash = '#/names'");
+            }
+
+            awaitText(browser, "Warning: this peer cannot reach h4.");
+        }
+    }
+
     private static void add(Browser browser, String port) throws Exception {
         for (var field : Map.of("node", NODE, "host", "127.0.0.9", "port", port).entrySet()) {
             browser.eval("document.getElementById('%s').select()".formatted(field.getKey()));
