@@ -73,7 +73,7 @@ record KeptAddresses(Configuration configuration, ConfigurationKey key) {
         LOG.log(
                 Level.WARNING,
                 "{0}: no other peer can say which address this one had before, so it assumes the"
-                        + " lowest match. Check it with ''epmesh doctor'', and set {0} if it is wrong",
+                        + " lowest match. Set {0} if that is wrong",
                 key.key());
         return matches.stream().flatMap(it -> lowest(it, met).stream()).toList();
     }

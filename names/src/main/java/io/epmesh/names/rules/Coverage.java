@@ -30,6 +30,12 @@ final class Coverage {
         return listed.stream().anyMatch(it -> covers(it, pattern));
     }
 
+    /// Whether a group has an item on each side of a pair.
+    boolean divides(NodePair pair, List<NodePattern> group) {
+        return group.stream().anyMatch(it -> covers(pair.low(), it))
+                && group.stream().anyMatch(it -> covers(pair.high(), it));
+    }
+
     private boolean covers(NodePattern wide, NodePattern pattern) {
         if (!pattern.isName()) {
             return wide.covers(pattern);

@@ -29,7 +29,8 @@ public record RulePlanner(KnownRules known, RuleTable table, NameTable names, St
     /// @param changes to be written together. A new rule comes before the removal of what it
     ///   replaces
     /// @param removed how many rules end or lose pairs
-    /// @param remaining the rules that may still apply between the sides of a fix
+    /// @param remaining the rules that may still apply between the sides of a fix, or the
+    ///   partitions that still divide a group of a new one
     public record Plan(List<MappingChange> changes, int removed, List<Rule> remaining) {}
 
     /// Plans a new rule. It replaces a rule with the same sides and direction. A partition replaces
@@ -62,7 +63,25 @@ public record RulePlanner(KnownRules known, RuleTable table, NameTable names, St
             changes.add(MappingChange.replace(pair.key(), superseded, value.encode()));
         });
         changes.addAll(removals(ended, values.keySet()));
-        return new Plan(changes, ids(ended).size(), List.of());
+        return new Plan(
+                changes,
+                ids(ended).size(),
+                request.links() instanceof Partition next
+                        ? dividing(next, ended.keySet(), coverage)
+                        : List.of());
+    }
+
+    /// The partitions of hosts or patterns, which the names of their nodes cannot replace.
+    private List<Rule> dividing(Partition next, Set<Dot> ended, Coverage coverage) {
+        Predicate<NodePair> divides =
+                pair ->
+                        !(pair.low().isName() && pair.high().isName())
+                                && next.groups().stream()
+                                        .anyMatch(it -> coverage.divides(pair, it));
+        return table.rules().stream()
+                .filter(rule -> rule.form() == Links.Form.PARTITION)
+                .filter(rule -> !ended.containsAll(parts(rule, divides).keySet()))
+                .toList();
     }
 
     /// Plans to end the rules within two sides. A named pair that has no such rule is taken out of

@@ -33,11 +33,13 @@ import java.util.stream.Stream;
 /// the write, and their cables are cut or open as it says. A relay that does not confirm that in
 /// time is reported as silent. Thread-safe.
 ///
+/// @param listing asks all relays for their cables at once
 /// @param survey asks all peers what they know
 /// @param policy how cables must be treated now
 /// @param sleep completes after that many milliseconds
 public record ConfirmedRules(
         Rules rules,
+        Supplier<CompletionStage<CableList>> listing,
         Supplier<Policy> policy,
         Supplier<NameTable> names,
         Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey,
@@ -57,6 +59,7 @@ public record ConfirmedRules(
             Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey) {
         this(
                 rules,
+                rules::list,
                 rules::policy,
                 names,
                 survey,
@@ -149,7 +152,7 @@ public record ConfirmedRules(
                     }
                     return hasSilent && isPast(deadline)
                             ? CompletableFuture.completedFuture(List.<Remark>of())
-                            : rules.cables().thenApply(list -> notFollowing(relays, list));
+                            : listing.get().thenApply(list -> notFollowing(relays, list));
                 });
     }
 

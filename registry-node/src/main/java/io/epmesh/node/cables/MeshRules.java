@@ -194,7 +194,8 @@ public final class MeshRules implements Rules, AutoCloseable {
         return listing.ask();
     }
 
-    private CompletionStage<CableList> list() {
+    /// Like [#cables], but without its limit on the rate, which would delay a loop of commands.
+    CompletionStage<CableList> list() {
         return meshCables()
                 .thenApply(
                         cables -> new CableList(table.entries(), cables.cables(), cables.silent()));

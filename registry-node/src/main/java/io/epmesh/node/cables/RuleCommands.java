@@ -4,6 +4,7 @@ import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.rules.KnownRules;
+import io.epmesh.names.rules.Links;
 import io.epmesh.names.rules.NodePair;
 import io.epmesh.names.rules.Rule;
 import io.epmesh.names.rules.RuleId;
@@ -54,6 +55,9 @@ record RuleCommands(
 
     Decision cut(RuleRequest request, RuleId id, Optional<PeerId> holder) {
         RulePlanner.Plan plan = planner().add(request, id, holder);
+        if (!plan.remaining().isEmpty()) {
+            return new Decision.Refused(partial(request.links(), plan.remaining()));
+        }
         Optional<RuleId> rule = Optional.of(id).filter(_ -> !request.links().all().isEmpty());
         int perPair = puts(plan).mapToInt(it -> stored(it) + added(it)).max().orElse(0);
         if (perPair > MAX_PER_PAIR) {
@@ -133,14 +137,14 @@ record RuleCommands(
         return 1 - put.only().map(Set::size).orElseGet(() -> stored(put));
     }
 
-    private static String partial(Sides sides, List<Rule> wider) {
+    private static String partial(Links links, List<Rule> wider) {
         String text =
                 wider.stream()
                         .limit(MAX_RULES_IN_REFUSAL)
                         .map(rule -> rule.id() + " " + rule)
                         .collect(Collectors.joining("; "));
         return "'%s' is only part of these rules: %s%s (expected: the sides or the id of a rule)"
-                .formatted(sides, text, wider.size() > MAX_RULES_IN_REFUSAL ? "; …" : "");
+                .formatted(links, text, wider.size() > MAX_RULES_IN_REFUSAL ? "; …" : "");
     }
 
     private RulePlanner planner() {

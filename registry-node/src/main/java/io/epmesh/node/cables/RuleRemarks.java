@@ -3,6 +3,7 @@ package io.epmesh.node.cables;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
 import io.epmesh.names.NodePattern;
 import io.epmesh.names.rules.Links;
 import io.epmesh.names.rules.NodeMatcher;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Finds what a new rule does not do yet, from the names and cables of the mesh.
 record RuleRemarks(RuleRequest request, NameTable names, MeshCables cables) {
@@ -63,12 +65,25 @@ record RuleRemarks(RuleRequest request, NameTable names, MeshCables cables) {
             }
         }
         cables.silent().forEach(peer -> remarks.add(new Remark(Remark.Kind.SILENT, peer, "")));
+        orphanedRelays(patterns).forEach(it -> remarks.add(about(names, it, Remark.Kind.SILENT)));
         if (rulesPerPair > 1 || needsNewRelay(patterns)) {
             TargetLocator.tunnels(names).keySet().stream()
                     .filter(peer -> isOld(names, peer))
                     .forEach(peer -> remarks.add(about(names, peer, Remark.Kind.OLD_RELAY)));
         }
         return remarks.stream().distinct().toList();
+    }
+
+    /// A peer that gossip does not reach may still carry the cables of its nodes.
+    private Stream<PeerId> orphanedRelays(List<NodePattern> patterns) {
+        return names.entries().stream()
+                .filter(it -> it.state() == NodeEntry.State.ORPHANED)
+                .filter(it -> !matching(patterns, it.node().toString()).isEmpty())
+                .flatMap(it -> it.peer().stream())
+                .distinct()
+                .map(PeerId::parse)
+                .filter(peer ->
+                        names.description(peer).filter(it -> it.relayPort() > 0).isPresent());
     }
 
     static boolean isOld(NameTable names, PeerId peer) {

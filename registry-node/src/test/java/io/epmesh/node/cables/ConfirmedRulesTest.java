@@ -97,6 +97,7 @@ class ConfirmedRulesTest {
         Rules confirmed =
                 new ConfirmedRules(
                         written,
+                        written::cables,
                         () -> (_, _, _) -> Treatment.RESET,
                         () -> mesh.table(1),
                         this::survey,

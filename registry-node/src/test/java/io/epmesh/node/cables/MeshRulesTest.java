@@ -12,6 +12,7 @@ import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.rules.KnownRules;
 import io.epmesh.names.rules.PairValue;
+import io.epmesh.names.rules.Partition;
 import io.epmesh.names.rules.RuleId;
 import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.RuleResult;
@@ -149,6 +150,21 @@ class MeshRulesTest {
 
         assertThat(done(cut("a@h1", "b@h2"))).map(Remark::kind).doesNotContain(Kind.OLD_RELAY);
         assertThat(done(cut("a@h1,c@h1", "b@h2"))).map(Remark::kind).contains(Kind.OLD_RELAY);
+    }
+
+    @Test
+    void partition_ofNodesThatAPartitionOfHostsSeparates_isRefused() {
+        done(partition(List.of(List.of("h1"), List.of("h2"))));
+
+        assertThat(outcome(partition(List.of(List.of("a@h1", "b@h2")))).outcome().toString())
+                .contains("Refused", "*@h1 | *@h2");
+        done(partition(List.of(List.of("a@h1"), List.of("b@h2"))));
+        done(partition(List.of(List.of("h1", "h2"))));
+    }
+
+    private CompletionStage<RuleResult> partition(List<List<String>> groups) {
+        return rules.cut(
+                new RuleRequest(Partition.parse(groups), Effect.stall(), false, Optional.empty()));
     }
 
     private static String text(Event.Draft draft) {

@@ -3,7 +3,9 @@ package io.epmesh.node.cables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.gossip.Snapshot;
 import io.epmesh.names.MeshState;
+import io.epmesh.names.PeerDescription;
 import io.epmesh.names.rules.RuleRequest;
 import io.epmesh.names.rules.RuleResult.Remark;
 import io.epmesh.names.rules.Sides;
@@ -15,6 +17,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RuleRemarksTest {
+    private final MeshState mesh = new MeshState();
+
     @Test
     void remarks_patternMatchesOnlyTheTrueHostPartOfAnAssumedNode_sayItIsNotAttributed() {
         assertThat(remarks("*@db.test"))
@@ -23,8 +27,23 @@ class RuleRemarksTest {
         assertThat(remarks("h1")).isEmpty();
     }
 
-    private static List<Remark> remarks(String side) {
-        MeshState mesh = new MeshState();
+    @Test
+    void remarks_orphanedRelay_isSilentIfTheRuleMayMeanOneOfItsNodes() {
+        mesh.describe(
+                3,
+                new PeerDescription(4369, "1", "10.0.0.3:4370", List.of("h3"), List.of("10.0.0.3"))
+                        .withRelayPort(4372));
+        mesh.phase(3, Snapshot.Phase.ORPHANED);
+        assertThat(remarks("h1")).isEmpty();
+
+        mesh.register(3, MeshState.verified("z@h3", 1));
+
+        assertThat(remarks("h1"))
+                .containsExactly(
+                        new Remark(Remark.Kind.SILENT, "h3 (%s)".formatted(MeshState.id(3)), ""));
+    }
+
+    private List<Remark> remarks(String side) {
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.register(1, MeshState.assumed("a@h1", 1));
         CableView cable =
