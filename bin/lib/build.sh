@@ -61,7 +61,7 @@ build_if_needed() {
     app=$(cd "$build_run/current" && pwd -P)
 }
 
-# Compiles the Erlang client into $app/erlang, where "epmesh run" expects it, unless it is current.
+# Compiles the Erlang client into $app/erlang, for "run" and "env --client", unless it is current.
 # Without Erlang nothing could use it.
 build_client() (
     command -v erlc >/dev/null 2>&1 || return 0

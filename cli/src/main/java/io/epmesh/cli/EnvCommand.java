@@ -19,6 +19,7 @@ import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ final class EnvCommand implements Command {
 
     private final PeerOptions peer;
     private @Nullable Path extended;
+    private boolean client;
     private boolean tls;
     private boolean ipv6;
 
@@ -46,6 +48,10 @@ final class EnvCommand implements Command {
                         "FILE",
                         "an application's own inetrc, to which the settings are added",
                         text -> extended = Arguments.file("--extend", text))
+                .flag(
+                        List.of("--client"),
+                        "nodes load the Erlang client, without a rebuild",
+                        () -> client = true)
                 .flag(
                         List.of("--tls"),
                         "nodes encrypt their connections with this host's certificate",
@@ -120,18 +126,23 @@ final class EnvCommand implements Command {
     private int print(Configuration configuration, HostFacts host)
             throws ConfigurationException, IOException {
         Map<String, String> variables = new LinkedHashMap<>();
-        if (tls) {
-            try {
+        try {
+            if (client) {
+                variables.putAll(ClientVariables.of(environment()));
+            }
+            if (tls) {
+                Map<String, String> soFar = new HashMap<>(environment());
+                soFar.putAll(variables);
                 variables.putAll(
                         ErlFlags.variables(
                                 configuration,
                                 peer.dataDir(host),
                                 ipv6 || hasOnlyIpv6(host),
-                                environment()));
-            } catch (IOException e) {
-                peer.terminal().error(String.valueOf(e.getMessage()));
-                return ExitCode.NO;
+                                soFar));
             }
+        } catch (IOException e) {
+            peer.terminal().error(String.valueOf(e.getMessage()));
+            return ExitCode.NO;
         }
         Optional<InetSocketAddress> dns = configuration.dns().filter(it -> it.getPort() != 0);
         if (dns.isPresent()) {
@@ -142,7 +153,7 @@ final class EnvCommand implements Command {
             if (!configuration.dataDir().equals(peer.dataDir(host))) {
                 checkOwner(configuration.dataDir());
             }
-        } else if (!tls || extended != null) {
+        } else if (!(tls || client) || extended != null) {
             peer.terminal()
                     .error(
                             "the peer has no DNS port: it is off, or was taken at the start."
@@ -267,7 +278,7 @@ final class EnvCommand implements Command {
                     Inetrc.ownPart(text).isEmpty()
                             && Files.isReadable(ofPeer)
                             && Inetrc.missedHostsFile(Path.of("/"), ofPeer).isEmpty();
-            if (extended != null || !(fits || tls)) {
+            if (extended != null || !(fits || tls || client)) {
                 throw new ConfigurationException(
                         problem + " (expected: write access to its directory)");
             }

@@ -75,6 +75,38 @@ class EnvCommandTest {
                 .contains("{hosts_file, \"%s/hosts\"}".formatted(mounted));
     }
 
+    @Test
+    void client_keepsTheUsersFlags_andAddsItsOwnOnce(@TempDir Path home) throws Exception {
+        Path erlang = home.resolve("my lib");
+        System.setProperty(ClientVariables.PROPERTY, "" + erlang);
+        try {
+            assertThat(env(home, Map.of(), "--client")).isEqualTo(ExitCode.NO);
+            assertThat(text()).contains("no Erlang client in " + erlang).doesNotContain("export");
+
+            Files.createFile(
+                    Files.createDirectories(erlang.resolve("epmesh/ebin")).resolve("epmesh.app"));
+            Map<String, String> own =
+                    Map.of("ERL_AFLAGS", "-epmd_module epmesh_epmd +S 1", "EPMESH_DNS", "off");
+            assertThat(env(home, own, "--client")).isZero();
+            Map<String, String> first = exported();
+            assertThat(first)
+                    .containsEntry("RELEASE_MODE", "interactive")
+                    .containsEntry("CODE_LOADING_MODE", "interactive")
+                    .containsEntry(
+                            "ERL_AFLAGS",
+                            "-pa %s/my\\ lib/epmesh/ebin -epmd_module epmesh_epmd -epmesh_preload +S 1"
+                                    .formatted(home));
+            assertThat(env(home, first, "--client")).isZero();
+            assertThat(exported()).containsAllEntriesOf(first);
+
+            assertThat(env(home, Map.of("ERL_FLAGS", "-epmd_module other"), "--client"))
+                    .isEqualTo(ExitCode.NO);
+            assertThat(text()).contains("ERL_FLAGS has -epmd_module other");
+        } finally {
+            System.clearProperty(ClientVariables.PROPERTY);
+        }
+    }
+
     /// What a successful `env` prints next to a peer with this data directory.
     ///
     /// @param named the value of `EPMESH_DATA_DIR`; empty for none

@@ -68,6 +68,17 @@ final class RunCommandTest {
     }
 
     @Test
+    void envClient_makesAPlainNodeLoadTheClientOfThePackage() throws Exception {
+        String output =
+                shell(
+                        """
+                        export EPMESH_EPMD_PORT=1 EPMESH_DNS=off; eval "$(epmesh env --client)"
+                        erl -noinput -eval 'io:put_chars(code:which(net_kernel:epmd_module())), halt().'
+                        """);
+        assertThat(output).endsWith("/lib/erlang/epmesh/ebin/epmesh_epmd.beam");
+    }
+
+    @Test
     void doctor_findsThePeer() throws Exception {
         assertThat(shell("epmesh run -- epmesh doctor || true"))
                 .contains("a peer answers on port")

@@ -195,7 +195,7 @@ public final class ErlFlags {
     }
 
     /// `erl` splits its variables and its arguments files by the same rules.
-    private static String escaped(Path path) {
+    public static String escaped(Path path) {
         return path.toString().replaceAll("[\\s'\"\\\\#]", "\\\\$0");
     }
 
