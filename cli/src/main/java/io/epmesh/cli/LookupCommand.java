@@ -32,7 +32,8 @@ final class LookupCommand implements Command {
                 return ExitCode.NO;
             }
             NodeEntry entry = found.get();
-            peer.print(NodeTable.of(List.of(entry)), out -> MeshJson.node(out, entry));
+            peer.print(
+                    NodeTable.of(List.of(entry), client.peers()), out -> MeshJson.node(out, entry));
             return ExitCode.OK;
         });
     }

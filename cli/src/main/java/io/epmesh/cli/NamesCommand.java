@@ -37,7 +37,7 @@ final class NamesCommand implements Command {
     public int run() throws IOException {
         return peer.query(client -> {
             List<NodeEntry> names = client.names(scope, Optional.ofNullable(match));
-            peer.print(NodeTable.of(names), out -> MeshJson.names(out, names));
+            peer.print(NodeTable.of(names, client.peers()), out -> MeshJson.names(out, names));
             return ExitCode.OK;
         });
     }

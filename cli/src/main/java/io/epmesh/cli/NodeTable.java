@@ -2,8 +2,10 @@ package io.epmesh.cli;
 
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
+import io.epmesh.cli.doctor.Owners;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +15,8 @@ import java.util.Locale;
 final class NodeTable {
     private NodeTable() {}
 
-    static Table of(List<NodeEntry> nodes) {
+    static Table of(List<NodeEntry> nodes, List<PeerEntry> peers) {
+        Owners owners = new Owners(peers);
         Table table = new Table("NODE", "ADDRESS", "TYPE", "SOURCE", "STATE", "SINCE", "REMARKS");
         for (NodeEntry node : NaturalOrder.byNode(nodes, NodeEntry::node)) {
             table.row(
@@ -25,7 +28,7 @@ final class NodeTable {
                     node.source() == NodeEntry.Source.STATIC
                             ? ""
                             : node.since().truncatedTo(ChronoUnit.SECONDS).toString(),
-                    remarks(node));
+                    remarks(node, owners));
         }
         return table;
     }
@@ -42,8 +45,13 @@ final class NodeTable {
         };
     }
 
-    private static String remarks(NodeEntry node) {
+    private static String remarks(NodeEntry node, Owners owners) {
         List<String> remarks = new ArrayList<>();
+        if (owners.hasOtherAddress(node)) {
+            owners.host(node)
+                    .filter(it -> !it.equals(node.node().host()))
+                    .ifPresent(it -> remarks.add("on " + it));
+        }
         if (node.hostIs() == NodeEntry.HostIs.ASSUMED) {
             remarks.add("host assumed");
         }

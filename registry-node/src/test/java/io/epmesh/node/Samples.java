@@ -18,6 +18,7 @@ import io.epmesh.node.cables.CableList;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.mesh.RefusedNode;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.relay.CableView;
 import io.epmesh.relay.Treatment;
@@ -207,7 +208,8 @@ public final class Samples {
                     List.of(new JoinProblem("h1", "is down", "start it")),
                     true,
                     0x0102,
-                    List.of(new UnwrittenFile("inetrc", "/i", "full", "old")));
+                    List.of(new UnwrittenFile("inetrc", "/i", "full", "old")),
+                    List.of(new RefusedNode("a@b", "::1", true)));
 
     private Samples() {}
 

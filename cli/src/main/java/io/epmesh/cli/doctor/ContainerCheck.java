@@ -1,12 +1,7 @@
 package io.epmesh.cli.doctor;
 
-import io.epmesh.base.network.Addresses;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.PeerEntry;
 import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Checks the way to a node in a container, whose address may be valid on its own host only.
 record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
@@ -14,16 +9,6 @@ record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
     private static final String REMEDIES =
             "set relay = module on the peers of both hosts; or name the node by its host's address,"
                     + " and publish its port under the same number";
-
-    /// Whether a registered node has an address that its peer's host does not have.
-    static boolean applies(NodeEntry entry, List<PeerEntry> peers) {
-        return peers.stream()
-                .filter(it -> entry.peer().equals(Optional.of(it.id())))
-                .anyMatch(it ->
-                        Stream.concat(it.advertise().stream(), it.hosts().stream())
-                                .map(Addresses::parseRemote)
-                                .noneMatch(Addresses.parseRemote(entry.address())::equals));
-    }
 
     /// Takes the way of a node with the client, through this host's relay.
     ///

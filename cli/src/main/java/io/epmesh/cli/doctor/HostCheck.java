@@ -47,8 +47,15 @@ final class HostCheck {
         new DotlessHosts(inspector, results).checkHost();
         if (occupant instanceof PortOccupant.Peer peer) {
             exposure(peer);
-            results.attempt("port-base", new PortBaseCheck(configuration, inspector, results)::run);
-            results.attempt("node-tls", new TlsCheck(configuration, inspector, results)::run);
+            Owners owners = new Owners(peer.peers());
+            results.attempt(
+                    "conflict",
+                    new NameConflicts(configuration.epmd().port(), owners, inspector, results)
+                            ::run);
+            results.attempt(
+                    "port-base", new PortBaseCheck(configuration, owners, inspector, results)::run);
+            results.attempt(
+                    "node-tls", new TlsCheck(configuration, owners, inspector, results)::run);
             new CablePorts(configuration, inspector, results).run();
             results.attempt("relay", this::relay);
             ClosedRelayPort.among(peer.peers(), inspector)

@@ -53,7 +53,7 @@ final class NodeCheck {
     /// The node registered from another address than its peer's, so no epmd is expected there.
     private boolean isInContainer;
 
-    /// See [ContainerCheck#applies].
+    /// See [Owners#hasOtherAddress].
     private boolean hasContainerAddress;
 
     /// The name server of this host's peer.
@@ -220,8 +220,7 @@ final class NodeCheck {
         found.filter(NodeEntry::conflicting).ifPresent(it -> conflict());
         dns = peer.dns();
         rules(hostNames(peer, found));
-        hasContainerAddress =
-                found.filter(it -> ContainerCheck.applies(it, peer.peers())).isPresent();
+        hasContainerAddress = found.filter(new Owners(peers)::hasOtherAddress).isPresent();
         isInContainer =
                 found.filter(it -> isRegisteredFromOtherAddress(peer.peers(), it)).isPresent();
         return found;

@@ -1,5 +1,7 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.base.network.Addresses;
+import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.NodePorts;
@@ -8,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Finds nodes of this host that compete with its running peer for ports.
-record PortBaseCheck(Configuration configuration, Inspector inspector, CheckResults results) {
+record PortBaseCheck(
+        Configuration configuration, Owners owners, Inspector inspector, CheckResults results) {
     private static final String STEP = "port-base";
 
     void run() {
@@ -16,6 +19,7 @@ record PortBaseCheck(Configuration configuration, Inspector inspector, CheckResu
         List<PortConflict> conflicts =
                 new ArrayList<>(PortConflict.ofRanges(configuration, ranges));
         inspector.nodes(configuration.epmd().port(), Scope.LOCAL).stream()
+                .filter(this::sharesNetwork)
                 .filter(node -> ranges.stream().noneMatch(it -> it.contains(node.port())))
                 .flatMap(node ->
                         PortConflict.ofPort(configuration, node.node().toString(), node.port())
@@ -25,6 +29,12 @@ record PortBaseCheck(Configuration configuration, Inspector inspector, CheckResu
         if (conflicts.isEmpty()) {
             PortConflict.hint(configuration).ifPresent(it -> results.ok(STEP, it));
         }
+    }
+
+    /// A container has its own ports.
+    private boolean sharesNetwork(NodeEntry node) {
+        return !owners.hasOtherAddress(node)
+                || Addresses.parse(node.address()).filter(inspector::isOwn).isPresent();
     }
 
     private void report(PortConflict conflict) {

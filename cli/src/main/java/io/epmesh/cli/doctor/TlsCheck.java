@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 
 /// Checks how the nodes of this host are protected: which of them speak clear text, and whether
 /// those with TLS can be reached.
-record TlsCheck(Configuration configuration, Inspector inspector, CheckResults results) {
+record TlsCheck(
+        Configuration configuration, Owners owners, Inspector inspector, CheckResults results) {
     /// The most nodes to probe on this host, and on all others together.
     private static final int MAX_NODES = 128;
 
@@ -44,6 +45,14 @@ record TlsCheck(Configuration configuration, Inspector inspector, CheckResults r
         if (configuration.nodeTls() || !encrypted.isEmpty()) {
             List<NodeEntry> others = new ArrayList<>(running(Scope.MESH));
             others.removeAll(own);
+            List<NodeEntry> relayed = others.stream().filter(owners::isBehindRelay).toList();
+            if (others.removeIf(owners::isBehindRelay)) {
+                results.skipped(
+                        "node-tls",
+                        "not checked, since they are behind the relays of other hosts: "
+                                + list(relayed),
+                        "");
+            }
             List<Probed> all = new ArrayList<>(here);
             all.addAll(probe(others, "on other hosts"));
             mixture(with(Transport.CLEAR_TEXT, all), with(Transport.TLS, all));

@@ -180,7 +180,7 @@ class TlsCheckTest {
         Configuration configuration =
                 Configuration.of(
                         Sources.read(flags, Optional.empty(), Map.of()), HostFacts.read(Map.of()));
-        new TlsCheck(configuration, inspector, results).run();
+        new TlsCheck(configuration, new Owners(List.of()), inspector, results).run();
         return results.all();
     }
 }

@@ -13,21 +13,39 @@ import java.util.stream.Collectors;
 /// @param hostsPending whether the hosts file may still lack the hosts that were requested
 /// @param hostsOmitted how many hosts the file has no room for
 /// @param unwritten the files that it cannot write; older peers name none
+/// @param refused the nodes that it has just refused; older peers name none
 public record Readiness(
         boolean joined,
         List<JoinProblem> problems,
         boolean hostsPending,
         int hostsOmitted,
-        List<UnwrittenFile> unwritten) {
+        List<UnwrittenFile> unwritten,
+        List<RefusedNode> refused) {
     public Readiness {
         problems = List.copyOf(problems);
         unwritten = List.copyOf(unwritten);
+        refused = List.copyOf(refused);
+    }
+
+    /// The readiness of a peer that names no refused node.
+    public Readiness(
+            boolean joined,
+            List<JoinProblem> problems,
+            boolean hostsPending,
+            int hostsOmitted,
+            List<UnwrittenFile> unwritten) {
+        this(joined, problems, hostsPending, hostsOmitted, unwritten, List.of());
     }
 
     /// The readiness of a peer that names no unwritten file.
     public Readiness(
             boolean joined, List<JoinProblem> problems, boolean hostsPending, int hostsOmitted) {
         this(joined, problems, hostsPending, hostsOmitted, List.of());
+    }
+
+    /// {@return this readiness with these refused nodes}
+    public Readiness with(List<RefusedNode> nodes) {
+        return new Readiness(joined, problems, hostsPending, hostsOmitted, unwritten, nodes);
     }
 
     /// {@return the hosts file, if it is pending because it cannot be written}

@@ -15,6 +15,7 @@ import io.epmesh.node.config.Setting;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.mesh.RefusedNode;
 import io.epmesh.node.mesh.Status;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -226,7 +227,8 @@ final class EntryCodec {
                 .list(readiness.problems(), EntryCodec::problem)
                 .bool(readiness.hostsPending())
                 .u32(readiness.hostsOmitted())
-                .list(readiness.unwritten(), EntryCodec::unwritten);
+                .list(readiness.unwritten(), EntryCodec::unwritten)
+                .list(readiness.refused(), EntryCodec::refused);
     }
 
     static Readiness readiness(FieldReader in) {
@@ -235,7 +237,19 @@ final class EntryCodec {
                 in.list("problems", EntryCodec::problem),
                 in.bool("hostsPending"),
                 (int) in.u32("hostsOmitted"),
-                in.hasMore() ? in.list("unwritten", EntryCodec::unwritten) : List.of());
+                in.hasMore() ? in.list("unwritten", EntryCodec::unwritten) : List.of(),
+                in.hasMore() ? in.list("refused", EntryCodec::refused) : List.of());
+    }
+
+    private static void refused(FieldWriter out, RefusedNode node) {
+        out.record(f -> f.string(node.node()).string(node.address()).bool(node.isTaken()));
+    }
+
+    private static RefusedNode refused(FieldReader in) {
+        return entry(
+                in,
+                "refused",
+                f -> new RefusedNode(f.string("node"), f.string("address"), f.bool("taken")));
     }
 
     private static void unwritten(FieldWriter out, UnwrittenFile file) {

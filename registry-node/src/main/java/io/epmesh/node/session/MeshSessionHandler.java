@@ -221,7 +221,10 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                     awaitRetained(
                             ctx, frame, mesh.status(), status -> one(new Answer.StatusIs(status)));
             case Request.GetReadiness(var host) ->
-                    output.write(frame, new Answer.ReadinessIs(mesh.readiness(host)));
+                    output.write(
+                            frame,
+                            new Answer.ReadinessIs(
+                                    mesh.readiness(host).with(nodes.refused().list())));
             case Request.ForRules change -> awaitRules(ctx, frame, sessionRules.apply(change));
             case Request.Cables _ ->
                     awaitRetained(
@@ -378,6 +381,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                         new SessionRegistration.Client() {
                             @Override
                             public void answered(Answer answer) {
+                                nodes.refused().answered(request.node(), nodes.remote(), answer);
                                 ctx.executor().execute(() -> registered(ctx, frame, answer));
                             }
 

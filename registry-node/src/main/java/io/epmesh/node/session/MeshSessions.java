@@ -3,6 +3,7 @@ package io.epmesh.node.session;
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.SourceShares;
+import io.epmesh.names.FullName;
 import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.cables.Rules;
 import io.epmesh.node.config.Setting;
@@ -73,6 +74,7 @@ public final class MeshSessions {
     private final SendScheduler localScheduler = new SendScheduler(MAX_UNREAD_LOCAL);
     private final SendScheduler remoteScheduler = new SendScheduler(MAX_UNREAD_REMOTE);
     private final ChannelGroup remote = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+    private final RefusedNodes refused = new RefusedNodes(System::nanoTime);
     private int localSessions;
 
     /// @param relay empty if this peer never makes cables
@@ -131,6 +133,8 @@ public final class MeshSessions {
             remote.add(channel); // before the check, or a review at the same time could miss it
         }
         if (!isLocal && !access.reader().test(source)) {
+            FullName.read(hello.node())
+                    .ifPresent(it -> refused.refused(it.toString(), source, ErrorCode.NOT_ALLOWED));
             refuse(
                     channel,
                     ErrorCode.NOT_ALLOWED,
@@ -149,7 +153,13 @@ public final class MeshSessions {
                 countOpen(channel, isLocal ? () -> localSessions-- : () -> shares.giveBack(source));
         NodeAccess nodes =
                 new NodeAccess(
-                        mesh, relay, origin(isLocal, registrar), source, hello.node(), release);
+                        mesh,
+                        relay,
+                        origin(isLocal, registrar),
+                        source,
+                        hello.node(),
+                        release,
+                        refused);
         channel.pipeline()
                 .addLast(
                         new WriteStallTimeout(),

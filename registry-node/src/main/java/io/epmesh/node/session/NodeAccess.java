@@ -19,13 +19,15 @@ import java.util.concurrent.CompletionStage;
 /// @param remote the client's address
 /// @param client the name in its hello
 /// @param release stops counting the connection as a session
+/// @param refused shared by all sessions
 record NodeAccess(
         Mesh mesh,
         Optional<PeerRelay> relay,
         Origin origin,
         InetAddress remote,
         String client,
-        Runnable release) {
+        Runnable release,
+        RefusedNodes refused) {
     /// Where a client is. Only one on this host reaches the relay's listeners on loopback.
     enum Origin {
         THIS_HOST,

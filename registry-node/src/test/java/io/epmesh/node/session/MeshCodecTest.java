@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class MeshCodecTest {
     private static final int UNWRITTEN_BYTES = 31;
+    private static final int REFUSED_BYTES = 19;
 
     /// The bytes at the end of a status that version 0.1 does not send.
     private static final int SPELLS_BYTES = 9 + 4 + 9 + 9 + 4;
@@ -296,15 +297,14 @@ class MeshCodecTest {
                 continue; // a whole answer of an older peer
             }
             Frame cut = new Frame(whole.type(), 1, whole.body().duplicate().limit(length).slice());
-            if (name.equals("readiness") && missing == UNWRITTEN_BYTES) { // as older peers send it
+            if (name.equals("readiness") && missing == REFUSED_BYTES) { // as older peers send it
                 assertThat(MeshCodec.decodeAnswer(cut))
-                        .isEqualTo(
-                                new Answer.ReadinessIs(
-                                        new Readiness(
-                                                false,
-                                                Samples.NOT_JOINED.problems(),
-                                                true,
-                                                0x0102)));
+                        .isEqualTo(new Answer.ReadinessIs(Samples.NOT_JOINED.with(List.of())));
+                continue;
+            }
+            if (name.equals("readiness") && missing == UNWRITTEN_BYTES + REFUSED_BYTES) {
+                Readiness older = new Readiness(false, Samples.NOT_JOINED.problems(), true, 0x0102);
+                assertThat(MeshCodec.decodeAnswer(cut)).isEqualTo(new Answer.ReadinessIs(older));
                 continue;
             }
             assertThatExceptionOfType(MalformedException.class)

@@ -7,6 +7,7 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.node.Samples;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.mesh.RefusedNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -94,6 +95,30 @@ class SessionRegistrationTest {
         other.send(2, register("b@h2"));
         registered(other, 2);
         other.close();
+    }
+
+    @Test
+    void register_taken_isReportedUntilItIsGranted() {
+        SessionClient first = new SessionClient(sessions, registrar);
+        first.send(1, register("a@h1"));
+        registered(first, 1);
+        client.send(1, register("a@h1"));
+        registrar.waiting("a").refused(Refusal.TAKEN);
+        assertThat(client.error(1)).isEqualTo(ErrorCode.TAKEN);
+        assertThat(refused(2))
+                .singleElement()
+                .returns("a@h1", RefusedNode::node)
+                .returns(true, RefusedNode::isTaken);
+
+        client.send(3, register("a@h1"));
+        first.close();
+        registered(client, 3);
+        assertThat(refused(4)).isEmpty();
+    }
+
+    private List<RefusedNode> refused(int request) {
+        client.send(request, new Request.GetReadiness(Optional.empty()));
+        return ((Answer.ReadinessIs) client.answer(request)).readiness().refused();
     }
 
     @Test

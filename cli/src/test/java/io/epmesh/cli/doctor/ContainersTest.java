@@ -1,0 +1,151 @@
+package io.epmesh.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeEntry.Source;
+import io.epmesh.names.NodeEntry.Standing;
+import io.epmesh.names.NodeEntry.State;
+import io.epmesh.names.PeerEntry;
+import io.epmesh.names.Scope;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.HostFacts;
+import io.epmesh.node.config.Sources;
+import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.mesh.RefusedNode;
+import io.epmesh.node.mesh.Status;
+import java.net.InetAddress;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The check of a host once overlooked namesakes, and treated containers as part of the host.
+final class ContainersTest {
+    private static final String BRIDGED = "172.17.0.2";
+
+    private final FakeInspector inspector = new FakeInspector();
+
+    @Test
+    void twoRunningNodesOfOneName_areWrong_andTheirHostsNamed() throws Exception {
+        inspector.listed.put(
+                Scope.MESH,
+                List.of(
+                        node(1, BRIDGED, 9100).as(Standing.LOSER),
+                        node(2, BRIDGED, 9100).as(Standing.WINNER)));
+
+        assertThat(results("conflict"))
+                .singleElement()
+                .returns(false, CheckResult::isOk)
+                .returns(
+                        "app@web has 2 entries: 172.17.0.2:9100 on h2 (wins), 172.17.0.2:9100 on h1",
+                        CheckResult::text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"conflict,true", "register-allow,false"})
+    void refusedNode_isNamed_andWrongIfItsNameIsTaken(String step, boolean isTaken)
+            throws Exception {
+        inspector.readiness =
+                Optional.of(
+                        new Readiness(true, List.of(), false, 0)
+                                .with(List.of(new RefusedNode("app@web", BRIDGED, isTaken))));
+
+        assertThat(results(step))
+                .singleElement()
+                .returns(!isTaken, CheckResult::isOk)
+                .matches(it -> it.text().contains("app@web at " + BRIDGED));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MAPPING,UP", "LIVE,ORPHANED"})
+    void rivalThatIsNotKnownToRun_isANote(Source source, State state) throws Exception {
+        inspector.listed.put(
+                Scope.MESH,
+                List.of(
+                        node(1, BRIDGED, 9100).as(Standing.WINNER),
+                        node(2, BRIDGED, 9101, source, state).as(Standing.LOSER)));
+
+        assertThat(results("conflict")).singleElement().returns(true, CheckResult::isOk);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"172.17.0.2,false", "192.0.2.1,true", "198.51.100.1,true"})
+    void portOfThePeer_conflictsOnlyAtAnAddressOfTheHost(String address, boolean conflicts)
+            throws Exception {
+        inspector.own.add(InetAddress.ofLiteral("198.51.100.1"));
+        inspector.listed.put(Scope.LOCAL, List.of(node(1, address, 4370)));
+
+        assertThat(results("port-base").stream().anyMatch(it -> it.text().contains("app@web")))
+                .isEqualTo(conflicts);
+    }
+
+    @Test
+    void containerOfAnotherHost_isNotProbedAtItsAddressHere() throws Exception {
+        NodeEntry here = node(1, BRIDGED, 9100);
+        inspector.hosts.put(BRIDGED, InetAddress.ofLiteral(BRIDGED));
+        inspector.transports.put(FakeInspector.at(BRIDGED, 9100), Inspector.Transport.TLS);
+        inspector.transports.put(FakeInspector.at(BRIDGED, 9101), Inspector.Transport.CLEAR_TEXT);
+        inspector.listed.put(Scope.LOCAL, List.of(here));
+        inspector.listed.put(Scope.MESH, List.of(here, node(2, BRIDGED, 9101)));
+
+        assertThat(results("mixed nodes")).isEmpty();
+        assertThat(results("node-tls")).anyMatch(it -> !it.isChecked());
+    }
+
+    private List<CheckResult> results(String step) throws Exception {
+        inspector.atPort =
+                new PortOccupant.Peer(
+                        List.of(),
+                        List.of(peer(1), peer(2)),
+                        new Status("", true, List.of(), List.of(), DivergenceTimes.Summary.NONE));
+        Configuration configuration =
+                Configuration.of(
+                        Sources.read(Map.of(), Optional.empty(), Map.of()),
+                        HostFacts.read(Map.of()));
+        return new HostCheck(configuration, List.of(), inspector)
+                .run().stream().filter(it -> it.step().equals(step)).toList();
+    }
+
+    private static NodeEntry node(int host, String address, int port) {
+        return node(host, address, port, Source.LIVE, State.UP);
+    }
+
+    private static NodeEntry node(int host, String address, int port, Source source, State state) {
+        return new NodeEntry(
+                FullName.parse("app@web"),
+                NodeEntry.HostIs.VERIFIED,
+                address,
+                port,
+                NodeEntry.Type.NORMAL,
+                source,
+                state,
+                Optional.of(peer(host).id()).filter(_ -> source == Source.LIVE),
+                OptionalLong.empty(),
+                Instant.EPOCH,
+                NodeEntry.Protocol.MODERN,
+                Standing.SOLE);
+    }
+
+    private static PeerEntry peer(int host) {
+        return new PeerEntry(
+                Integer.toString(host).repeat(32),
+                List.of("h" + host),
+                PeerEntry.State.UP,
+                List.of("192.0.2." + host),
+                4369,
+                "192.0.2.%d:4370".formatted(host),
+                "1",
+                1,
+                1,
+                Optional.empty(),
+                host == 1,
+                4372);
+    }
+}
