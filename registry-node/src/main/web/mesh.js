@@ -156,15 +156,15 @@ const fetchPeers = () => Promise.all([
   fetchPart('peers', '/api/v1/services', (body) => { mesh.services = body; })]);
 const fetchStatus = () => fetchPart('status', '/api/v1/status', applyStatus);
 
-/** Whether the last fetch of the cables succeeded. If not, the next poll repeats it. */
-let cablesKnown = false;
+/** Whether the last fetch of the cables has failed. If so, the next poll repeats it. */
+let cablesFailed = false;
 
-function fetchCables() {
-  cablesKnown = false;
-  return fetchPart('cables', '/api/v1/cables', (body) => {
+async function fetchCables() {
+  const before = mesh.cables;
+  await fetchPart('cables', '/api/v1/cables', (body) => {
     mesh.cables = {...body, lastSeen: lastSeen(body), at: Date.now()};
-    cablesKnown = true;
   });
+  cablesFailed = mesh.cables === before;
 }
 
 /**
@@ -252,7 +252,7 @@ export function pollCables(isShown) {
 function poll() {
   if (document.hidden || mesh.link !== 'live') return;
   [fetchPeers, fetchStatus, fetchMetrics].forEach(refresh);
-  if (mesh.showsCables || !cablesKnown) refresh(fetchCables);
+  if (mesh.showsCables || cablesFailed) refresh(fetchCables);
 }
 
 export function start() {

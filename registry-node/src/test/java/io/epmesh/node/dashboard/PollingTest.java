@@ -131,6 +131,7 @@ class PollingTest {
     private static void showSick(String host, String view) throws Exception {
         show(host, view);
         browser.eval(RECORD_ON_A_SICK_MESH);
+        browser.until("requests.includes('/api/v1/cables')"); // may wait for an earlier one
         browser.awaitText("#strip", "◐ no");
     }
 
