@@ -13,7 +13,8 @@ RUN groupadd --gid 4369 epmesh && \
     useradd --uid 4369 --gid 4369 --no-create-home --home-dir /var/lib/epmesh \
         --shell /usr/sbin/nologin epmesh && \
     install -d -m 751 -o epmesh -g epmesh /var/lib/epmesh && \
-    ln -s /opt/epmesh-*/bin/epmesh /opt/epmesh-*/bin/epmd /usr/local/bin/ && \
+    install -d -m 755 -o epmesh -g epmesh /epmesh && \
+    ln -s /opt/epmesh-*/bin/* /opt/epmesh-*/share/docker/* /usr/local/bin/ && \
     epmesh version
 
 ENV EPMESH_DATA_DIR=/var/lib/epmesh
@@ -26,9 +27,13 @@ EXPOSE 4369 4370 4370/udp 4371 4372
 USER 4369:4369
 WORKDIR /
 
+# A new volume at /epmesh has the Erlang client as soon as the peer's container is created. A package
+# that was made without Erlang has no client, and still makes a peer.
+RUN epmesh-offer-client || [ ! -d /opt/epmesh-*/lib/erlang ]
+
 # Asks for the names, like a node would; needs no virtual machine.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=10s CMD ["epmd", "-started"]
 
 # The virtual machine is process 1 and gets the signals: SIGTERM ends it cleanly, within a second.
-ENTRYPOINT ["epmesh"]
+ENTRYPOINT ["epmesh-entrypoint"]
 CMD ["start"]
