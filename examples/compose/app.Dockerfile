@@ -1,11 +1,7 @@
-# The release in erlang-client/examples/mesh_release. Each node is named after its container.
-FROM erlang:27
+# A release fresh from "mix new". It knows nothing of epmesh.
+FROM elixir:1.18
 
-COPY apps /src/apps
-COPY examples/mesh_release /src/examples/mesh_release
-RUN cd /src/examples/mesh_release && rm -rf _build && rebar3 release --output-dir /opt
-
-# The container has no epmd, so "mesh_example rpc" needs a fixed port to find the node.
-ENV ERL_DIST_PORT=9100 HOME=/tmp RELX_OUT_FILE_PATH=/tmp PATH=/opt/mesh_example/bin:$PATH
+RUN cd /tmp && mix new app && cd app && MIX_ENV=prod mix release --path /app
+WORKDIR /app
 USER nobody
-CMD ["mesh_example", "foreground"]
+CMD ["bin/app", "start"]

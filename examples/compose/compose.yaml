@@ -1,5 +1,5 @@
-# A peer, and three replicas of a release that form a cluster through it. Run bin/package once, then
-# "docker compose up" here, and open http://localhost:4371. One host needs none of the variables;
+# A peer, and three replicas of a stock Mix release that form a cluster through it. Run bin/package
+# once, then "docker compose up" here, and open http://localhost:4371. One host needs no variables;
 # docs/containers.md says how to set them for several.
 name: epmesh
 
@@ -11,7 +11,7 @@ services:
       dockerfile: ../../packaging/docker/Dockerfile
     hostname: ${HOST_NAME:-}
     environment:
-      # The replicas register here, and their connections pass through the relay.
+      # Nodes register here, and their connections pass through the relay.
       EPMESH_REGISTER_ALLOW: &subnet ${SUBNET:-172.30.69.0/24}
       EPMESH_RELAY: module
       EPMESH_HTTP: 0.0.0.0:4371
@@ -24,23 +24,32 @@ services:
       - ${HOST_ADDRESS:-127.0.0.1}:4370:4370 # gossip
       - ${HOST_ADDRESS:-127.0.0.1}:4372:4372 # relay
       - 127.0.0.1:4371:4371 # dashboard
-    volumes: [peer:/var/lib/epmesh]
+    volumes: [peer:/var/lib/epmesh, client:/epmesh]
+    # Healthy once it has joined the mesh. A node that starts earlier would find no others.
+    healthcheck:
+      test: [CMD, epmesh, wait]
+      interval: 30s
+      timeout: 90s
+      start_period: 2m
     read_only: true
     cap_drop: [ALL]
     security_opt: [no-new-privileges]
     restart: unless-stopped
 
-  # Put your own release here. It needs the Erlang client and EPMESH_PEER.
+  # Put your own image here, as it is.
   app:
-    build:
-      context: ../../erlang-client
-      dockerfile: ../examples/compose/app.Dockerfile
+    build: {context: ., dockerfile: app.Dockerfile}
     deploy:
       replicas: 3
+    volumes: [client:/epmesh:ro]
     environment:
+      ERL_AFLAGS: -args_file /epmesh/vm.args
+      RELEASE_MODE: interactive # for mix
+      CODE_LOADING_MODE: interactive # for rebar3
       EPMESH_PEER: peer
-      COOKIE: ${COOKIE:-mesh_example}
-    depends_on: [peer]
+      EPMESH_AUTO_CONNECT: app@*
+      RELEASE_COOKIE: ${COOKIE:-} # if empty, the one that was built into the image
+    depends_on: {peer: {condition: service_healthy}}
     restart: unless-stopped
 
 networks:
@@ -51,3 +60,4 @@ networks:
 
 volumes:
   peer:
+  client:

@@ -1,5 +1,6 @@
-# An Erlang application in ordinary pods. Its nodes have the client, register with the peer of their
-# machine, and connect to each other. The peers' register-allow must name the network of the pods.
+# An unmodified Erlang image in ordinary pods. An init container brings the client, with which the
+# nodes register with the peer of their machine, and connect to each other. The peers'
+# register-allow must name the network of the pods.
 # Put your application in place of the example container; docs/containers.md has the steps.
 apiVersion: apps/v1
 kind: Deployment
@@ -25,15 +26,29 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {app.kubernetes.io/name: app}
+      volumes:
+        - {name: epmesh-client, emptyDir: {}}
+      initContainers:
+        - name: epmesh-client
+          image: registry.example.org/epmesh:0.3.0
+          command: [epmesh-offer-client]
+          volumeMounts:
+            - {name: epmesh-client, mountPath: /epmesh}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
       containers:
         - name: app
-          # Any image with Erlang, and the application epmesh on its code path.
-          image: registry.example.org/app:1
-          command: [erl, -noinput, -start_epmd, "false", -epmd_module, epmesh_epmd]
-          args: [-name, "app@$(POD_IP)", -setcookie, "$(COOKIE)",
-                 -epmesh, auto_connect, '"app@*"',
-                 -eval, "{ok, _} = application:ensure_all_started(epmesh)"]
+          image: registry.example.org/erlang:27
+          command: [erl, -noinput, -name, "app@$(POD_IP)", -setcookie, "$(COOKIE)"]
+          volumeMounts:
+            - {name: epmesh-client, mountPath: /epmesh, readOnly: true}
           env:
+            - {name: ERL_AFLAGS, value: -args_file /epmesh/vm.args}
+            - {name: RELEASE_MODE, value: interactive} # for mix
+            - {name: CODE_LOADING_MODE, value: interactive} # for rebar3
+            - {name: EPMESH_AUTO_CONNECT, value: "app@*"}
             - name: EPMESH_PEER
               valueFrom:
                 fieldRef: {fieldPath: status.hostIP}
