@@ -129,8 +129,24 @@ record TlsCheck(
                 || !addresses.stream().allMatch(InetAddress::isLoopbackAddress);
     }
 
+    /// With `relay = all` the peer opens a port of the host for each node.
+    private boolean isOnlyInItsNetwork(NodeEntry node) {
+        return owners.isBehindRelay(node)
+                && configuration.relay().mode() != RelayMode.ALL
+                && inspector.resolve(node.address()).stream().noneMatch(inspector::isOwn);
+    }
+
     private void exposure(List<NodeEntry> clear, List<NodeEntry> encrypted) {
-        List<NodeEntry> exposed = clear.stream().filter(this::isExposed).toList();
+        List<NodeEntry> contained = clear.stream().filter(this::isOnlyInItsNetwork).toList();
+        if (!contained.isEmpty()) {
+            results.note(
+                    "clear text",
+                    "nodes in containers that accept clear text from their own network: "
+                            + list(contained),
+                    "other hosts connect through the relay, so do not publish or route these nodes' ports");
+        }
+        List<NodeEntry> exposed =
+                clear.stream().filter(it -> isExposed(it) && !contained.contains(it)).toList();
         if (!exposed.isEmpty()) {
             results.note(
                     "clear text",

@@ -99,6 +99,19 @@ final class ContainersTest {
         assertThat(results("node-tls")).anyMatch(it -> !it.isChecked());
     }
 
+    @ParameterizedTest
+    @CsvSource({"172.17.0.2,their own network", "192.0.2.1,other hosts"})
+    void clearText_isOpenToOtherHostsOnlyAtAnAddressOfTheHost(String address, String from)
+            throws Exception {
+        inspector.hosts.put(address, InetAddress.ofLiteral(address));
+        inspector.transports.put(FakeInspector.at(address, 9100), Inspector.Transport.CLEAR_TEXT);
+        inspector.listed.put(Scope.LOCAL, List.of(node(1, address, 9100)));
+
+        assertThat(results("clear text"))
+                .singleElement()
+                .matches(it -> it.text().endsWith("from " + from + ": app@web"));
+    }
+
     private List<CheckResult> results(String step) throws Exception {
         inspector.atPort =
                 new PortOccupant.Peer(
