@@ -1,14 +1,23 @@
 %% Encodes and decodes EPMD's registration, see docs/internals/epmd-protocol.md.
 -module(epmesh_alive).
 
--export([request/1, reply/1]).
+-export([request/1, request/2, reply/1]).
 
--spec request(epmesh_codec:registration()) -> binary().
-request(#{node := Node, port := Port, highest := Highest, lowest := Lowest}) ->
+-type own() :: #{
+    node := binary(), port := inet:port_number(), highest := 5..6, lowest := 5..6, _ => _
+}.
+
+-spec request(own()) -> binary().
+request(Own) ->
+    request(Own, <<>>).
+
+-spec request(own(), Extra :: binary()) -> binary().
+request(#{node := Node, port := Port, highest := Highest, lowest := Lowest}, Extra) ->
     %% EPMD uses short names.
     [Name | _] = binary:split(Node, <<"@">>),
     Body = <<
-        $x, Port:16, $M, 0, Highest:16, Lowest:16, (byte_size(Name)):16, Name/binary, 0:16
+        $x, Port:16, $M, 0, Highest:16, Lowest:16, (byte_size(Name)):16, Name/binary,
+        (byte_size(Extra)):16, Extra/binary
     >>,
     <<(byte_size(Body)):16, Body/binary>>.
 

@@ -1,14 +1,18 @@
 %% Connects to the nodes of the mesh as they appear, and again when a connection has broken. It
-%% serves both the setting auto_connect and the strategy for libcluster.
+%% serves the setting auto_connect, its variable (epmesh_boot), and the strategy for libcluster.
 -module(epmesh_autoconnect).
 
 -behaviour(gen_server).
 
--export([start_configured/0, start_supervised/2, start_link/2]).
+-export([start_configured/0, start/1, start_supervised/2, start_link/2, longest_start_ms/0]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 %% How long the start waits for nodes that do not answer.
 -define(START_MS, 5000).
+%% How long it waits for the peer before that.
+-define(WAIT_SECONDS, 5).
+-define(MOST_WAIT_SECONDS, 86400).
+-define(POLL_MS, 100).
 -define(TICK_MS, 1000).
 %% Events are not enough: a very large mesh sends none, and distribution may start later.
 -define(REFRESH_MS, 10000).
@@ -35,14 +39,30 @@
 %% Starts as the setting auto_connect says: false, true, a pattern or a list of patterns.
 -spec start_configured() -> {ok, pid()} | ignore | {error, term()}.
 start_configured() ->
-    Dialler = #{
-        connect => {net_kernel, connect_node, []}, list_nodes => {erlang, nodes, [connected]}
-    },
-    case application:get_env(epmesh, auto_connect, false) of
-        false -> ignore;
-        true -> start_supervised("*", Dialler);
-        Patterns -> start_supervised(Patterns, Dialler)
+    case {epmesh_boot:is_configured(), application:get_env(epmesh, auto_connect, false)} of
+        {true, _} ->
+            ok = epmesh_boot:resume(),
+            ignore;
+        {false, false} ->
+            ignore;
+        {false, true} ->
+            start("*");
+        {false, Patterns} ->
+            start(Patterns)
     end.
+
+%% Like start_supervised/2, and dials with net_kernel.
+-spec start(Patterns :: term()) -> {ok, pid()} | {error, term()}.
+start(Patterns) ->
+    start_supervised(Patterns, #{
+        connect => {net_kernel, connect_node, []}, list_nodes => {erlang, nodes, [connected]}
+    }).
+
+%% With time for the requests between the two waits.
+-spec longest_start_ms() -> pos_integer().
+longest_start_ms() ->
+    {_, Seconds} = wait_seconds(),
+    1000 * Seconds + 2 * ?START_MS.
 
 %% Starts under an epmesh_restarter, and returns when the known nodes have been tried.
 -spec start_supervised(Patterns :: term(), epmesh_dial:dialler()) -> {ok, pid()} | {error, term()}.
@@ -65,6 +85,7 @@ init(State) ->
     {ok, State}.
 
 handle_call(start, _From, State) ->
+    _ = is_alive() andalso await_peer(),
     Deadline = now_ms() + ?START_MS,
     {reply, {ok, self()}, await_attempts(Deadline, tick(refresh(State)))}.
 
@@ -92,6 +113,65 @@ handle_info(_, State) ->
 
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
+
+%% The wait for the peer.
+
+await_peer() ->
+    {Validity, Seconds} = wait_seconds(),
+    ok = report_setting(Validity),
+    is_ready() orelse await_peer(now_ms() + 1000 * Seconds).
+
+await_peer(Deadline) ->
+    case now_ms() < Deadline of
+        true ->
+            ok = epmesh_session:retry(),
+            IsReady = is_ready(),
+            %% Also lets the names of a peer that has just joined arrive.
+            timer:sleep(?POLL_MS),
+            IsReady orelse await_peer(Deadline);
+        false ->
+            report_unjoined(epmesh_session:info())
+    end.
+
+%% No peer is about to start where Erlang's epmd has the host's port. But a port that a container
+%% engine forwards looks the same until the peer listens.
+is_ready() ->
+    case {epmesh_session:has_joined(), epmesh_session:info()} of
+        {true, _} -> epmesh_standing:belongs();
+        {false, #{outage := plain_epmd}} -> not epmesh_container:is_inside();
+        {false, _} -> false
+    end.
+
+wait_seconds() ->
+    case os:getenv("EPMESH_WAIT_SECONDS", "") of
+        "" ->
+            seconds("wait_seconds", application:get_env(epmesh, wait_seconds, ?WAIT_SECONDS));
+        Text ->
+            case string:to_integer(Text) of
+                {Number, ""} -> seconds("EPMESH_WAIT_SECONDS", Number);
+                _ -> seconds("EPMESH_WAIT_SECONDS", Text)
+            end
+    end.
+
+seconds(_Setting, N) when is_integer(N), N >= 0, N =< ?MOST_WAIT_SECONDS -> {valid, N};
+seconds(Setting, Given) -> {{invalid, Setting, Given}, ?WAIT_SECONDS}.
+
+report_setting(valid) ->
+    ok;
+report_setting({invalid, Setting, Given}) ->
+    logger:error("epmesh: ~s: ~0tp (expected: 0..~b). This start waits up to ~b s.", [
+        Setting, Given, ?MOST_WAIT_SECONDS, ?WAIT_SECONDS
+    ]).
+
+%% report_link/2 and epmesh_standing log the other reasons.
+report_unjoined(#{link := Link}) ->
+    Link =:= up andalso not epmesh_session:has_joined() andalso
+        logger:warning(
+            "epmesh: the peer at ~ts has not joined the mesh, so this node starts without the "
+            "nodes of other hosts. \"epmesh status\" says why. To wait longer, set "
+            "EPMESH_WAIT_SECONDS.",
+            [epmesh_connector:describe()]
+        ).
 
 %% Which nodes to dial.
 
@@ -129,9 +209,10 @@ tick(#state{targets = Targets, dialler = Dialler} = State) ->
 
 dial_due(Targets, Dialler) ->
     Now = now_ms(),
+    Belongs = map_size(Targets) > 0 andalso epmesh_standing:belongs(),
     Connected = epmesh_dial:connected(Dialler),
     Dial = fun
-        (_, #target{next = Due} = Target) when is_integer(Due), Due =< Now ->
+        (_, #target{next = Due} = Target) when Belongs, is_integer(Due), Due =< Now ->
             #target{entry = Entry, names = Names} = Target,
             case lists:any(fun(Name) -> lists:member(Name, Connected) end, Names) of
                 true -> schedule(connected, Target);

@@ -37,6 +37,7 @@
     | names
     | peers
     | mappings
+    | readiness
     | {lookup, Node :: binary()}
     | {add_mapping, Node :: binary(), Host :: binary() | undefined, inet:port_number()}
     | {remove_mapping, Node :: binary()}
@@ -147,6 +148,7 @@
 
 -type answer() ::
     ok
+    | {joined, boolean()}
     | {found, node_record() | undefined}
     | {part, More :: boolean(), [node_record()] | [peer()] | [mapping()] | [row()]}
     | {part, More :: boolean(), [epmesh_cable_codec:outcome()]}
@@ -186,6 +188,8 @@ body({remove_mapping, Node}) ->
     {6, string(Node)};
 body(ping) ->
     {11, <<>>};
+body(readiness) ->
+    {13, optional_string(undefined)};
 body({watch, Glob, Since}) ->
     {32, <<(optional_string(Glob))/binary, (optional(Since, fun point/1))/binary>>};
 body({unwatch, Watch}) ->
@@ -275,6 +279,9 @@ answer(3, Body) ->
     part(Body, fun peer/1);
 answer(4, Body) ->
     part(Body, fun mapping/1);
+answer(13, Body) ->
+    {Joined, _} = bool(Body),
+    {joined, Joined};
 answer(32, Body) ->
     {Kind, B1} = choice(Body, [changes, snapshot]),
     {More, B2} = bool(B1),

@@ -49,8 +49,8 @@ try_hosts([Host | Others], Port, _) ->
         {error, Reason} -> try_hosts(Others, Port, Reason)
     end.
 
-%% The system's resolver starts at its first use, but not while a booting node waits for its
-%% registration. That wait must not use up the time for connecting.
+%% The system's resolver starts at its first use, which waits while the kernel's supervisor is
+%% busy. That wait must not use up the time for connecting.
 await_resolver(Host) ->
     IsFirstUse = is_list(Host) andalso whereis(inet_gethost_native) =:= undefined,
     _ = IsFirstUse andalso inet:getaddr(Host, inet, ?CONNECT_MS),

@@ -22,12 +22,16 @@
     link = connecting :: epmesh_session:link(),
     %% Monitor of the session's process, which cannot announce its own crash.
     session :: reference() | undefined,
-    %% The caller that waits for the first result. fail: a taken name ends the node's start.
+    %% The caller that waits for the first result.
     from :: gen_server:from() | undefined,
-    on_taken = fail :: fail | start,
+    mode = fail :: mode(),
     refusal :: term(),
     retry :: reference() | undefined
 }).
+
+%% fail: a taken name ends the node's start. start: it does not. background: the start does not even
+%% wait for the answer.
+-type mode() :: fail | start | background.
 
 %% How the name is or is being registered.
 -type way() ::
@@ -43,18 +47,21 @@ start_link() ->
     gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
 
 %% Creation -1 lets the kernel choose one.
--spec register(binary(), inet:port_number(), inet | inet6, fail | start) ->
+-spec register(binary(), inet:port_number(), inet | inet6, mode()) ->
     {ok, Creation :: integer()} | {error, already_registered | duplicate_name | no_peer}.
-register(Node, Port, Family, OnTaken) ->
-    Own = #{
-        node => Node, port => Port, highest => 6, lowest => 5, creation => undefined,
-        resume => undefined
-    },
+register(Node, Port, Family, Mode) ->
+    Own = own(Node, Port),
     try
-        gen_server:call(?MODULE, {register, Own, Family, OnTaken}, infinity)
+        gen_server:call(?MODULE, {register, Own, Family, Mode}, infinity)
     catch
         exit:_ -> register_later(whereis(epmesh_sup), Own, Family)
     end.
+
+own(Node, Port) ->
+    #{
+        node => Node, port => Port, highest => 6, lowest => 5, creation => undefined,
+        resume => undefined
+    }.
 
 %% The server has crashed. The node starts anyway, and the next server registers it.
 register_later(undefined, _Own, _Family) ->
@@ -74,9 +81,13 @@ info() ->
 init([]) ->
     ok = epmesh_session:announce(),
     %% From an earlier process.
-    {Own, Family} = epmesh_names:get(registration, {undefined, inet}),
+    {Own, Family} = epmesh_names:get(registration, running(epmesh_own:listener())),
     _ = Own =/= undefined andalso monitor_distribution(),
     {ok, monitor_session(#state{own = Own, family = Family})}.
+
+%% The application has restarted under a running distribution, with new tables.
+running(#{node := Node, port := Port, family := Family}) -> {own(Node, Port), Family};
+running(undefined) -> {undefined, inet}.
 
 monitor_distribution() ->
     is_pid(whereis(net_kernel)) andalso erlang:monitor(process, net_kernel).
@@ -86,11 +97,11 @@ monitor_session(#state{session = undefined} = State) ->
 monitor_session(State) ->
     State.
 
-handle_call({register, Own, Family, OnTaken}, From, #state{way = none, from = undefined} = State) ->
+handle_call({register, Own, Family, Mode}, From, #state{way = none, from = undefined} = State) ->
     ok = epmesh_names:set(registration, {Own, Family}),
-    _ = erlang:start_timer(?BOOT_MS, self(), {boot, From}),
+    _ = erlang:start_timer(boot_ms(Mode), self(), {boot, From}),
     _ = monitor_distribution(),
-    Wanted = State#state{own = Own, family = Family, from = From, on_taken = OnTaken},
+    Wanted = State#state{own = Own, family = Family, from = From, mode = Mode},
     {noreply, try_now(Wanted)};
 handle_call({register, _, _, _}, _From, State) ->
     {reply, {error, already_registered}, State};
@@ -99,6 +110,9 @@ handle_call(info, _From, #state{own = undefined} = State) ->
 handle_call(info, _From, #state{own = #{node := Node, port := Port}} = State) ->
     Info = #{registered => registered(State), as => Node, listens => Port},
     {reply, Info, State}.
+
+boot_ms(background) -> 0;
+boot_ms(_) -> ?BOOT_MS.
 
 registered(#state{way = session}) -> mesh;
 registered(#state{way = {epmd, _}}) -> epmd;
@@ -227,7 +241,7 @@ kept(Own, Way, Creation, #state{family = Family} = State) ->
     answer({ok, Creation}, State#state{own = Own, way = Way, refusal = undefined}).
 
 %% While the node starts, a taken name ends it, as with erl_epmd. Later it is tried again.
-taken(#state{from = From, on_taken = fail} = State) when From =/= undefined ->
+taken(#state{from = From, mode = fail} = State) when From =/= undefined ->
     ok = epmesh_names:unset(registration),
     answer({error, duplicate_name}, State#state{own = undefined, refusal = duplicate_name});
 taken(State) ->
@@ -242,7 +256,7 @@ withdraw(#state{way = Way} = State) ->
         _ -> ok
     end,
     ok = epmesh_names:unset(registration),
-    State#state{own = undefined, way = none}.
+    State#state{own = undefined, way = none, refusal = undefined}.
 
 retry_later(Reason, State) ->
     Timer = erlang:start_timer(?RETRY_MS, self(), retry),

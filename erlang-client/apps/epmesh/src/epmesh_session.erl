@@ -8,7 +8,7 @@
 -behaviour(gen_server).
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
--export([subscribe/1, unsubscribe/1, result/2, warn/1, own_name/0]).
+-export([subscribe/1, unsubscribe/1, result/2, warn/1, own_name/0, has_joined/0]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([link/0, failure/0]).
@@ -17,6 +17,7 @@
 -define(WELCOME_MS, 2000).
 %% Time between pings. A peer that sends nothing from one ping to the next counts as hanging.
 -define(PING_MS, 5000).
+-define(READINESS_MS, 1000).
 -define(FIRST_RETRY_MS, 50).
 -define(LAST_RETRY_MS, 2000).
 %% A C epmd in the peer's place is asked less often. It logs unknown requests, so it only gets
@@ -115,6 +116,15 @@ info() ->
     case call(info) of
         {error, no_peer} -> #{link => {down, not_started}, names => 0};
         Info -> Info
+    end.
+
+%% Whether the peer answers and knows the mesh. The earliest peers cannot tell and count as joined.
+-spec has_joined() -> boolean().
+has_joined() ->
+    case request(readiness, ?READINESS_MS) of
+        {ok, {joined, Joined}} -> Joined;
+        {error, {unknown_type, _}} -> true;
+        {error, _} -> false
     end.
 
 -spec subscribe(pid()) -> {ok, reference()} | {error, no_peer}.

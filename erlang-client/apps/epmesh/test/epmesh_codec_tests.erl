@@ -280,12 +280,15 @@ shortBody_isMalformed_test_() ->
      || File <- files("answer-") ++ files("welcome"),
         %% Without its only field, this is the answer of an older peer.
         File =/= "answer-removed",
-        %% This client skips answers to requests that it never sends.
+        %% This client skips these answers, or all but their first field.
         not lists:any(
             fun(Prefix) -> is_prefix(Prefix, File) end,
             ["answer-status", "answer-readiness", "answer-config", "answer-events"]
         )
     ].
+
+readiness_saysWhetherThePeerHasJoined_test() ->
+    ?assertEqual({answer, ?ANSWERED, {joined, false}}, decoded("answer-readiness")).
 
 %% Later versions may append fields.
 longerBody_isRead_test_() ->

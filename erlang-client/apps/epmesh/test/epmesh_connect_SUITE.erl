@@ -12,6 +12,8 @@ all() ->
     [
         start_frozenNodes_hasConnectedTheOthers,
         start_tlsAndLongNames_connects,
+        start_peerHasNotJoined_waitsAndSaysSo,
+        application_restartedUnderDistribution_registersAgain,
         dial_failure_onlyARefusalLengthensThePause,
         outage_isLoggedOnce,
         crash_atEachStart_isLoggedOnceAndTheNodeWorks,
@@ -54,6 +56,29 @@ start_tlsAndLongNames_connects(Config) ->
     {ok, _} = auto_connect(A, true),
     until(fun() -> call(A, {erlang, nodes, []}) =:= ['b@127.0.0.1'] end),
     ?assertEqual(0, logged(A, "illegal")).
+
+start_peerHasNotJoined_waitsAndSaysSo(Config) ->
+    [Port, Gossip, Nobody] = [epmesh_world:free_port() || _ <- [1, 2, 3]],
+    Flags = [
+        "--gossip-address", "127.0.0.1", "--gossip-port", integer_to_list(Gossip),
+        "--insecure-gossip", "true", "--join", "127.0.0.1:" ++ integer_to_list(Nobody)
+    ],
+    _ = epmesh_world:peer(?config(priv_dir, Config), Port, Flags, []),
+    A = start([{port, Port} | Config], a, #{args => ["-epmesh", "wait_seconds", "1"]}),
+    {Micros, {ok, _}} = timer:tc(fun() -> auto_connect(A, true) end),
+    ?assert(Micros >= 1000000),
+    ?assertEqual(1, logged(A, "starts without the nodes of other hosts")).
+
+application_restartedUnderDistribution_registersAgain(Config) ->
+    A = start(Config, undefined, #{env => [{"EPMESH_AUTO_CONNECT", "typo, b@*"}]}),
+    ok = call(A, {application, start, [epmesh]}),
+    {ok, _} = call(A, {net_kernel, start, [[a@localhost, shortnames]]}),
+    until(fun() -> logged(A, "typo matches no node") =:= 1 end),
+    ok = call(A, {application, stop, [epmesh]}),
+    ok = call(A, {application, start, [epmesh]}),
+    B = start(Config, b, #{}),
+    until(fun() -> element(1, call(B, {epmesh, lookup, [a@localhost]})) =:= ok end),
+    until(fun() -> call(B, {erlang, nodes, []}) =:= [a@localhost] end).
 
 dial_failure_onlyARefusalLengthensThePause(Config) ->
     [A, B] = [start(Config, Name, #{}) || Name <- [a, b]],

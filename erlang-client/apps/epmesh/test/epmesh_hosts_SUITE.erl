@@ -207,6 +207,8 @@ container_thatMayNotRegister_isToldWhy(Config) ->
         {no, {not_allowed, <<"not allowed to register nodes", _/binary>>}}, registered(C)
     ),
     ?assertMatch(#{link := up}, epmesh_world:call(C, {epmesh, info, []})),
+    Remedy = <<"to the peer's setting register-allow">>,
+    epmesh_world:until(fun() -> length(binary:matches(epmesh_world:log(C), Remedy)) =:= 1 end),
     ok = inside(Prefix, "4", "ip route del 10.213.80.1/32", []),
     ok = epmesh_world:call(C, {epmesh_session, reconnect, []}),
     epmesh_world:until(fun() -> registered(C) =:= mesh end),
@@ -228,9 +230,9 @@ operatorToken_staysOnItsHost(Config) ->
         epmesh_world:stop(A),
         epmesh_world:call(Server, {epmesh_eavesdropper, heard, [Pid]})
     end,
-    ?assertEqual(<<77, 1:16, 1:16, 0:16, 0:16, 0:32>>, Hears(Elsewhere, address(1))),
+    ?assertEqual(<<77, 1:16, 1:16, 0:16, 0:16, 1:32>>, Hears(Elsewhere, address(1))),
     Here = node(Config, 2, here, Stock, ?EPMD_PORT, []),
-    WithToken = <<77, 1:16, 1:16, 0:16, 16:16, "0123456789abcdef", 0:32>>,
+    WithToken = <<77, 1:16, 1:16, 0:16, 16:16, "0123456789abcdef", 1:32>>,
     ?assertEqual(WithToken, Hears(Here, "127.0.0.1")),
     ?assertEqual(WithToken, Hears(Here, address(2))).
 

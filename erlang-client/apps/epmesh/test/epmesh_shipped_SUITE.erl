@@ -9,7 +9,12 @@
 -import(epmesh_world, [call/2]).
 
 all() ->
-    [oldestRelease_runsIt, newestRelease_runsIt].
+    [
+        oldestRelease_runsIt,
+        newestRelease_runsIt,
+        unfitRelease_saysSo,
+        preload_leavesNothingToLoadLater
+    ].
 
 suite() ->
     [{timetrap, {minutes, 4}}].
@@ -34,6 +39,30 @@ oldestRelease_runsIt(Config) ->
 
 newestRelease_runsIt(Config) ->
     epmesh_project:with_newest(fun(Bin) -> runs(Bin, "29", Config) end).
+
+unfitRelease_saysSo(Config) ->
+    Root = epmesh_tree:root(),
+    Otp23 = filename:join(Root, "target/otp/bullseye"),
+    case filelib:is_dir(Otp23) of
+        true ->
+            Args = [Otp23, "-noinput", "-sname", "a", "-dist_listen", "false" | preloading(Config)],
+            Erl = filename:join(Root, "bin/lib/otp-erl.sh"),
+            {1, Said} = epmesh_project:run(Erl, Args, Root, [{"ERL_CRASH_DUMP_SECONDS", "0"}]),
+            ?assertMatch({match, _}, re:run(Said, "epmesh: the client does not load.*\n$"));
+        false ->
+            {skip, "needs OTP 23: fetched by bin/verify --long"}
+    end.
+
+preload_leavesNothingToLoadLater(Config) ->
+    Options = #{port => epmesh_world:free_port(), flags => preloading(Config)},
+    A = epmesh_world:node(?config(priv_dir, Config), a, Options),
+    [_ | _] = Beams = filelib:wildcard("epmesh/ebin/*.beam", ?config(lib, Config)),
+    Modules = [list_to_atom(filename:basename(Beam, ".beam")) || Beam <- Beams],
+    ?assertEqual([], Modules -- call(A, {erlang, loaded, []})).
+
+preloading(Config) ->
+    Ebin = filename:join(?config(lib, Config), "epmesh/ebin"),
+    ["-start_epmd", "false", "-pa", Ebin, "-epmd_module", "epmesh_epmd", "-epmesh_preload"].
 
 runs(Bin, Release, Config) ->
     Dir = ?config(priv_dir, Config),

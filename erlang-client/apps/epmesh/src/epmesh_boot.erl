@@ -1,0 +1,105 @@
+%% Connects as EPMESH_AUTO_CONNECT says, in a node whose boot script knows nothing of the client.
+%%
+%% Applications must not start before the first connections, or Mnesia founds its own cluster. But
+%% the client's only hook, the registration, runs before the node can connect, and -s and -eval run
+%% after the applications. So the process that executes the boot script is suspended meanwhile. The
+%% kernel application starts in other processes, and goes on.
+-module(epmesh_boot).
+
+-export([is_configured/0, connect/0, resume/0, is_kernel_started/0]).
+
+-define(POLL_MS, 5).
+
+%% Whether the variable takes the place of the application's setting.
+-spec is_configured() -> boolean().
+is_configured() ->
+    variable() =/= "" andalso not epmesh_via:is_set() andalso
+        lists:member(net_kernel:epmd_module(), [epmesh_epmd, epmdless_client, epmdless_static]).
+
+variable() ->
+    string:trim(os:getenv("EPMESH_AUTO_CONNECT", "")).
+
+%% Called by net_kernel while it starts.
+-spec connect() -> ok.
+connect() ->
+    _ = is_wanted() andalso start_holding(self()),
+    ok.
+
+%% Called by the application, whose last run may have taken the client's processes with it.
+-spec resume() -> ok.
+resume() ->
+    _ = is_wanted() andalso start_child(),
+    ok.
+
+is_wanted() ->
+    is_configured() andalso variable() =/= "false" andalso
+        epmesh_own:listener() =/= undefined andalso not epmesh_own:is_tool().
+
+start_holding(Kernel) ->
+    {Holder, Monitor} = spawn_monitor(fun() -> hold(Kernel) end),
+    receive
+        {Holder, holds} -> erlang:demonitor(Monitor, [flush]);
+        {'DOWN', Monitor, process, _, _} -> false
+    end.
+
+%% The boot goes on when this process ends, however it ends.
+hold(Kernel) ->
+    lists:foreach(fun erlang:suspend_process/1, boot_process()),
+    Kernel ! {self(), holds},
+    {_, Monitor} = spawn_monitor(fun() -> await_kernel(Kernel) andalso start_child() end),
+    receive
+        {'DOWN', Monitor, process, _, _} -> ok
+    after epmesh_autoconnect:longest_start_ms() -> ok
+    end.
+
+%% Of the processes that init has started, only this one has no name. It ends with the boot.
+boot_process() ->
+    {links, Links} = process_info(whereis(init), links),
+    [
+        Pid
+     || {starting, _} <- [init:get_status()],
+        Pid <- Links,
+        is_pid(Pid),
+        process_info(Pid, registered_name) =:= []
+    ].
+
+%% Until then a connection lacks the kernel's later processes, and a message is logged twice.
+-spec is_kernel_started() -> boolean().
+is_kernel_started() ->
+    lists:keymember(kernel, 1, application:which_applications(infinity)).
+
+await_kernel(Kernel) ->
+    case {is_process_alive(Kernel), is_alive() andalso is_kernel_started()} of
+        {true, false} ->
+            timer:sleep(?POLL_MS),
+            await_kernel(Kernel);
+        {IsAlive, _} ->
+            IsAlive
+    end.
+
+start_child() ->
+    Child = #{id => epmesh_autoconnect, start => {epmesh_autoconnect, start, [patterns()]}},
+    case supervisor:start_child(epmesh_sup, Child) of
+        {ok, _} -> ok;
+        {error, {already_started, _}} -> ok
+    end.
+
+patterns() ->
+    case variable() of
+        "true" -> ["*"];
+        Text -> lists:filter(fun is_pattern/1, string:lexemes(Text, ", "))
+    end.
+
+is_pattern(Text) ->
+    HasAny = fun(Characters) -> Text -- Characters =/= Text end,
+    case HasAny("@*") andalso not HasAny("\"'[]") of
+        true ->
+            true;
+        false ->
+            logger:error(
+                "epmesh: EPMESH_AUTO_CONNECT: ~ts matches no node (expected: patterns of full "
+                "names, without quotes, such as web@*,worker@*).",
+                [Text]
+            ),
+            false
+    end.

@@ -1,0 +1,135 @@
+%% Finds the nodes of this node's own container, without the peer.
+%%
+%% A node counts as being in a container if EPMESH_PEER leads out of its own network. It then also
+%% registers with the epmd on its loopback (epmesh_local_registration). EPMD knows only the part of
+%% a name before the @, so the field Extra has the full name, and the address to dial.
+-module(epmesh_container).
+
+-export([is_inside/0, detect/0, is_own_host/1, is_own_address/1, addresses/0]).
+-export([extra/1, find/1, is_reserved/1, names/0, connect/0]).
+
+-define(ANSWER_MS, 1000).
+
+-spec is_inside() -> boolean().
+is_inside() ->
+    case whereis(epmesh_sup) of
+        undefined -> detect();
+        _ -> epmesh_names:get(in_container, false)
+    end.
+
+%% Uses no resolver, which may hang while the peer's container is down.
+-spec detect() -> boolean().
+detect() ->
+    IsNamed = os:getenv("EPMESH_PEER", "") =/= "" andalso not epmesh_via:is_set(),
+    case IsNamed andalso epmesh_connector:peer() of
+        {ok, {[Address], _}} when is_tuple(Address) -> not is_own_address(Address);
+        {ok, {[Name], _}} -> not is_own_host(unicode:characters_to_binary(Name));
+        _ -> false
+    end.
+
+%% Whether the system itself has this host name or address.
+-spec is_own_host(binary()) -> boolean().
+is_own_host(Host) ->
+    Text = binary_to_list(Host),
+    case inet:parse_strict_address(Text) of
+        {ok, Address} ->
+            is_own_address(Address);
+        {error, einval} ->
+            {ok, Name} = inet:gethostname(),
+            lists:member(Text, ["localhost", Name, net_adm:localhost()])
+    end.
+
+-spec is_own_address(inet:ip_address()) -> boolean().
+is_own_address({127, _, _, _}) -> true;
+is_own_address({0, 0, 0, 0}) -> true;
+is_own_address(Address) -> lists:member(Address, addresses()).
+
+%% Those of all interfaces. A sandbox may forbid listing them.
+-spec addresses() -> [inet:ip_address()].
+addresses() ->
+    case inet:getifaddrs() of
+        {ok, Interfaces} -> [Address || {_, Options} <- Interfaces, {addr, Address} <- Options];
+        {error, _} -> [{0, 0, 0, 0, 0, 0, 0, 1}]
+    end.
+
+%% The field Extra of this node's registration.
+-spec extra(Node :: binary()) -> binary().
+extra(Node) ->
+    Address =
+        case application:get_env(kernel, inet_dist_use_interface, any) of
+            Any when is_atom(Any); Any =:= {0, 0, 0, 0}; Any =:= {0, 0, 0, 0, 0, 0, 0, 0} ->
+                {127, 0, 0, 1};
+            Bound ->
+                Bound
+        end,
+    iolist_to_binary([Node, $\s, inet:ntoa(Address)]).
+
+%% Where the node with this full name listens, if it runs in this container.
+-spec find(binary()) -> epmesh_names:endpoint() | undefined.
+find(Node) ->
+    [Name | _] = binary:split(Node, <<"@">>),
+    case ask(<<(byte_size(Name) + 1):16, $z, Name/binary>>) of
+        {ok, <<$w, 0, Port:16, _:16, Highest:16, _:16, Size:16, _:Size/binary, _:16, X/bits>>} ->
+            case address(Node, binary:split(X, <<" ">>)) of
+                {ok, Address} -> {Address, Port, max(5, min(6, Highest))};
+                _ -> undefined
+            end;
+        _ ->
+            undefined
+    end.
+
+address(Node, [Node, Address]) -> inet:parse_strict_address(binary_to_list(Address));
+address(_Node, [_Namesake, _]) -> false;
+address(Node, _WithoutTheClient) -> has_own_host(Node) andalso {ok, {127, 0, 0, 1}}.
+
+has_own_host(Node) ->
+    is_own_host(lists:last(binary:split(Node, <<"@">>))).
+
+%% Whether this VM must not look for the node elsewhere. A command means its container's node even
+%% while that is down. Scripts name their tools after the node, as in rpc-1f3a-app@web.
+-spec is_reserved(binary()) -> boolean().
+is_reserved(Node) ->
+    IsNamedAfter = lists:suffix(
+        [$- | binary_to_list(Node)], binary_to_list(epmesh_session:own_name())
+    ),
+    epmesh_own:is_tool() andalso (IsNamedAfter orelse has_own_host(Node)).
+
+%% Without an epmd there is no node, since the first one would serve as epmd.
+-spec names() -> {ok, [{string(), inet:port_number()}]} | {error, term()}.
+names() ->
+    case ask(<<1:16, $n>>) of
+        {ok, <<_EpmdPort:32, Lines/bits>>} ->
+            {ok, [
+                {unicode:characters_to_list(Name), binary_to_integer(Port)}
+             || <<"name ", Line/bits>> <- binary:split(Lines, <<"\n">>, [global]),
+                [Name, Port] <- [binary:split(Line, <<" at port ">>)]
+            ]};
+        {ok, _} -> {error, closed};
+        {error, econnrefused} -> {ok, []};
+        {error, _} = Error -> Error
+    end.
+
+%% Connects to the container's epmd.
+-spec connect() -> {ok, gen_tcp:socket()} | {error, term()}.
+connect() ->
+    Options = [inet, binary, {active, false}],
+    gen_tcp:connect({127, 0, 0, 1}, epmesh_connector:epmd_port(), Options, ?ANSWER_MS).
+
+ask(Request) ->
+    case connect() of
+        {ok, Socket} ->
+            %% If this fails, so does reading.
+            _ = gen_tcp:send(Socket, Request),
+            Answer = read_all(Socket, <<>>),
+            ok = gen_tcp:close(Socket),
+            Answer;
+        {error, _} = Error ->
+            Error
+    end.
+
+read_all(Socket, Received) ->
+    case gen_tcp:recv(Socket, 0, ?ANSWER_MS) of
+        {ok, Data} -> read_all(Socket, <<Received/binary, Data/binary>>);
+        {error, closed} -> {ok, Received};
+        {error, _} = Error -> Error
+    end.

@@ -1,0 +1,109 @@
+%% What net_kernel asks of epmesh_epmd while it starts: a port to listen on, and its registration.
+%% It waits two seconds at most for the peer. With EPMESH_VIA the node registers nothing.
+-module(epmesh_listening).
+
+-export([register_node/3, listen_port_please/2, node_listen_port/0]).
+
+-type name() :: epmesh_text:text().
+-type host() :: epmesh_text:text() | inet:ip_address().
+
+%% Driver: inet_tcp or inet6_tcp up to OTP 25, inet or inet6 since.
+-spec register_node(name(), inet:port_number(), inet | inet6 | inet_tcp | inet6_tcp) ->
+    {ok, Creation :: integer()} | {error, term()}.
+register_node(Name, Port, _Driver) when not is_integer(Port); Port < 0; Port > 65535 ->
+    {error, {bad_port, Name, Port}};
+register_node(Name, Port, Driver) ->
+    case epmesh_text:to_binary(Name) of
+        {ok, Short} when Short =/= <<>> ->
+            case register_own(own_name(Short), Port, family(Driver)) of
+                {ok, -1} -> {ok, own_creation()};
+                Result -> Result
+            end;
+        _ ->
+            {error, {bad_name, Name}}
+    end.
+
+register_own(Node, Port, Family) ->
+    case {epmesh_via:is_set(), self() =:= whereis(net_kernel)} of
+        {true, _} -> {ok, -1};
+        {false, true} -> register_starting(Node, Port, Family);
+        {false, false} -> epmesh_registration:register(Node, Port, Family, on_taken())
+    end.
+
+register_starting(Node, Port, Family) ->
+    ok = epmesh_own:remember(#{node => Node, port => Port, family => Family}),
+    Result =
+        case epmesh_container:is_inside() of
+            true -> register_in_container(Node, Port, Family, epmesh_own:is_tool());
+            false -> epmesh_registration:register(Node, Port, Family, on_taken())
+        end,
+    _ = element(1, Result) =:= ok andalso epmesh_boot:connect(),
+    Result.
+
+%% A new container often starts before the one that it replaces has ended, so only a namesake in
+%% the same container ends the start.
+register_in_container(Node, Port, Family, IsTool) ->
+    case {epmesh_container:find(Node), on_taken()} of
+        {{_, Other, _}, fail} when Other =/= Port ->
+            {error, duplicate_name};
+        _ when IsTool ->
+            ok = epmesh_local_registration:register(background),
+            epmesh_registration:register(Node, Port, Family, background);
+        _ ->
+            ok = epmesh_local_registration:register(wait),
+            epmesh_registration:register(Node, Port, Family, start)
+    end.
+
+family(inet_tcp) -> inet;
+family(inet6_tcp) -> inet6;
+family(Family) -> Family.
+
+%% A node with a fixed port starts whatever epmd says, as with erl_epmd.
+on_taken() ->
+    case {init:get_argument(erl_epmd_port), node_listen_port()} of
+        {error, undefined} -> fail;
+        _ -> start
+    end.
+
+%% The new spelling of -erl_epmd_port. The erl_epmd of older releases does not know it.
+-spec node_listen_port() -> {ok, inet:port_number()} | undefined.
+node_listen_port() ->
+    case application:get_env(kernel, erl_epmd_node_listen_port) of
+        {ok, Port} when is_integer(Port), Port >= 0, Port =< 65535 -> {ok, Port};
+        {ok, Other} -> error({bad_port, erl_epmd_node_listen_port, Other});
+        undefined -> undefined
+    end.
+
+%% Before OTP 23 the kernel does not accept -1, and has only three creations.
+own_creation() ->
+    case list_to_integer(erlang:system_info(otp_release)) of
+        Old when Old < 23 -> rand:uniform(3);
+        _ -> -1
+    end.
+
+%% The port to listen on, or 0 to let the kernel choose. net_kernel calls this before it registers,
+%% and passes the host part of its name only here.
+-spec listen_port_please(name(), host()) -> {ok, inet:port_number()}.
+listen_port_please(Name, Host) ->
+    _ = remember_host(Name, Host),
+    case {erl_epmd:listen_port_please(Name, Host), node_listen_port()} of
+        {Given, undefined} -> Given;
+        {_, Fixed} -> Fixed
+    end.
+
+remember_host(Name, Host) ->
+    case {epmesh_text:to_binary(Name), whereis(epmesh_sup)} of
+        {{ok, Short}, Pid} when is_pid(Pid) -> epmesh_names:set({host, Short}, Host);
+        _ -> ok
+    end.
+
+own_name(Short) ->
+    case whereis(epmesh_sup) of
+        undefined ->
+            Short;
+        _ ->
+            case epmesh_text:full_name(Short, epmesh_names:get({host, Short}, <<>>)) of
+                {ok, Full} -> Full;
+                error -> Short
+            end
+    end.

@@ -1,0 +1,135 @@
+%% Keeps a node in a container registered with the epmd on its loopback, so that the container's
+%% tools find it. If there is no epmd, this node serves as one (epmesh_local_epmd).
+-module(epmesh_local_registration).
+
+-behaviour(gen_server).
+
+-export([start_link/0, register/1]).
+-export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
+
+-define(ANSWER_MS, 1000).
+-define(RETRY_MS, 2000).
+%% After an epmd has ended.
+-define(SOON_MS, 50).
+
+-record(state, {socket :: gen_tcp:socket() | undefined, retry :: reference() | undefined}).
+
+-spec start_link() -> {ok, pid()} | {error, term()}.
+start_link() ->
+    gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
+
+%% Registers epmesh_own:listener(). wait: returns after the first attempt.
+-spec register(wait | background) -> ok.
+register(background) ->
+    gen_server:cast(?MODULE, register);
+register(wait) ->
+    try
+        gen_server:call(?MODULE, register, infinity)
+    catch
+        %% The crash is logged, and the next server registers the node.
+        exit:_ -> ok
+    end.
+
+init([]) ->
+    ok = register(background),
+    {ok, #state{}}.
+
+handle_call(register, _From, State) ->
+    {reply, ok, begin_registration(State)}.
+
+handle_cast(register, State) ->
+    {noreply, begin_registration(State)}.
+
+handle_info({tcp_closed, Socket}, #state{socket = Socket}) ->
+    {noreply, retry_after(?SOON_MS)};
+handle_info({timeout, Timer, retry}, #state{retry = Timer}) ->
+    {noreply, attempt(epmesh_own:listener())};
+handle_info({'DOWN', _, process, {net_kernel, _}, _}, #state{socket = Socket}) ->
+    _ = Socket =:= undefined orelse gen_tcp:close(Socket),
+    {noreply, #state{}};
+handle_info(_, State) ->
+    {noreply, State}.
+
+terminate(Reason, _State) ->
+    epmesh_restarter:exit_quietly(Reason).
+
+begin_registration(#state{socket = undefined, retry = undefined} = State) ->
+    case epmesh_own:listener() of
+        undefined ->
+            State;
+        Listener ->
+            case resolves_to_this_host() orelse is_peer_on_loopback() of
+                true ->
+                    ok = epmesh_names:set(in_container, false),
+                    State;
+                false ->
+                    _ = erlang:monitor(process, net_kernel),
+                    attempt(Listener)
+            end
+    end;
+begin_registration(State) ->
+    State.
+
+%% A node must never take the port of its host's peer, not even while that is down.
+resolves_to_this_host() ->
+    {ok, {[Host | _], _Port}} = epmesh_connector:peer(),
+    case inet:getaddr(Host, inet, ?ANSWER_MS) of
+        {ok, Address} -> epmesh_container:is_own_address(Address);
+        {error, _} -> false
+    end.
+
+%% A registration with such a peer would be a second entry in the mesh. An epmd does not answer.
+is_peer_on_loopback() ->
+    case epmesh_container:connect() of
+        {ok, Socket} ->
+            _ = gen_tcp:send(Socket, epmesh_codec:hello(<<>>, <<>>)),
+            {Result, _} = gen_tcp:recv(Socket, 0, ?ANSWER_MS),
+            ok = gen_tcp:close(Socket),
+            Result =:= ok;
+        {error, _} ->
+            false
+    end.
+
+attempt(undefined) ->
+    #state{};
+attempt(#{node := Node, port := Port}) ->
+    case connect() of
+        {ok, Socket} ->
+            Own = #{node => Node, port => Port, highest => 6, lowest => 5},
+            _ = gen_tcp:send(Socket, epmesh_alive:request(Own, epmesh_container:extra(Node))),
+            case is_granted(Socket, <<>>) andalso inet:setopts(Socket, [{active, true}]) of
+                ok ->
+                    #state{socket = Socket};
+                _ ->
+                    ok = gen_tcp:close(Socket),
+                    retry_after(?RETRY_MS)
+            end;
+        {error, _} ->
+            retry_after(?RETRY_MS)
+    end.
+
+connect() ->
+    case epmesh_container:connect() of
+        {error, econnrefused} ->
+            %% This fails if another node was quicker, which serves as well.
+            _ = epmesh_local_epmd:start_link(epmesh_connector:epmd_port()),
+            epmesh_container:connect();
+        Result ->
+            Result
+    end.
+
+is_granted(Socket, Received) ->
+    case epmesh_alive:reply(Received) of
+        {ok, _Creation} ->
+            true;
+        more ->
+            case gen_tcp:recv(Socket, 0, ?ANSWER_MS) of
+                {ok, Data} -> is_granted(Socket, <<Received/binary, Data/binary>>);
+                {error, _} -> false
+            end;
+        _ ->
+            false
+    end.
+
+retry_after(Ms) ->
+    #state{retry = erlang:start_timer(Ms, self(), retry)}.

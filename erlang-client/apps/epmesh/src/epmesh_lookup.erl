@@ -1,0 +1,287 @@
+%% The lookups of epmesh_epmd.
+%%
+%% They read the table that the session maintains (epmesh_names), then ask the peer. If it does not
+%% know the node, they use the resolver and the host's own epmd, like erl_epmd. net_kernel itself
+%% never waits for a lookup: it only gets what the table has. In a container, its own nodes come
+%% before all that (epmesh_container).
+%%
+%% With EPMESH_VIA, epmesh_via carries all connections. It also carries those of a container whose
+%% peer has a relay.
+-module(epmesh_lookup).
+
+-export([address_please/3, port_please/3, names/1]).
+
+-define(ASK_MS, 1000).
+-define(NAMES_MS, 5000).
+%% Leaves some of the 7 s that distribution allows for a connection.
+-define(PORT_MS, 5000).
+
+-type name() :: epmesh_text:text().
+-type host() :: epmesh_text:text() | inet:ip_address().
+
+%% Where a node is: address, port and version if the mesh knows it, otherwise only the address of
+%% its host's name.
+-spec address_please(name(), host(), inet | inet6) ->
+    {ok, inet:ip_address(), inet:port_number(), Version :: 5..6}
+    | {ok, inet:ip_address()}
+    | {error, term()}.
+address_please(Name, Host, Family) ->
+    case {epmesh_text:full_name(Name, Host), epmesh_via:is_set()} of
+        {{ok, Node}, true} ->
+            via(Node, Family);
+        {{ok, Node}, false} ->
+            case in_container(Node) of
+                {ok, Endpoint} -> reach(Endpoint, Family);
+                down -> {error, not_running};
+                elsewhere -> in_mesh(Node, Host, Family)
+            end;
+        {error, _} ->
+            resolve(Host, Family)
+    end.
+
+in_mesh(Node, Host, Family) ->
+    case epmesh_names:endpoint(Node) of
+        undefined -> unknown(Node, Host, Family);
+        Endpoint -> known(Node, Endpoint, Family)
+    end.
+
+%% net_kernel does not connect, see unknown/3.
+in_container(Node) ->
+    Asks = epmesh_container:is_inside() andalso self() =/= whereis(net_kernel),
+    case Asks andalso epmesh_container:find(Node) of
+        false ->
+            elsewhere;
+        undefined ->
+            case epmesh_container:is_reserved(Node) of
+                true -> down;
+                false -> elsewhere
+            end;
+        Endpoint ->
+            case is_relayed(Node, Endpoint) of
+                true -> elsewhere;
+                false -> {ok, Endpoint}
+            end
+    end.
+
+%% Rules apply between two applications of one container too, so they use the relay as long as it
+%% leads to that very node.
+is_relayed(Node, {_, Port, _}) ->
+    MayBe = epmesh_via:is_offered() andalso not epmesh_own:is_tool(),
+    case MayBe andalso {epmesh_session:info(), epmesh_names:info(Node)} of
+        {#{peer := Peer}, #{peer := Peer, port := Port, address := At, conflicting := false}} ->
+            lists:member(At, epmesh_container:addresses());
+        _ ->
+            false
+    end.
+
+%% The peer knows whether a node such as x@localhost shares this node's loopback. It need not be
+%% asked if the node is listed there.
+known(Node, {{127, _, _, _}, _, _} = Endpoint, Family) ->
+    listed(Node, Endpoint, Family);
+known(Node, {{0, 0, 0, 0, 0, 0, 0, 1}, _, _} = Endpoint, Family) ->
+    listed(Node, Endpoint, Family);
+known(Node, {_, Port, Version} = Endpoint, Family) ->
+    case loopback_host(Node) of
+        {ok, Host} ->
+            ByName = reach({Host, Port, Version}, Family),
+            case is_mapped(Node) orelse led(Node, Family, ByName) of
+                {ok, {127, _, _, _}, _, _} = Own -> Own;
+                {ok, {0, 0, 0, 0, 0, 0, 0, 1}, _, _} = Own -> Own;
+                _ -> listed(Node, Endpoint, Family)
+            end;
+        error ->
+            listed(Node, Endpoint, Family)
+    end.
+
+is_mapped(Node) ->
+    case epmesh_names:info(Node) of
+        #{source := mapping} -> true;
+        _ -> false
+    end.
+
+loopback_host(Node) ->
+    case host_part(Node) of
+        <<"localhost">> -> {ok, {127, 0, 0, 1}};
+        <<"::1">> -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
+        <<"127.", _/bits>> = Host -> {ok, binary_to_list(Host)};
+        _ -> error
+    end.
+
+host_part(<<$@, Host/bits>>) -> Host;
+host_part(<<_, Rest/bits>>) -> host_part(Rest).
+
+listed(Node, Endpoint, Family) ->
+    case asks_for_routes() of
+        true ->
+            case epmesh_via:is_offered() andalso is_carried(Node) of
+                true -> via(Node, Family);
+                false -> led(Node, Family, reach(Endpoint, Family))
+            end;
+        false ->
+            reach(Endpoint, Family)
+    end.
+
+%% net_kernel must not wait for a lookup. If in doubt, a container does not dial by itself.
+is_carried(Node) ->
+    case self() =/= whereis(net_kernel) andalso epmesh:lookup(Node) of
+        {ok, Entry} -> epmesh_via:carries(Entry);
+        _ -> true
+    end.
+
+%% net_kernel does not connect, see unknown/3.
+via(Node, Family) ->
+    case self() =/= whereis(net_kernel) andalso epmesh_via:listen(Node, Family) of
+        false -> {ok, any(Family)};
+        {ok, Address, Port} -> {ok, Address, Port, version(epmesh_names:endpoint(Node))};
+        {error, _} = Error -> Error
+    end.
+
+version({_Address, _Port, Version}) -> Version;
+version(undefined) -> 6.
+
+%% Asks the peer for the route. If it does not answer, the node is reached directly, since the relay
+%% is gone too.
+led(Node, Family, {ok, _, _, Version} = Direct) ->
+    case self() =/= whereis(net_kernel) of
+        true ->
+            case epmesh_session:request({route, Node, Family}, ?ASK_MS) of
+                {ok, {route, {Address, Port}}} -> reach({Address, Port, Version}, Family);
+                {ok, {route, undefined}} -> {error, no_way};
+                {error, _} -> Direct
+            end;
+        false ->
+            Direct
+    end;
+led(_Node, _Family, Unknown) ->
+    Unknown.
+
+asks_for_routes() ->
+    whereis(epmesh_sup) =/= undefined andalso epmesh_names:get(ask_for_routes, false).
+
+%% net_kernel only checks that there may be an address. A separate process then asks again, and may
+%% wait (OTP 24 and 25; later releases only ask from such a process).
+unknown(Node, Host, Family) ->
+    case self() =:= whereis(net_kernel) of
+        true ->
+            {ok, any(Family)};
+        false ->
+            case epmesh_session:request({lookup, Node}, ?ASK_MS) of
+                {ok, {_, Endpoint, _}} -> known(Node, Endpoint, Family);
+                _ -> resolve(Host, Family)
+            end
+    end.
+
+any(inet) -> {0, 0, 0, 0};
+any(inet6) -> {0, 0, 0, 0, 0, 0, 0, 0}.
+
+reach({Address, Port, Version}, Family) when is_tuple(Address) ->
+    case as_family(Address, Family) of
+        {ok, Reached} -> {ok, Reached, Port, Version};
+        error -> {error, eafnosupport}
+    end;
+reach({HostName, Port, Version}, Family) ->
+    case resolve(HostName, Family) of
+        {ok, Address} -> {ok, Address, Port, Version};
+        Error -> Error
+    end.
+
+as_family(Address, inet) when tuple_size(Address) =:= 4 -> {ok, Address};
+as_family({0, 0, 0, 0, 0, 16#ffff, AB, CD}, inet) ->
+    {ok, {AB bsr 8, AB band 255, CD bsr 8, CD band 255}};
+as_family({0, 0, 0, 0, 0, 0, 0, 1}, inet) -> {ok, {127, 0, 0, 1}};
+as_family(_, inet) -> error;
+as_family(Address, inet6) when tuple_size(Address) =:= 8 -> {ok, Address};
+%% An IPv6 node bound to loopback is at ::1; any other also accepts mapped IPv4 addresses.
+as_family({127, _, _, _}, inet6) -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
+as_family({A, B, C, D}, inet6) ->
+    {ok, {0, 0, 0, 0, 0, 16#ffff, A bsl 8 + B, C bsl 8 + D}}.
+
+resolve(Host, Family) when is_binary(Host) -> resolve(binary_to_list(Host), Family);
+resolve(Host, Family) ->
+    case self() =:= whereis(net_kernel) of
+        true -> {ok, any(Family)};
+        false -> inet:getaddr(Host, Family)
+    end.
+
+%% The kernel passes an address if address_please/3 returned one without a port. The mesh did not
+%% know the node then, so it is not asked again.
+-spec port_please(name(), host(), timeout()) ->
+    {port, inet:port_number(), Version :: non_neg_integer()} | noport | closed | {error, term()}.
+port_please(Name, Host, Timeout) when is_tuple(Host) ->
+    plain_port(Name, Host, Timeout);
+port_please(Name, Host, Timeout) ->
+    case epmesh_text:full_name(Name, Host) of
+        {ok, Node} ->
+            case in_container(Node) of
+                {ok, {_, Port, Version}} -> {port, Port, Version};
+                down -> noport;
+                elsewhere -> port_in_mesh(Node, Name, Host, Timeout)
+            end;
+        error ->
+            {error, {bad_name, Name}}
+    end.
+
+port_in_mesh(Node, Name, Host, Timeout) ->
+    case epmesh_names:endpoint(Node) of
+        {_, Port, Version} ->
+            {port, Port, Version};
+        undefined ->
+            case epmesh_session:request({lookup, Node}, min(Timeout, ?ASK_MS)) of
+                {ok, {_, {_, Port, Version}, _}} -> {port, Port, Version};
+                _ -> plain_port(Name, Host, Timeout)
+            end
+    end.
+
+plain_port(Name, Host, Timeout) ->
+    case {epmesh_text:to_binary(Name), epmesh_listening:node_listen_port()} of
+        {{ok, _}, {ok, Port}} when Port > 0 ->
+            {port, Port, 6};
+        {{ok, Short}, _} ->
+            Ask = fun() -> erl_epmd:port_please(binary_to_list(Short), plain(Host), ?PORT_MS) end,
+            within(min(Timeout, ?PORT_MS), Ask);
+        {error, _} ->
+            {error, {bad_name, Name}}
+    end.
+
+plain(Host) when is_binary(Host) -> binary_to_list(Host);
+plain(Host) -> Host.
+
+%% The names of a host in the mesh, or of any other host with an epmd.
+-spec names(host()) -> {ok, [{string(), inet:port_number()}]} | {error, address | term()}.
+names(Host) ->
+    case epmesh_container:is_inside() andalso epmesh_container:is_own_host(host_text(Host)) of
+        true -> epmesh_container:names();
+        false -> names_in_mesh(Host)
+    end.
+
+names_in_mesh(Host) ->
+    case epmesh_hosts:names(host_text(Host), ?NAMES_MS) of
+        {ok, Names} -> {ok, Names};
+        unknown -> within(?NAMES_MS, fun() -> erl_epmd:names(plain(Host)) end)
+    end.
+
+host_text(Host) when is_tuple(Host) -> list_to_binary(inet:ntoa(Host));
+host_text(Host) ->
+    case epmesh_text:to_binary(Host) of
+        {ok, Text} -> Text;
+        error -> <<>>
+    end.
+
+%% erl_epmd may wait forever. Everything that it opens is closed when its process ends.
+within(Timeout, Ask) ->
+    {Pid, Mon} = spawn_monitor(fun() -> exit({answer, try_ask(Ask)}) end),
+    receive
+        {'DOWN', Mon, process, Pid, {answer, Answer}} -> Answer;
+        {'DOWN', Mon, process, Pid, Reason} -> {error, Reason}
+    after Timeout ->
+        true = erlang:demonitor(Mon, [flush]),
+        true = exit(Pid, kill),
+        {error, timeout}
+    end.
+
+try_ask(Ask) ->
+    try
+        Ask()
+    catch
+        _:Reason -> {error, Reason}
+    end.

@@ -1,0 +1,142 @@
+%% Knows whether this node holds its name in the mesh, and logs when that changes.
+%%
+%% A node without its name must not connect by itself: the others would take it for a restart of
+%% its namesake, and drop that one.
+-module(epmesh_standing).
+
+-behaviour(gen_server).
+
+-export([start_link/0, belongs/0]).
+-export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
+
+-define(CHECK_MS, 1000).
+%% The loser of a name wins while the namesake's peer restarts, although that node still runs.
+-define(RESTART_MS, 60000).
+%% After an outage, the node's own earlier registration may still hold the name.
+-define(DOUBT_MS, 10000).
+
+%% taken: at this node's peer. lost: to a node of another peer, last seen at that monotonic time.
+%% doubtful: a member whose name has been taken since that time.
+-type standing() ::
+    unknown | member | taken | {doubtful | lost, integer()} | {refused, term(), binary()}.
+
+-spec start_link() -> {ok, pid()} | {error, term()}.
+start_link() ->
+    gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
+
+%% While the peer is down, its last word holds. A node that the client does not register belongs.
+-spec belongs() -> boolean().
+belongs() ->
+    try
+        gen_server:call(?MODULE, belongs, infinity)
+    catch
+        exit:_ -> false
+    end.
+
+init([]) ->
+    _ = erlang:send_after(?CHECK_MS, self(), check),
+    {ok, booting}.
+
+handle_call(belongs, _From, State) ->
+    {reply, check(epmesh_own:listener()), State}.
+
+handle_cast(_, State) ->
+    {noreply, State}.
+
+handle_info(check, State) ->
+    _ = erlang:send_after(?CHECK_MS, self(), check),
+    case State =:= running orelse epmesh_boot:is_kernel_started() of
+        true ->
+            _ = check(epmesh_own:listener()),
+            {noreply, running};
+        false ->
+            {noreply, booting}
+    end;
+handle_info(_, State) ->
+    {noreply, State}.
+
+terminate(Reason, _State) ->
+    epmesh_restarter:exit_quietly(Reason).
+
+check(undefined) ->
+    true;
+check(#{node := Node} = Listener) ->
+    Before =
+        case epmesh_names:get(standing, none) of
+            {Listener, Known} -> Known;
+            _ -> unknown
+        end,
+    #{registered := Registered} = epmesh_registration:info(),
+    Now = judge(Registered, epmesh_session:info(), Node, Before),
+    ok = epmesh_names:set(standing, {Listener, Now}),
+    _ = Now =:= Before orelse epmesh_own:is_tool() orelse report(Before, Now, Node),
+    Now =:= member.
+
+-spec judge(term(), map(), binary(), standing()) -> standing().
+judge(mesh, #{peer := Peer}, Node, Before) -> by_winner(epmesh:lookup(Node), Peer, Before);
+judge(epmd, _, _, _) -> member;
+judge(_, #{outage := {not_allowed, Text}}, _, _) -> {refused, not_allowed, Text};
+judge({no, duplicate_name}, _, _, Before) -> taken(Before, now_ms());
+judge({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused, Code, Text};
+judge(_, _, _, Before) -> Before.
+
+taken(member, Now) -> {doubtful, Now};
+taken({doubtful, Since} = Before, Now) when Now - Since < ?DOUBT_MS -> Before;
+taken(_Before, _Now) -> taken.
+
+by_winner({ok, #{peer := Peer, conflicting := true}}, Peer, {lost, At} = Before) ->
+    case now_ms() - At < ?RESTART_MS of
+        true -> Before;
+        false -> member
+    end;
+by_winner({ok, #{peer := Other, state := up, source := live} = Entry}, Peer, Before) when
+    Other =/= Peer
+->
+    case Entry of
+        #{conflicting := true} -> {lost, now_ms()};
+        %% The table does not have this node's registration yet.
+        _ -> Before
+    end;
+by_winner({error, Reason}, _Peer, Before) when Reason =/= not_found ->
+    Before;
+by_winner(_, _Peer, {lost, _} = Before) ->
+    %% A restarted peer knows no namesake until it has joined.
+    case epmesh_session:has_joined() of
+        true -> member;
+        false -> Before
+    end;
+by_winner(_, _Peer, _Before) ->
+    member.
+
+report(unknown, member, _Node) ->
+    ok;
+report({doubtful, _}, member, _Node) ->
+    ok;
+report(_, {doubtful, _}, _Node) ->
+    ok;
+report(_, member, Node) ->
+    logger:notice("epmesh: ~ts has joined the mesh.", [Node]);
+report({lost, _}, {lost, _}, _Node) ->
+    ok;
+report(_, {lost, _}, Node) ->
+    report_taken(Node, "a node on another host");
+report(_, taken, Node) ->
+    report_taken(Node, ["another node at the peer (", epmesh_connector:describe(), ")"]);
+report(_, {refused, Code, Text}, _Node) ->
+    logger:warning(
+        "epmesh: the peer at ~ts does not let this node register (~ts). Until it does, no node "
+        "finds this one, and it connects to none by itself. ~s",
+        [epmesh_connector:describe(), Text, remedy(Code)]
+    ).
+
+remedy(not_allowed) -> "Add this node's network to the peer's setting register-allow.";
+remedy(_) -> "Run \"epmesh doctor\" at the peer.".
+
+report_taken(Node, Holder) ->
+    logger:warning(
+        "epmesh: the name ~ts is taken by ~ts. This node connects to no other by itself, and "
+        "joins when the name is free. Stop the other node, or give each node its own name.",
+        [Node, Holder]
+    ).
+
+now_ms() -> erlang:monotonic_time(millisecond).
