@@ -28,7 +28,8 @@ record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
                 "nodes with the Erlang client connect through the peers, and lose the connection when one of them stops",
                 isOrdinaryToo
                         ? "let them connect again, for example with auto_connect"
-                        : "from other networks, ordinary nodes find no epmd in a container: they need 'epmesh env'"
+                        : "from other networks, ordinary nodes find no epmd in a container:"
+                                + " they need 'epmesh env'"
                                 + " if the node has its container's host name, or relay = all"
                                 + " there if it has its host's");
     }

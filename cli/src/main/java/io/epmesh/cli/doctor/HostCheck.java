@@ -56,6 +56,11 @@ final class HostCheck {
                     "port-base", new PortBaseCheck(configuration, owners, inspector, results)::run);
             results.attempt(
                     "node-tls", new TlsCheck(configuration, owners, inspector, results)::run);
+            results.attempt(
+                    "container",
+                    new UnreachableContainers(
+                                    configuration.epmd().port(), owners, inspector, results)
+                            ::run);
             new CablePorts(configuration, inspector, results).run();
             results.attempt("relay", this::relay);
             ClosedRelayPort.among(peer.peers(), inspector)

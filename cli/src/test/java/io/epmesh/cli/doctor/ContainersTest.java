@@ -112,6 +112,17 @@ final class ContainersTest {
                 .matches(it -> it.text().endsWith("from " + from + ": app@web"));
     }
 
+    @Test
+    void containerThatDoesNotListenAtItsAddress_isWrong() throws Exception {
+        inspector.open.add(FakeInspector.at(BRIDGED, 9100));
+        inspector.listed.put(Scope.LOCAL, List.of(node(1, BRIDGED, 9100), node(1, BRIDGED, 9101)));
+
+        assertThat(results("container"))
+                .singleElement()
+                .returns(false, CheckResult::isOk)
+                .matches(it -> it.text().endsWith("port 9101: Connection refused"));
+    }
+
     private List<CheckResult> results(String step) throws Exception {
         inspector.atPort =
                 new PortOccupant.Peer(

@@ -1,0 +1,58 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.base.network.Addresses;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.Scope;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// Finds nodes in this host's containers that its relay cannot connect to. They can still dial
+/// others, which leaves a cluster partly connected.
+record UnreachableContainers(
+        int epmdPort, Owners owners, Inspector inspector, CheckResults results) {
+    private static final int MAX_NODES = 128;
+
+    void run() {
+        List<NodeEntry> nodes =
+                inspector.nodes(epmdPort, Scope.LOCAL).stream()
+                        .filter(owners::isBehindRelay)
+                        .filter(it -> it.mayAsk() && it.port() != 0 && !it.node().hasLoopbackHost())
+                        // An address in the name hides the one that the relay dials.
+                        .filter(it -> Addresses.parse(it.node().host()).isEmpty())
+                        .limit(MAX_NODES)
+                        .toList();
+        var failures =
+                nodes.stream()
+                        .map(it ->
+                                CompletableFuture.supplyAsync(
+                                        () -> failure(it), Thread::startVirtualThread))
+                        .toList();
+        for (int i = 0; i < nodes.size(); i++) {
+            NodeEntry node = nodes.get(i);
+            // A tool, such as a release's rpc, may have ended meanwhile.
+            failures.get(i)
+                    .join()
+                    .filter(_ -> inspector.nodes(epmdPort, Scope.LOCAL).contains(node))
+                    .ifPresent(reason -> report(node, reason));
+        }
+    }
+
+    /// Asks for the transport first, because that leaves no line in a healthy node's log.
+    private Optional<String> failure(NodeEntry node) {
+        return Addresses.parse(node.address())
+                .filter(it -> !inspector.isOwn(it))
+                .map(it -> new InetSocketAddress(it, node.port()))
+                .filter(it -> inspector.transport(it) == Inspector.Transport.UNKNOWN)
+                .flatMap(inspector::connect);
+    }
+
+    private void report(NodeEntry node, String reason) {
+        results.wrong(
+                "container",
+                "%s cannot be reached at %s port %d: %s"
+                        .formatted(node.node(), node.address(), node.port(), reason),
+                "let the node listen on that address (inet_dist_use_interface), and open its port to the peer");
+    }
+}
