@@ -194,6 +194,7 @@ targets(Entries, Due, #state{patterns = Patterns, targets = Known}) ->
         {Node, target(Entry, Names, Due, maps:find(Node, Known))}
      || is_alive(),
         #{node := Node, type := normal} = Entry <- Entries,
+        not epmesh_boot:skips(Node),
         [_ | _] = Names <- [Wanted(Entry)]
     ]).
 

@@ -6,7 +6,7 @@
 %% kernel application starts in other processes, and goes on.
 -module(epmesh_boot).
 
--export([is_configured/0, connect/0, resume/0, is_kernel_started/0]).
+-export([is_configured/0, connect/0, resume/0, is_kernel_started/0, skips/1]).
 
 -define(POLL_MS, 5).
 
@@ -18,6 +18,12 @@ is_configured() ->
 
 variable() ->
     string:trim(os:getenv("EPMESH_AUTO_CONNECT", "")).
+
+%% Other hosts do not learn a loopback name, so no peer would notice that containers of two hosts
+%% share one. The variable leaves such nodes out.
+-spec skips(Node :: binary()) -> boolean().
+skips(Node) ->
+    epmesh_container:is_private_name(Node) andalso is_configured().
 
 %% Called by net_kernel while it starts.
 -spec connect() -> ok.
@@ -78,6 +84,18 @@ await_kernel(Kernel) ->
     end.
 
 start_child() ->
+    case skips(epmesh_session:own_name()) of
+        true ->
+            logger:warning(
+                "epmesh: ~ts has a loopback name, which other hosts cannot find, so "
+                "EPMESH_AUTO_CONNECT leaves it out. Put the container's host name after the @.",
+                [node()]
+            );
+        false ->
+            start_autoconnect()
+    end.
+
+start_autoconnect() ->
     Child = #{id => epmesh_autoconnect, start => {epmesh_autoconnect, start, [patterns()]}},
     case supervisor:start_child(epmesh_sup, Child) of
         {ok, _} -> ok;

@@ -78,8 +78,11 @@ configured() ->
 describe() ->
     case configured() of
         "" -> "127.0.0.1:" ++ integer_to_list(epmd_port());
-        Text -> Text
+        Text -> Text ++ inherited_port(parse(Text, 4369), peer())
     end.
+
+inherited_port(Same, Same) -> "";
+inherited_port(_, _) -> ":" ++ integer_to_list(epmd_port()) ++ " (the port of ERL_EPMD_PORT)".
 
 %% Parses HOST or [ADDRESS], with or without :PORT.
 -spec parse(string(), inet:port_number()) -> {ok, peer()} | {error, {bad_peer, string()}}.

@@ -6,7 +6,7 @@
 -module(epmesh_container).
 
 -export([is_inside/0, detect/0, is_own_host/1, is_own_address/1, addresses/0]).
--export([extra/1, find/1, is_reserved/1, names/0, connect/0]).
+-export([extra/1, find/1, is_reserved/1, is_private_name/1, names/0, connect/0]).
 
 -define(ANSWER_MS, 1000).
 
@@ -92,7 +92,24 @@ is_reserved(Node) ->
     IsNamedAfter = lists:suffix(
         [$- | binary_to_list(Node)], binary_to_list(epmesh_session:own_name())
     ),
-    epmesh_own:is_tool() andalso (IsNamedAfter orelse has_own_host(Node)).
+    epmesh_own:is_tool() andalso
+        (has_own_host(Node) orelse IsNamedAfter andalso not runs_with_another_host(Node)).
+
+%% Then the user has pointed the command at another replica on purpose.
+runs_with_another_host(Node) ->
+    [Name | _] = binary:split(Node, <<"@">>),
+    case names() of
+        {ok, Names} ->
+            lists:keymember(unicode:characters_to_list(Name), 1, Names) andalso
+                find(Node) =:= undefined;
+        {error, _} ->
+            false
+    end.
+
+%% Whether this VM is in a container, and the name is one that every container could have.
+-spec is_private_name(binary()) -> boolean().
+is_private_name(Node) ->
+    is_inside() andalso epmesh_hosts:is_loopback(lists:last(binary:split(Node, <<"@">>))).
 
 %% Without an epmd there is no node, since the first one would serve as epmd.
 -spec names() -> {ok, [{string(), inet:port_number()}]} | {error, term()}.

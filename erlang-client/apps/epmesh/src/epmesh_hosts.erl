@@ -1,7 +1,7 @@
 %% Lists the names that a host's epmd would list, from what the mesh knows.
 -module(epmesh_hosts).
 
--export([names/2]).
+-export([names/2, is_loopback/1]).
 
 %% unknown: the host is not in the mesh, or no peer answers.
 -spec names(Host :: binary(), Timeout :: pos_integer()) ->
@@ -56,6 +56,7 @@ is_of(_, _, _) ->
 
 is_in(Host, Hosts) -> lists:member(Host, Hosts).
 
+-spec is_loopback(Host :: binary()) -> boolean().
 is_loopback(<<"localhost">>) -> true;
 is_loopback(<<"::1">>) -> true;
 is_loopback(<<"127.", _/bits>>) -> true;

@@ -12,11 +12,12 @@
 -define(CHECK_MS, 1000).
 %% The loser of a name wins while the namesake's peer restarts, although that node still runs.
 -define(RESTART_MS, 60000).
-%% After an outage, the node's own earlier registration may still hold the name.
+%% After an outage, the node's own earlier registration may still hold the name, and the peer may
+%% not know the mesh yet.
 -define(DOUBT_MS, 10000).
 
 %% taken: at this node's peer. lost: to a node of another peer, last seen at that monotonic time.
-%% doubtful: a member whose name has been taken since that time.
+%% doubtful: a member that has had to get its name back since that time.
 -type standing() ::
     unknown | member | taken | {doubtful | lost, integer()} | {refused, term(), binary()}.
 
@@ -24,7 +25,7 @@
 start_link() ->
     gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
 
-%% While the peer is down, its last word holds. A node that the client does not register belongs.
+%% A node that the client does not register belongs.
 -spec belongs() -> boolean().
 belongs() ->
     try
@@ -73,12 +74,26 @@ check(#{node := Node} = Listener) ->
     Now =:= member.
 
 -spec judge(term(), map(), binary(), standing()) -> standing().
+judge(mesh, #{peer := Peer}, Node, {doubtful, Since} = Before) ->
+    %% The table may still be from before the outage.
+    IsInformed = epmesh_session:has_joined() orelse now_ms() - Since >= ?DOUBT_MS,
+    case IsInformed andalso epmesh_session:request({lookup, Node}, ?CHECK_MS) of
+        {ok, {_, _, Record}} -> by_winner({ok, epmesh_codec:node_info(Record)}, Peer, Before);
+        {ok, undefined} -> member;
+        _ -> Before
+    end;
 judge(mesh, #{peer := Peer}, Node, Before) -> by_winner(epmesh:lookup(Node), Peer, Before);
 judge(epmd, _, _, _) -> member;
 judge(_, #{outage := {not_allowed, Text}}, _, _) -> {refused, not_allowed, Text};
 judge({no, duplicate_name}, _, _, Before) -> taken(Before, now_ms());
 judge({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused, Code, Text};
-judge(_, _, _, Before) -> Before.
+judge(_, #{link := up}, _, Before) -> Before;
+judge(_, _, _, Before) -> without_peer(epmesh_via:is_offered(), Before).
+
+%% A relay takes the node's connections with it, so a namesake may take the node's place.
+without_peer(_IsRelayed = true, member) -> {doubtful, now_ms()};
+without_peer(_IsRelayed = true, {doubtful, _}) -> {doubtful, now_ms()};
+without_peer(_IsRelayed, Before) -> Before.
 
 taken(member, Now) -> {doubtful, Now};
 taken({doubtful, Since} = Before, Now) when Now - Since < ?DOUBT_MS -> Before;
@@ -108,8 +123,8 @@ by_winner(_, _Peer, {lost, _} = Before) ->
 by_winner(_, _Peer, _Before) ->
     member.
 
-report(unknown, member, _Node) ->
-    ok;
+report(unknown, member, Node) ->
+    report_unreachable(Node);
 report({doubtful, _}, member, _Node) ->
     ok;
 report(_, {doubtful, _}, _Node) ->
@@ -128,6 +143,19 @@ report(_, {refused, Code, Text}, _Node) ->
         "finds this one, and it connects to none by itself. ~s",
         [epmesh_connector:describe(), Text, remedy(Code)]
     ).
+
+report_unreachable(Node) ->
+    Interface = application:get_env(kernel, inet_dist_use_interface, any),
+    epmesh_container:is_inside() andalso is_loopback(Interface) andalso
+        logger:warning(
+            "epmesh: ~ts listens only on its container's loopback, so other nodes cannot connect "
+            "to it, and global may disconnect them from each other. Remove "
+            "inet_dist_use_interface from its settings.",
+            [Node]
+        ).
+
+is_loopback({127, _, _, _}) -> true;
+is_loopback(Interface) -> Interface =:= loopback orelse Interface =:= {0, 0, 0, 0, 0, 0, 0, 1}.
 
 remedy(not_allowed) -> "Add this node's network to the peer's setting register-allow.";
 remedy(_) -> "Run \"epmesh doctor\" at the peer.".

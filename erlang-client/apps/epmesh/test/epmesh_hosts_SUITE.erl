@@ -17,6 +17,7 @@ all() ->
         addNode_onOneHost_isEnoughForAll,
         container_registersWithThePeerOfItsHost,
         container_thatMayNotRegister_isToldWhy,
+        container_listeningOnLoopback_isToldWhy,
         operatorToken_staysOnItsHost,
         autoConnect_tlsNodesNamedByAddress_meet,
         mixRelease_systemsElixir_formsACluster,
@@ -213,6 +214,12 @@ container_thatMayNotRegister_isToldWhy(Config) ->
     ok = epmesh_world:call(C, {epmesh_session, reconnect, []}),
     epmesh_world:until(fun() -> registered(C) =:= mesh end),
     ?assertEqual([], epmesh_world:crashes(C)).
+
+container_listeningOnLoopback_isToldWhy(Config) ->
+    Flags = ["-kernel", "inet_dist_use_interface", "{127,0,0,1}" | epmesh_world:flags()],
+    C = node(Config, 4, c, Flags, ?EPMD_PORT, [{"EPMESH_PEER", gateway()}]),
+    Remedy = <<"Remove inet_dist_use_interface">>,
+    epmesh_world:until(fun() -> length(binary:matches(epmesh_world:log(C), Remedy)) =:= 1 end).
 
 operatorToken_staysOnItsHost(Config) ->
     File = filename:join(?config(dir, Config), "operator"),

@@ -147,6 +147,7 @@ final class UnmodifiedImagesTest {
         ErlangNode other = node(host(5 - container), "my_app@other");
         awaitListed("my_app@web", "my_app@other");
         assertThat(run(host(container), RPC)).isEqualTo("{badrpc,nodedown}[]");
+        assertThat(run(host(5 - container), RPC)).isEqualTo("\"h1\"[]");
 
         flags = "-env EPMESH_WAIT_SECONDS 1";
         ErlangNode namesake = node(host(container), "my_app@web");
@@ -160,6 +161,15 @@ final class UnmodifiedImagesTest {
         Await.within(
                 SETTLED, () -> assertThat(namesake.eval("nodes().")).isEqualTo("[my_app@other]"));
         assertThat(namesake.logged().toString()).containsOnlyOnce(warning);
+    }
+
+    @Test
+    void loopbackName_isLeftOut() throws Exception {
+        node(host(2), "my_app@h2");
+        awaitListed("my_app@h2");
+        ErlangNode local = node(host(1), "my_app@localhost");
+        assertThat(node(host(3), "my_app@h3").eval("nodes().")).isEqualTo("[my_app@h2]");
+        assertThat(local.logged().toString()).containsOnlyOnce("has a loopback name");
     }
 
     @Test
