@@ -9,7 +9,7 @@
 -define(NODES, 50).
 %% A lookup takes microseconds; the rest allows for the scheduler of a busy machine.
 -define(AT_ONCE_MS, 200).
-%% How much the medians of two boot times may differ on a busy machine.
+%% How much two successive boots may differ in the median on a busy machine.
 -define(BUSY_MS, 700).
 
 all() ->
@@ -78,12 +78,14 @@ boot_besideAStoppedPeer_isInTime(Config) ->
 %% Compared with erl itself in the same situation, in the same minute.
 boot_isAsQuickAsErlsOwn(Config) ->
     Port = epmesh_world:free_port(),
-    beside(Port, "nothing", {1, 0}),
+    %% Without epmd, erl ends halfway through its boot unless it has this flag.
+    ?assertMatch({_, 1}, boot(Port, stock())),
+    beside(Port, "nothing", ["-erl_epmd_port", "0" | stock()]),
     Epmd = epmesh_world:c_epmd(Port),
-    beside(Port, "a C epmd", {0, 0}),
+    beside(Port, "a C epmd", stock()),
     epmesh_world:stop_epmd(Epmd),
     Peer = epmesh_world:peer(?config(dir, Config), Port),
-    beside(Port, "a peer", {0, 0}),
+    beside(Port, "a peer", stock()),
     ok = epmesh_world:signal(Peer, "STOP"),
     %% erl waits for 10 s and gives up.
     {Stock, 1} = boot(Port, stock()),
@@ -91,13 +93,13 @@ boot_isAsQuickAsErlsOwn(Config) ->
     ct:pal("beside a stopped peer: erl ~b ms, epmesh_epmd ~b ms", [Stock, Ours]),
     ?assert(Ours < Stock).
 
-beside(Port, What, Expected) ->
-    Pairs = [{boot(Port, stock()), boot(Port, epmesh_world:flags())} || _ <- lists:seq(1, 5)],
-    ?assertEqual([Expected], lists:usort([{S, O} || {{_, S}, {_, O}} <- Pairs])),
+beside(Port, What, Flags) ->
+    Pairs = [{boot(Port, Flags), boot(Port, epmesh_world:flags())} || _ <- lists:seq(1, 5)],
+    ?assertEqual([{0, 0}], lists:usort([{S, O} || {{_, S}, {_, O}} <- Pairs])),
     Stock = median([Ms || {{Ms, _}, _} <- Pairs]),
     Ours = median([Ms || {_, {Ms, _}} <- Pairs]),
     ct:pal("beside ~s: erl ~b ms, epmesh_epmd ~b ms (medians of 5)", [What, Stock, Ours]),
-    ?assert(Ours =< Stock + ?BUSY_MS).
+    ?assert(median([O - S || {{S, _}, {O, _}} <- Pairs]) =< ?BUSY_MS).
 
 stock() ->
     ["-start_epmd", "false", "-setcookie", "epmesh"].

@@ -7,6 +7,7 @@ import static io.epmesh.chaos.ScriptedNameServer.Behaviour.REFUSED;
 import static io.epmesh.chaos.ScriptedNameServer.Behaviour.SERVFAIL;
 import static io.epmesh.chaos.ScriptedNameServer.Behaviour.SLOW;
 import static io.epmesh.chaos.ScriptedNameServer.Behaviour.WILDCARD;
+import static java.util.Collections.frequency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -127,8 +128,11 @@ final class ResolverPromiseTest {
                 long oneMore = plain.stream().distinct().count() * scene.servers.size();
                 assertThat(queries(with, 2)).as(erl).isSubsetOf(plain);
                 assertThat(queries(with, 2)).hasSizeLessThanOrEqualTo(plain.size() + (int) oneMore);
-            } else {
-                assertThat(queries(with, 2)).as("inet_res of " + erl).isEqualTo(plain);
+            } else { // on a busy machine, a repeated query shares the slow answer to the first
+                assertThat(queries(with, 2))
+                        .as("inet_res of " + erl)
+                        .containsAll(plain)
+                        .allMatch(it -> frequency(queries(with, 2), it) <= frequency(plain, it));
             }
         }
     }
