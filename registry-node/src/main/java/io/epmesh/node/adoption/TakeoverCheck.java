@@ -1,9 +1,16 @@
 package io.epmesh.node.adoption;
 
+import static io.epmesh.node.config.ConfigurationKey.DNS;
+import static io.epmesh.node.config.ConfigurationKey.HTTP;
+import static io.epmesh.node.config.ConfigurationKey.METRICS;
+
+import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.node.config.Configuration;
+import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.handshake.DistributionHandshake;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -57,21 +64,33 @@ public sealed interface TakeoverCheck {
         return "takeover: cannot take over the epmd port: " + reason;
     }
 
-    private static Optional<String> obstacle(Configuration configuration) {
+    /// {@return why the peer would fail after it has ended the epmd, in a sentence}
+    static Optional<String> obstacle(Configuration configuration) {
         if (configuration.epmd().port() == 0) {
             return Optional.of("takeover: epmd-port: 0 (expected: the port of the other epmd)");
         }
-        return configuration.http().flatMap(TakeoverCheck::busy);
+        // The peer runs without DNS if the default port is in use.
+        Optional<InetSocketAddress> dns =
+                configuration.dns().filter(_ -> !configuration.isDefault(DNS));
+        return configuration
+                .http()
+                .flatMap(it -> busy(HTTP, it))
+                .or(() -> configuration.metrics().flatMap(it -> busy(METRICS, it)))
+                .or(() -> dns.flatMap(it -> busy(DNS, it)));
     }
 
-    private static Optional<String> busy(InetSocketAddress http) {
+    private static Optional<String> busy(ConfigurationKey key, InetSocketAddress address) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
-            probe.bind(http);
+            probe.bind(address);
+            if (key == DNS) {
+                new DatagramSocket(address).close();
+            }
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(
-                    "takeover: http: cannot listen on %s: %s".formatted(http, e.getMessage()));
+                    "takeover: %s: cannot listen on %s: %s (expected: a free port)"
+                            .formatted(key.key(), Addresses.text(address), e.getMessage()));
         }
     }
 }
