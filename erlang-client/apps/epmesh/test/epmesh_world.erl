@@ -38,9 +38,10 @@ peer(Dir, Port, Flags, By) ->
     ok = until_up(maps:get(process, Peer), []),
     Peer.
 
-%% Starts a program, which ends with its caller at the latest.
+%% Starts a program, which ends with its caller at the latest. If it has ended before, its process
+%% id may belong to another program by then. The id of the shell's process group cannot.
 spawned(Command, Args, Port) ->
-    Script = "\"$@\" </dev/null & echo $!; cat >/dev/null; kill -9 $! 2>/dev/null",
+    Script = "\"$@\" </dev/null & echo $!; cat >/dev/null; kill -9 0",
     Process = open_port(
         {spawn_executable, "/bin/sh"},
         [{args, ["-c", Script, "sh", Command | Args]}, {line, 1000}, stderr_to_stdout]
