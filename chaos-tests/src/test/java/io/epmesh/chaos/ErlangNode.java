@@ -154,6 +154,12 @@ final class ErlangNode implements AutoCloseable {
         host.kill(process);
     }
 
+    /// Its name, its exit code if it has ended, and what it has printed since its last answer.
+    @Override
+    public String toString() {
+        return "%s %s %s".formatted(name, process, lines);
+    }
+
     @Override
     public void close() {
         kill();

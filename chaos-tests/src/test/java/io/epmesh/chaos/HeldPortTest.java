@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.epmesh.chaos.ConstantLookups.Outcome;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 /// A peer that is killed and started again while a socket unit holds its port, as under systemd.
@@ -54,7 +54,16 @@ final class HeldPortTest {
                 fresh.awaitStart();
                 nodes.add(fresh);
                 for (ErlangNode node : nodes) {
-                    Mesh.checkLookup(host, node.name(), OptionalInt.of(node.port()));
+                    assertThat(host.epmdOf("127.0.0.1").lookup(node.name()))
+                            .as(() ->
+                                    "%s, with the peer's log:%n%s"
+                                            .formatted(
+                                                    node,
+                                                    contentOf(
+                                                            host.directory()
+                                                                    .resolve("log")
+                                                                    .toFile())))
+                            .hasValue(node.port());
                 }
             }
             outcome = lookups.stop();
