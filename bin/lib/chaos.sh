@@ -3,7 +3,7 @@
 
 : "${root:?}"
 
-chaos_workloads="cuts distribution lookups mappings mesh-host mixed registrations"
+chaos_workloads="cuts distribution lookups mappings mesh-host mixed registrations streams"
 # shellcheck disable=SC2034 # for bin/chaos
 chaos_faults="halves one bridge one-way ring hubs reset loss kill-peers kill-nodes kill-hosts \
 kill-all storm desert power blackout truncate replace clone rolling-restart rolling-upgrade \

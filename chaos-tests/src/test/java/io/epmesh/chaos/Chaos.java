@@ -47,13 +47,22 @@ final class Chaos {
 
     private static int run(List<String> words) throws Exception {
         String name = words.get(0);
+        Workload workload = Workloads.named(name);
+        Set<Fault.Kind> kinds =
+                words.get(4).equals("all") ? workload.faults() : kinds(words.get(4));
+        if (!workload.faults().containsAll(kinds)) {
+            System.err.printf(
+                    "chaos: --nemesis: %s (expected for %s: some of %s)%n",
+                    words.get(4), name, workload.faults().stream().map(Chaos::word).toList());
+            return 2;
+        }
         ChaosRun.Options options =
                 new ChaosRun.Options(
-                        Workloads.named(name),
+                        workload,
                         Integer.parseInt(words.get(1)),
                         Duration.ofSeconds(Long.parseLong(words.get(2))),
                         Long.parseLong(words.get(3)),
-                        kinds(words.get(4)));
+                        kinds);
         Path directory = Files.createDirectories(Path.of(words.get(5)));
         Map<String, String> about = about(name, options, words.get(4));
         List<Operation> history;
@@ -107,13 +116,7 @@ final class Chaos {
         }
         Map<String, Fault.Kind> names =
                 Arrays.stream(Fault.Kind.values())
-                        .collect(
-                                Collectors.toMap(
-                                        kind ->
-                                                kind.name()
-                                                        .toLowerCase(Locale.ROOT)
-                                                        .replace('_', '-'),
-                                        kind -> kind));
+                        .collect(Collectors.toMap(Chaos::word, kind -> kind));
         Set<Fault.Kind> kinds = EnumSet.noneOf(Fault.Kind.class);
         for (String name : list.split(",", -1)) {
             Fault.Kind kind = names.get(name);
@@ -125,6 +128,10 @@ final class Chaos {
             kinds.add(kind);
         }
         return kinds;
+    }
+
+    private static String word(Fault.Kind kind) {
+        return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /// The niceness of this process, which all its children inherit: field 19 of its `stat`.

@@ -24,9 +24,6 @@ final class Cluster {
     private static final int FIRST_PORT = 10_000;
     private static final int PORTS_A_HOST = 2_000;
 
-    /// Lets a real node notice within seconds that another one is cut off.
-    private static final String[] SHORT_TICKS = {"-kernel", "net_ticktime", "8"};
-
     private final Containers hosts;
     private final History history;
     private final Plan plan;
@@ -204,8 +201,9 @@ final class Cluster {
             }
         }
         if (hasErlang(host) && !erlang.containsKey(host)) {
+            String[] flags = plan.erlFlags().apply(host).toArray(String[]::new);
             erlangSince.put(host, history.now());
-            erlang.put(host, ErlangNode.start(host, "erl", port(host), SHORT_TICKS));
+            erlang.put(host, ErlangNode.start(host, "erl", port(host), flags));
         }
     }
 

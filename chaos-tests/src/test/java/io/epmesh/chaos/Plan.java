@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /// The nodes on the hosts of a run, and the settings of their peers.
@@ -9,7 +10,16 @@ import java.util.stream.IntStream;
 /// @param erlang how many hosts have a real Erlang node, from the first
 /// @param naming how raw nodes are named
 /// @param settings lines of configuration for each peer
-record Plan(int raw, int erlang, Naming naming, List<String> settings) {
+/// @param erlFlags prepares a host for its real node, and returns that node's flags
+record Plan(
+        int raw,
+        int erlang,
+        Naming naming,
+        List<String> settings,
+        Function<Host, List<String>> erlFlags) {
+    /// Lets a real node notice within seconds that another one is cut off.
+    private static final List<String> SHORT_TICKS = List.of("-kernel", "net_ticktime", "8");
+
     /// Full names of raw nodes.
     enum Naming {
         /// `r1@h3`
@@ -42,6 +52,11 @@ record Plan(int raw, int erlang, Naming naming, List<String> settings) {
     /// Copies.
     Plan {
         settings = List.copyOf(settings);
+    }
+
+    /// Real nodes without the client.
+    Plan(int raw, int erlang, Naming naming, List<String> settings) {
+        this(raw, erlang, naming, settings, _ -> SHORT_TICKS);
     }
 
     /// Nodes named after their hosts, and peers with default settings.

@@ -3,8 +3,10 @@ package io.epmesh.chaos;
 import io.epmesh.chaos.check.Checker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /// What happens in a run besides its faults, and how the run is judged. Called only by the thread
 /// of the run.
@@ -12,10 +14,15 @@ interface Workload {
     /// The nodes and settings of the hosts.
     Plan plan(int hosts);
 
+    /// The faults under which its checkers apply. By default all.
+    default Set<Fault.Kind> faults() {
+        return EnumSet.allOf(Fault.Kind.class);
+    }
+
     /// Starts the clients, once all peers and nodes are up.
     ///
     /// @param seed of their choices; their timing depends on the machine
-    void start(Clients clients, long seed);
+    void start(Clients clients, long seed) throws IOException, InterruptedException;
 
     /// Time between two calls of [#churn].
     default Duration pause() {

@@ -10,13 +10,22 @@ final class Workloads {
     private static final Map<String, Supplier<Workload>> ALL =
             new TreeMap<>(
                     Map.of(
-                            "cuts", CutsWorkload::new,
-                            "distribution", DistributionWorkload::new,
-                            "mesh-host", MeshHostWorkload::new,
-                            "mixed", MixedWorkload::new,
-                            "registrations", RegistrationsWorkload::new,
-                            "mappings", MappingsWorkload::new,
-                            "lookups", LookupsWorkload::new));
+                            "cuts",
+                            CutsWorkload::new,
+                            "distribution",
+                            DistributionWorkload::new,
+                            "mesh-host",
+                            MeshHostWorkload::new,
+                            "mixed",
+                            MixedWorkload::new,
+                            "registrations",
+                            RegistrationsWorkload::new,
+                            "streams",
+                            StreamsWorkload::new,
+                            "mappings",
+                            MappingsWorkload::new,
+                            "lookups",
+                            LookupsWorkload::new));
 
     private Workloads() {}
 
