@@ -12,7 +12,8 @@ import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.socket.DuplexChannelConfig;
 import io.netty.util.AttributeKey;
 
-/// Netty's epoll, with a workaround for a bug of 4.2.18. Owned by the event loop.
+/// Netty's epoll, with a workaround for a bug. A test fails once Netty has fixed it. Owned by the
+/// event loop.
 ///
 /// A socket whose other side has half-closed waits for no event. Netty then removes it from epoll,
 /// and never adds it again. So the next write that must wait fails, and the rest of the data is
