@@ -22,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Holds back the lookup of a full name that may belong to a new node, whose host part is still
@@ -40,8 +42,9 @@ public final class PendingNames {
     private static final int MAX_REMEMBERED = 4_096;
 
     private final ReplicatedMesh.Published published;
-    private final LocalNodes nodes;
-    private final NameLearner learner;
+    private final NameLookup.Own own;
+    private final Function<String, CompletableFuture<Void>> askHere;
+    private final UnaryOperator<CompletableFuture<Void>> limit;
     private final Semaphore prompts = new Semaphore(MAX_PROMPTS);
 
     /// Lookups share one wait for each node, so a node that never answers delays them only once.
@@ -51,9 +54,24 @@ public final class PendingNames {
     private record RemoteNode(PeerId owner, String name, Instant since) {}
 
     public PendingNames(ReplicatedMesh.Published published, LocalNodes nodes, NameLearner learner) {
+        this(
+                published,
+                nodes::entry,
+                learner::missed,
+                wait -> wait.completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    /// @param askHere see [NameLearner#missed]
+    /// @param limit completes a wait when its time is over
+    PendingNames(
+            ReplicatedMesh.Published published,
+            NameLookup.Own own,
+            Function<String, CompletableFuture<Void>> askHere,
+            UnaryOperator<CompletableFuture<Void>> limit) {
         this.published = published;
-        this.nodes = nodes;
-        this.learner = learner;
+        this.own = own;
+        this.askHere = askHere;
+        this.limit = limit;
     }
 
     /// Implements [Mesh#pendingName].
@@ -64,7 +82,7 @@ public final class PendingNames {
             return Optional.empty();
         }
         List<CompletableFuture<Void>> answers =
-                Stream.concat(Stream.of(learner.missed(node.name())), askElsewhere(node))
+                Stream.concat(Stream.of(askHere.apply(node.name())), askElsewhere(node))
                         .filter(answer -> !answer.isDone())
                         .toList();
         if (answers.isEmpty()) {
@@ -80,11 +98,11 @@ public final class PendingNames {
                         }
                     });
         }
-        return Optional.of(limited(settled));
+        return Optional.of(limit.apply(settled));
     }
 
     private boolean isFound(FullName node) {
-        return new NameLookup(table(), nodes::entry).full(node).isPresent();
+        return new NameLookup(table(), own).full(node).isPresent();
     }
 
     private Stream<CompletableFuture<Void>> askElsewhere(FullName wanted) {
@@ -100,7 +118,7 @@ public final class PendingNames {
     }
 
     private CompletableFuture<Void> ask(RemoteNode node, FullName wanted) {
-        CompletableFuture<Void> answered = limited(new CompletableFuture<>());
+        CompletableFuture<Void> answered = limit.apply(new CompletableFuture<>());
         Runnable check =
                 () -> {
                     if (table().unasked(node.owner(), node.name()).isEmpty()) {
@@ -131,10 +149,6 @@ public final class PendingNames {
                         prompts.release();
                     }
                 });
-    }
-
-    private static CompletableFuture<Void> limited(CompletableFuture<Void> wait) {
-        return wait.completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private NameTable table() {
