@@ -190,7 +190,7 @@ fix_cables() ->
 cables() ->
     ask_list(cables).
 
-%% @doc The state of the client: link, peer, registration.
+%% @doc The state of the client: link, peer, registration, streams.
 -spec info() -> #{atom() => term()}.
 info() ->
     Peer =
@@ -199,7 +199,8 @@ info() ->
             {error, Reason} -> Reason
         end,
     maps:merge(
-        (epmesh_session:info())#{asks => Peer}, #{registration => epmesh_registration:info()}
+        (epmesh_session:info())#{asks => Peer},
+        (epmesh_streams:info())#{registration => epmesh_registration:info()}
     ).
 
 %% @doc Finds out why this node cannot connect to another, without connecting the two. The finding

@@ -11,7 +11,7 @@
 
 -export_type([request/0, message/0, node_record/0, node_info/0, mapping/0, peer/0]).
 -export_type([answer/0, version/0, registration/0, raw/0]).
--export_type([welcome/0, remark/0, row/0, effect/0]).
+-export_type([welcome/0, remark/0, row/0, effect/0, mode/0, outcome/0]).
 
 -import(epmesh_fields, [record/1, string_field/1, optional_field/2, list/2, choice/2, bool/1]).
 -import(epmesh_fields, [u8/1, u16/1, u32/1, i64/1, malformed/2, string/1, optional/2]).
@@ -28,6 +28,7 @@
 -define(ASK_FOR_ROUTES, 1).
 -define(CONNECT_THROUGH_PEER, 2).
 -define(RULES, 8).
+-define(STREAMS, 16).
 
 %% EPMD's NodeType of Erlang nodes, including hidden ones.
 -define(NORMAL, 77).
@@ -45,8 +46,13 @@
     | {unwatch, Watch :: non_neg_integer()}
     | {route, Node :: binary(), inet | inet6}
     | {connect, Node :: binary()}
+    | {connect, Node :: binary(), mode(), Ticket :: binary() | undefined}
     | {register, registration()}
     | epmesh_cable_codec:request().
+
+%% What a stream wants of the peer, and what it gets. ask: only whether a rule resets the pair.
+-type mode() :: open | resume | ask.
+-type outcome() :: plain | stream | ended | later.
 
 %% A position in the changes that one run of a peer has sent.
 -type version() :: {Run :: integer(), Number :: integer()}.
@@ -58,7 +64,8 @@
     highest := 5..6,
     lowest := 5..6,
     creation := non_neg_integer() | undefined,
-    resume := binary() | undefined
+    resume := binary() | undefined,
+    streams => {inet:port_number(), Ticket :: binary()} | undefined
 }.
 
 %% A name from the wire; node_info/1 decodes the rest of its record.
@@ -135,7 +142,8 @@
     software := binary(),
     ask_for_routes := boolean(),
     through_peer := boolean(),
-    rules := boolean()
+    rules := boolean(),
+    streams := boolean()
 }.
 
 -type message() ::
@@ -154,6 +162,8 @@
     | {part, More :: boolean(), [epmesh_cable_codec:outcome()]}
     | {watched, changes | snapshot, More :: boolean(), version(), [node_record()], [binary()]}
     | {route, {inet:ip_address() | string(), inet:port_number()} | undefined}
+    | {stream_route, {inet:ip_address() | string(), inet:port_number()}}
+    | {cable, outcome()}
     | {registered, Creation :: non_neg_integer(), Resume :: binary()}.
 
 %% The first frame of a session, framed like an EPMD request.
@@ -200,6 +210,8 @@ body({route, Node, inet6}) ->
     {52, <<(string(Node))/binary, 1>>};
 body({connect, Node}) ->
     {53, string(Node)};
+body({connect, Node, Mode, Ticket}) ->
+    {53, iolist_to_binary([string(Node), mode(Mode) | [string(Ticket) || is_binary(Ticket)]])};
 body({register, #{node := Node, port := Port, highest := Highest, lowest := Lowest} = Own}) ->
     #{creation := Creation, resume := Resume} = Own,
     {40, <<
@@ -210,10 +222,18 @@ body({register, #{node := Node, port := Port, highest := Highest, lowest := Lowe
         Lowest:16,
         0,
         (optional(Creation, fun(Value) -> <<Value:32>> end))/binary,
-        (optional_string(Resume))/binary
+        (optional_string(Resume))/binary,
+        (stream_port(Own))/binary
     >>};
 body(Request) ->
     epmesh_cable_codec:body(Request).
+
+mode(open) -> 1;
+mode(resume) -> 2;
+mode(ask) -> 3.
+
+stream_port(#{streams := {Port, Ticket}}) -> <<Port:16, (string(Ticket))/binary>>;
+stream_port(_) -> <<>>.
 
 optional_string(Text) -> optional(Text, fun epmesh_fields:string/1).
 
@@ -252,7 +272,8 @@ message(?ANSWER, 0, Body) ->
         software => Software,
         ask_for_routes => Features band ?ASK_FOR_ROUTES =/= 0,
         through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0,
-        rules => Features band ?RULES =/= 0
+        rules => Features band ?RULES =/= 0,
+        streams => Features band ?STREAMS =/= 0
     }};
 message(254, _Number, Body) ->
     {_CaughtUp, B1} = bool(Body),
@@ -299,8 +320,13 @@ answer(40, Body) ->
     {Resume, _} = string_field(B1),
     {registered, Creation, binary:copy(Resume)};
 answer(52, Body) ->
-    {Route, _} = optional_field(Body, fun route/1),
-    {route, Route};
+    case optional_field(Body, fun route/1) of
+        {{_, _} = Route, <<1, _/bits>>} -> {stream_route, Route};
+        {Route, _} -> {route, Route}
+    end;
+answer(53, Body) when Body =/= <<>> ->
+    {Outcome, _} = choice(Body, [plain, stream, ended, later]),
+    {cable, Outcome};
 answer(Done, _) when Done =:= 5; Done =:= 6; Done =:= 11; Done =:= 33; Done =:= 53 ->
     ok;
 answer(_, _) ->

@@ -16,7 +16,9 @@
 -spec start(inet | inet6) -> {pid(), Monitor :: reference()}.
 start(Family) ->
     Owner = self(),
-    spawn_monitor(fun() -> exit(connect(Owner, Family)) end).
+    {_, _} = spawn_opt(fun() -> exit(connect(Owner, Family)) end, [
+        monitor, process_info(Owner, priority)
+    ]).
 
 connect(Owner, Family) ->
     case peer() of
@@ -44,7 +46,9 @@ try_hosts([], _Port, Reason) ->
 try_hosts([Host | Others], Port, _) ->
     ok = await_resolver(Host),
     Options = [binary, {active, false}, {nodelay, true}, {send_timeout, ?CONNECT_MS}],
-    case gen_tcp:connect(Host, Port, family(Host) ++ Options, ?CONNECT_MS) of
+    %% epmesh_socket needs a port.
+    Kind = [{inet_backend, inet} | family(Host)],
+    case gen_tcp:connect(Host, Port, Kind ++ Options, ?CONNECT_MS) of
         {ok, Socket} -> {ok, Socket};
         {error, Reason} -> try_hosts(Others, Port, Reason)
     end.

@@ -159,12 +159,14 @@ protocol(Host) ->
 %% The address and the port that distribution would connect to.
 find(Node, Name, Host, Family) ->
     Epmd = net_kernel:epmd_module(),
-    Finder =
+    IsClient = lists:member(Epmd, [epmesh_epmd, epmdless_client, epmdless_static]),
+    Found =
         case erlang:function_exported(Epmd, address_please, 3) of
-            true -> Epmd;
-            false -> erl_epmd
+            true when IsClient -> epmesh_lookup:plain_address(Name, Host, Family);
+            true -> Epmd:address_please(Name, Host, Family);
+            false -> erl_epmd:address_please(Name, Host, Family)
         end,
-    case Finder:address_please(Name, Host, Family) of
+    case Found of
         {ok, Address, Port, Version} -> endpoint(Address, Port, Version);
         {ok, Address} -> ask_epmd(Epmd, Node, Name, Address);
         {error, no_way} -> pang(no_route, #{});

@@ -3,7 +3,7 @@
 %% nodes, or not yet.
 -module(epmesh_exchange).
 
--export([ask/3, hold/4, connect/2]).
+-export([ask/3, hold/4, connect/2, stream/4]).
 
 -export_type([check/0]).
 
@@ -38,6 +38,28 @@ connect(Node, Timeout) ->
     case exchange(epmesh_session:own_name(), <<>>, {connect, Node}, fun any_peer/1, Timeout) of
         {ok, Socket, _Done, Early} -> {ok, Socket, Early};
         Error -> Error
+    end.
+
+%% The same for the cable of a stream. An older peer ignores the mode, and makes a plain cable.
+-spec stream(Own :: binary(), Node :: binary(), epmesh_codec:mode(), Timeout :: pos_integer()) ->
+    {epmesh_codec:outcome(), gen_tcp:socket(), Early :: binary()}
+    | {error, epmesh_session:failure()}.
+stream(Own, Node, Mode, Timeout) ->
+    Check = fun
+        (#{streams := Knows}) when Knows; Mode =:= open -> ok;
+        (_) -> {error, {unknown_type, <<"the peer is too old for streams">>}}
+    end,
+    case exchange(Own, <<>>, {connect, Node, Mode, ticket()}, Check, Timeout) of
+        {ok, Socket, {cable, Outcome}, Early} -> {Outcome, Socket, Early};
+        {ok, Socket, _Done, Early} -> {plain, Socket, Early};
+        Error -> Error
+    end.
+
+%% Shows that this node runs on the peer's host, and so needs no remote-access.
+ticket() ->
+    case epmesh_via:is_offered() of
+        true -> undefined;
+        false -> epmesh_streams:ticket()
     end.
 
 any_peer(_Welcome) -> ok.

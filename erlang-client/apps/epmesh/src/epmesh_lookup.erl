@@ -6,10 +6,10 @@
 %% before all that (epmesh_container).
 %%
 %% With EPMESH_VIA, epmesh_via carries all connections. It also carries those of a container whose
-%% peer has a relay.
+%% peer has a relay, and those of a host's node that the relay can carry as a stream.
 -module(epmesh_lookup).
 
--export([address_please/3, port_please/3, names/1]).
+-export([address_please/3, plain_address/3, port_please/3, names/1]).
 
 -define(ASK_MS, 1000).
 -define(NAMES_MS, 5000).
@@ -18,14 +18,35 @@
 
 -type name() :: epmesh_text:text().
 -type host() :: epmesh_text:text() | inet:ip_address().
-
-%% Where a node is: address, port and version if the mesh knows it, otherwise only the address of
-%% its host's name.
--spec address_please(name(), host(), inet | inet6) ->
+-type found() ::
     {ok, inet:ip_address(), inet:port_number(), Version :: 5..6}
     | {ok, inet:ip_address()}
     | {error, term()}.
+
+%% Where a node is: address, port and version if the mesh knows it, otherwise only the address of
+%% its host's name.
+-spec address_please(name(), host(), inet | inet6) -> found().
 address_please(Name, Host, Family) ->
+    case find(Name, Host, Family) of
+        {stream, Node, Listener} ->
+            %% Rules need the name of a node that has none yet. A listener reads its host.
+            case node() =/= nonode@nohost andalso epmesh_streams:have_room() of
+                true -> via(Node, Family);
+                false -> Listener
+            end;
+        Found ->
+            Found
+    end.
+
+%% The same, but a host's node gets the relay's listener, which takes more than one connection.
+-spec plain_address(name(), host(), inet | inet6) -> found().
+plain_address(Name, Host, Family) ->
+    case find(Name, Host, Family) of
+        {stream, _Node, Listener} -> Listener;
+        Found -> Found
+    end.
+
+find(Name, Host, Family) ->
     case {epmesh_text:full_name(Name, Host), epmesh_via:is_set()} of
         {{ok, Node}, true} ->
             via(Node, Family);
@@ -87,6 +108,7 @@ known(Node, {_, Port, Version} = Endpoint, Family) ->
             case is_mapped(Node) orelse led(Node, Family, ByName) of
                 {ok, {127, _, _, _}, _, _} = Own -> Own;
                 {ok, {0, 0, 0, 0, 0, 0, 0, 1}, _, _} = Own -> Own;
+                {stream, _, _} = Relayed -> Relayed;
                 _ -> listed(Node, Endpoint, Family)
             end;
         error ->
@@ -145,9 +167,14 @@ led(Node, Family, {ok, _, _, Version} = Direct) ->
     case self() =/= whereis(net_kernel) of
         true ->
             case epmesh_session:request({route, Node, Family}, ?ASK_MS) of
-                {ok, {route, {Address, Port}}} -> reach({Address, Port, Version}, Family);
-                {ok, {route, undefined}} -> {error, no_way};
-                {error, _} -> Direct
+                {ok, {route, {Address, Port}}} ->
+                    reach({Address, Port, Version}, Family);
+                {ok, {stream_route, {Address, Port}}} ->
+                    {stream, Node, reach({Address, Port, Version}, Family)};
+                {ok, {route, undefined}} ->
+                    {error, no_way};
+                {error, _} ->
+                    Direct
             end;
         false ->
             Direct

@@ -169,8 +169,9 @@ terminate(Reason, _State) ->
 try_now(#state{own = undefined} = State) ->
     State;
 try_now(#state{link = up, own = Own} = State) ->
+    Streams = epmesh_streams:listen(epmesh_names:get(stream_address, undefined)),
     %% The kernel may have chosen a creation.
-    Register = {register, Own#{creation := creation()}},
+    Register = {register, Own#{creation := creation(), streams => Streams}},
     Tag = epmesh_session:request_async(Register, ?REPLY_MS),
     State#state{way = {asking, Tag}};
 try_now(#state{link = connecting} = State) ->
@@ -187,8 +188,14 @@ try_now(#state{link = {down, {unreachable, _} = Reason}} = State) ->
     %% Nothing listens, so there is nothing to wait for. Tried again when the link changes.
     answer({ok, -1}, State#state{refusal = Reason});
 try_now(#state{link = {down, _}, family = Family} = State) ->
-    {_, Mon} = epmesh_connector:start(Family),
-    State#state{way = {connecting, Mon}}.
+    %% A plain registration would stay, and has no port for streams.
+    case epmesh_streams:exist() of
+        true ->
+            State;
+        false ->
+            {_, Mon} = epmesh_connector:start(Family),
+            State#state{way = {connecting, Mon}}
+    end.
 
 creation() ->
     case is_alive() of
@@ -255,6 +262,7 @@ withdraw(#state{way = Way} = State) ->
         {sent, Socket, _, _} -> ok = gen_tcp:close(Socket);
         _ -> ok
     end,
+    undefined = epmesh_streams:listen(undefined),
     ok = epmesh_names:unset(registration),
     State#state{own = undefined, way = none, refusal = undefined}.
 

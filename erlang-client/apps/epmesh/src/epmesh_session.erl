@@ -8,7 +8,7 @@
 -behaviour(gen_server).
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
--export([subscribe/1, unsubscribe/1, result/2, warn/1, own_name/0, has_joined/0]).
+-export([subscribe/1, unsubscribe/1, result/2, warn/1, own_name/0, has_joined/0, hurry/0]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([link/0, failure/0]).
@@ -20,6 +20,9 @@
 -define(READINESS_MS, 1000).
 -define(FIRST_RETRY_MS, 50).
 -define(LAST_RETRY_MS, 2000).
+%% In place of these while a stream waits.
+-define(HURRIED_PING_MS, 3000).
+-define(HURRIED_RETRY_MS, 100).
 %% A C epmd in the peer's place is asked less often. It logs unknown requests, so it only gets
 %% lookups. After this many that do not find the node's own name, a session is tried.
 -define(PLAIN_RETRY_MS, 10000).
@@ -106,6 +109,11 @@ announce() ->
 retry() ->
     gen_server:cast(?MODULE, retry).
 
+%% A stream waits, so the session must soon notice that the peer is gone, or back.
+-spec hurry() -> ok.
+hurry() ->
+    gen_server:cast(?MODULE, hurry).
+
 %% Replaces the session, and ends everything that depends on it.
 -spec reconnect() -> ok.
 reconnect() ->
@@ -171,18 +179,23 @@ handle_cast(announce, State) ->
     {noreply, announce(State)};
 handle_cast(retry, #state{link = {down, _}} = State) ->
     {noreply, connect(State#state{retry_ms = ?FIRST_RETRY_MS})};
-handle_cast(retry, State) ->
-    {noreply, State};
+handle_cast(hurry, #state{link = {down, _}} = State) ->
+    {noreply, shorten_timer(?HURRIED_RETRY_MS, connect, State)};
+handle_cast(hurry, #state{link = {up, _}, heard = true} = State) ->
+    {noreply, shorten_timer(?HURRIED_RETRY_MS, ping, State)};
+handle_cast(hurry, #state{link = {up, _}} = State) ->
+    {noreply, shorten_timer(?HURRIED_PING_MS, ping, State)};
 handle_cast(reconnect, #state{link = {up, _}} = State) ->
     {noreply, fail(closed, State)};
-handle_cast(reconnect, State) ->
+handle_cast(Wish, State) when Wish =:= retry; Wish =:= hurry; Wish =:= reconnect ->
     {noreply, State}.
 
 handle_info({tcp, Socket, Data}, #state{link = {_, Socket}, received = Before} = State) ->
     {noreply, frames(State#state{received = <<Before/binary, Data/binary>>, heard = true})};
 handle_info({tcp_closed, Socket}, #state{link = {greeting, Socket}, received = <<>>} = State) ->
-    %% A forwarded port closes like a C epmd while the peer behind it restarts.
-    case epmesh_via:is_set() of
+    %% A forwarded port closes like a C epmd while the peer behind it restarts. So may a peer
+    %% that stops, and streams cannot wait for the slow way back.
+    case epmesh_via:is_set() orelse epmesh_streams:exist() of
         true -> {noreply, fail(closed, State)};
         false -> {noreply, fail(plain_epmd, State)}
     end;
@@ -275,6 +288,7 @@ welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
     ok = epmesh_names:set(ask_for_routes, maps:get(ask_for_routes, Welcome)),
     ok = epmesh_names:set(through_peer, maps:get(through_peer, Welcome)),
+    ok = epmesh_names:set(stream_address, epmesh_streams:address(Welcome, Socket)),
     Up = State#state{
         link = {up, Socket},
         welcome = Welcome,
@@ -338,6 +352,12 @@ announce(State) ->
 
 start_timer(Ms, Event, State) ->
     (stop_timer(State))#state{timer = erlang:start_timer(Ms, self(), Event)}.
+
+shorten_timer(Ms, Event, #state{timer = Timer} = State) ->
+    case is_reference(Timer) andalso erlang:read_timer(Timer) of
+        Left when is_integer(Left), Left > Ms -> start_timer(Ms, Event, State);
+        _ -> State
+    end.
 
 stop_timer(#state{timer = undefined} = State) ->
     State;

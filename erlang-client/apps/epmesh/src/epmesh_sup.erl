@@ -22,7 +22,7 @@ init([]) ->
     InContainer = epmesh_container:detect(),
     ok = epmesh_names:set(in_container, InContainer),
     Servers =
-        [epmesh_session, epmesh_registration, epmesh_standing] ++
+        [epmesh_streams, epmesh_session, epmesh_registration, epmesh_standing] ++
             [epmesh_local_registration || InContainer],
     Children = resolver() ++ lists:map(fun epmesh_restarter:child_spec/1, Servers),
     {ok, {#{strategy => one_for_one, intensity => 1000000, period => 1}, Children}}.

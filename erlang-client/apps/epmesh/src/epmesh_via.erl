@@ -1,18 +1,18 @@
 %% Leads this node's connections through its peer: the one at EPMESH_VIA, usually a forwarded port,
-%% or that of a container, if it has a relay.
+%% that of a container, if it has a relay, or this host's, if its relay can carry a stream.
 %%
 %% An epmd module can only tell distribution an address and a port, and the peer must first be told
-%% which node is meant. So each connection gets a listener on loopback, and two processes that copy
-%% its bytes. They never look at these bytes, so any protocol over TCP works, including TLS.
+%% which node is meant. So each connection gets a listener on loopback, and an epmesh_carrier.
+%% That never looks at the bytes, so any protocol over TCP works, including TLS.
 -module(epmesh_via).
 
 -export([is_set/0, is_offered/0, carries/1, listen/2, check/1, explain/2]).
+-export([accept/2]).
 
 %% Distribution connects at once, unless it only wanted to know whether there is an address.
 -define(ACCEPT_MS, 10000).
 %% More than the 5 s in which the peer tries to reach a node, less than the 7 s of distribution.
 -define(JOIN_MS, 6500).
--define(BUFFER_BYTES, 65536).
 
 -spec is_set() -> boolean().
 is_set() ->
@@ -45,15 +45,10 @@ check(Node) ->
     {ok, inet:ip_address(), inet:port_number()} | {error, term()}.
 listen(Node, Family) ->
     Address = loopback(Family),
-    case gen_tcp:listen(0, [Family, {ip, Address}, binary, {active, false}]) of
+    case gen_tcp:listen(0, [{inet_backend, inet}, {ip, Address}, binary, {active, false}]) of
         {ok, Listener} ->
             {ok, Port} = inet:port(Listener),
-            Acceptor = spawn(fun() ->
-                receive
-                    owned -> accept(Listener, Node)
-                after ?ACCEPT_MS -> ok
-                end
-            end),
+            Acceptor = epmesh_carrier:spawn(?MODULE, accept, [Listener, Node]),
             ok = gen_tcp:controlling_process(Listener, Acceptor),
             Acceptor ! owned,
             {ok, Address, Port};
@@ -65,7 +60,12 @@ listen(Node, Family) ->
 loopback(inet) -> {127, 0, 0, 1};
 loopback(inet6) -> {0, 0, 0, 0, 0, 0, 0, 1}.
 
+-spec accept(gen_tcp:socket(), Node :: binary()) -> ok.
 accept(Listener, Node) ->
+    receive
+        owned -> ok
+    after ?ACCEPT_MS -> exit(normal)
+    end,
     Accepted = gen_tcp:accept(Listener, ?ACCEPT_MS),
     ok = gen_tcp:close(Listener),
     case Accepted of
@@ -76,27 +76,31 @@ accept(Listener, Node) ->
 
 %% This process owns both sockets, so they close when it ends.
 join(Near, Node) ->
-    case epmesh_exchange:connect(Node, ?JOIN_MS) of
+    Own = epmesh_session:own_name(),
+    case connect(Own, Node, epmesh_streams:join() andalso epmesh_opening:new_key()) of
+        {stream, Far, Early, Key} ->
+            Creation = erlang:system_info(creation),
+            Caller = #{node => Own, creation => Creation, forwarded => is_set()},
+            %% The carrier notices a failure.
+            _ = gen_tcp:send(Far, epmesh_opening:first(Key, Caller)),
+            Ends = #{role => caller, key => Key, own => Own, other => Node, forwarded => false},
+            epmesh_carrier:stream(Near, Far, epmesh_chunks:read(Early, epmesh_chunks:new()), Ends);
         {ok, Far, Early} ->
-            %% A receiver may be slow for any time: distribution decides when it is dead.
-            Options = [{nodelay, true}, {buffer, ?BUFFER_BYTES}, {send_timeout, infinity}],
-            _ = [inet:setopts(Socket, Options) || Socket <- [Near, Far]],
-            {_, Monitor} = spawn_monitor(fun() -> copy(<<>>, Near, Far) end),
-            copy(Early, Far, Near),
-            receive
-                {'DOWN', Monitor, process, _, _} -> ok
-            end;
+            ok = epmesh_streams:leave(),
+            epmesh_carrier:copy(Near, Far, Early);
         {error, Reason} ->
             report(Node, Reason)
     end.
 
-%% Reads no more until the data is sent, so a slow receiver slows the sender down. Closing the
-%% receiver also ends the other direction.
-copy(Data, From, To) ->
-    case gen_tcp:send(To, Data) =:= ok andalso gen_tcp:recv(From, 0) of
-        {ok, Next} -> copy(Next, From, To);
-        _Closed -> gen_tcp:close(To)
-    end.
+connect(Own, Node, {ok, Key}) ->
+    case epmesh_exchange:stream(Own, Node, open, ?JOIN_MS) of
+        {stream, Far, Early} -> {stream, Far, Early, Key};
+        {plain, Far, Early} -> {ok, Far, Early};
+        {_EndedOrLater, _Far, _} -> {error, closed};
+        {error, _} = Error -> Error
+    end;
+connect(_Own, Node, _NoStream) ->
+    epmesh_exchange:connect(Node, ?JOIN_MS).
 
 %% Distribution gives no reason. This is not logged: a remote shell that cannot connect halts the
 %% VM before the logger has written anything. A container stays as silent as any node, since it may

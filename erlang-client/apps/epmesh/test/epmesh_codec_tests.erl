@@ -90,7 +90,8 @@ welcome_isRead_test() ->
             software => <<"0.1.0">>,
             ask_for_routes => false,
             through_peer => false,
-            rules => false
+            rules => false,
+            streams => false
         }},
         decoded("welcome")
     ).
@@ -275,7 +276,7 @@ shortBody_isMalformed_test_() ->
                 ?assertMatch({malformed, _}, epmesh_codec:decode(binary:part(Frame, 0, Length)))
              || Frame <- [frame(File)],
                 Length <- lists:seq(5, byte_size(Frame) - 1),
-                Length =/= end_of_remarks(Frame)
+                Length =/= older_end(Frame)
             ])}
      || File <- files("answer-") ++ files("welcome"),
         %% Without its only field, this is the answer of an older peer.
@@ -295,16 +296,21 @@ longerBody_isRead_test_() ->
     [
         {File, ?_assertEqual(decoded(File), epmesh_codec:decode(<<(frame(File))/binary, 1, 2, 3>>))}
      || File <- files("answer-") ++ files("welcome"),
-        byte_size(frame(File)) =/= end_of_remarks(frame(File))
+        byte_size(frame(File)) =/= older_end(frame(File))
     ].
 
-%% Where an older peer ends its answer to a change of the rules. Known fields follow there.
-end_of_remarks(<<Type, _Number:32, _More, Remarks/binary>> = Frame) when
+%% Where an older peer ends its answer to a change of the rules, a route or a connect.
+%% Known fields follow there.
+older_end(<<Type, _Number:32, _More, Remarks/binary>> = Frame) when
     Type >= 176, Type =< 178; Type =:= 182; Type =:= 183
 ->
     {_, Rest} = epmesh_fields:list(Remarks, fun epmesh_fields:record/1),
     byte_size(Frame) - byte_size(Rest);
-end_of_remarks(_Frame) ->
+older_end(<<180, _Number:32, 1, Size:16, _/binary>>) ->
+    10 + Size;
+older_end(<<181, _/binary>>) ->
+    5;
+older_end(_Frame) ->
     none.
 
 value_outOfRange_isMalformed_test() ->

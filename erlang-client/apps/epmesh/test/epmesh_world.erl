@@ -7,7 +7,7 @@
 %% and OTP_UNDER_TEST_EBIN that of the modules compiled with it.
 -module(epmesh_world).
 
--export([free_port/0, peer/2, peer/4, kill/1, signal/2]).
+-export([free_port/0, peer/2, peer/4, kill/1, signal/2, gone/1]).
 -export([c_epmd/1, c_epmd/2, said_until/2, stop_epmd/1, listener/1]).
 -export([node/3, stop/1, stop_all/0, call/2, log/1, crashes/1]).
 -export([is_other_release/0, ebin/0, tests/0, flags/0, tls/1, erl/3]).

@@ -1,0 +1,106 @@
+%% Holds up init:stop/0 until the carriers have delivered what the node has sent. On a direct
+%% connection the system's kernel does that after the node's end.
+%%
+%% It is a child of kernel_safe_sup, which stops after all applications. Under epmesh_sup it would
+%% have only two seconds.
+-module(epmesh_flush).
+
+-behaviour(gen_server).
+
+-export([watch/1, start_link/0]).
+-export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
+
+-define(BOOT_POLL_MS, 100).
+-define(POLL_MS, 10).
+-define(STUCK_MS, 2000).
+-define(LIMIT_MS, 30000).
+%% A carrier that reads less than this between two polls has caught up with distribution.
+-define(TRICKLE_BYTES, 16384).
+%% More than the buffers before a carrier hold. It ends the wait for a process that keeps sending.
+-define(BACKLOG_BYTES, 33554432).
+
+-spec watch(Carrier :: pid()) -> ok.
+watch(Carrier) ->
+    _ = spawn(fun() -> enrol(Carrier) end),
+    ok.
+
+enrol(Carrier) ->
+    case {whereis(?MODULE), whereis(kernel_safe_sup)} of
+        {undefined, undefined} ->
+            timer:sleep(?BOOT_POLL_MS),
+            enrol(Carrier);
+        {undefined, Supervisor} ->
+            %% Another carrier may be first.
+            _ = supervisor:start_child(Supervisor, #{
+                id => ?MODULE,
+                start => {?MODULE, start_link, []},
+                restart => temporary,
+                shutdown => 2 * ?LIMIT_MS
+            }),
+            gen_server:cast(?MODULE, {watch, Carrier});
+        {Server, _} ->
+            gen_server:cast(Server, {watch, Carrier})
+    end.
+
+-spec start_link() -> {ok, pid()} | {error, term()}.
+start_link() ->
+    gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
+
+init([]) ->
+    process_flag(trap_exit, true),
+    {ok, #{}}.
+
+handle_call(_, _From, Carriers) ->
+    {reply, {error, badarg}, Carriers}.
+
+handle_cast({watch, Carrier}, Carriers) ->
+    {noreply, Carriers#{erlang:monitor(process, Carrier) => Carrier}}.
+
+handle_info({'DOWN', Monitor, process, _, _}, Carriers) ->
+    {noreply, maps:remove(Monitor, Carriers)};
+handle_info(_, Carriers) ->
+    {noreply, Carriers}.
+
+terminate(_Reason, Carriers) ->
+    Flushes = [spawn_monitor(fun() -> flush(Carrier) end) || Carrier <- maps:values(Carriers)],
+    lists:foreach(fun await/1, Flushes).
+
+await({_Pid, Monitor}) ->
+    receive
+        {'DOWN', Monitor, process, _, _} -> ok
+    end.
+
+flush(Carrier) ->
+    case epmesh_carrier:progress(Carrier) of
+        #{read := Read} = First ->
+            flush(Carrier, First, Read + ?BACKLOG_BYTES, now_ms(), now_ms() + ?LIMIT_MS);
+        ended ->
+            ended
+    end.
+
+flush(Carrier, #{delivered := Before} = Last, Goal, MovedAt, Deadline) ->
+    timer:sleep(?POLL_MS),
+    Now = now_ms(),
+    case epmesh_carrier:progress(Carrier) of
+        ended ->
+            ended;
+        #{delivered := Delivered} when Delivered >= Goal ->
+            delivered;
+        _ when Now > Deadline ->
+            epmesh_carrier:abandon(Carrier);
+        #{delivered := Before} when Now - MovedAt > ?STUCK_MS ->
+            epmesh_carrier:abandon(Carrier);
+        #{delivered := Before} = Next ->
+            flush(Carrier, Next, goal(Last, Next, Goal), MovedAt, Deadline);
+        Next ->
+            flush(Carrier, Next, goal(Last, Next, Goal), Now, Deadline)
+    end.
+
+goal(#{read := Before, is_paused := false}, #{read := Read, is_paused := false}, Goal) when
+    Read - Before < ?TRICKLE_BYTES
+->
+    min(Read, Goal);
+goal(_Last, _Next, Goal) ->
+    Goal.
+
+now_ms() -> erlang:monotonic_time(millisecond).

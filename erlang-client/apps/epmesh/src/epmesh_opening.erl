@@ -1,0 +1,126 @@
+%% What two clients say before the frames of a stream, on its first cable and on each later one.
+%%
+%%   first   caller   version:8 id:128 secret:128 creation:32 forwarded:8 length:16 name
+%%   later   caller   id:128 nonce:128
+%%           target   known:8 nonce:128 proof:128
+%%           caller   number:64 proof:128
+%%
+%% The proofs are HMAC-MD5, since a release may lack the application crypto. HMAC does not depend on
+%% the resistance to collisions that MD5 has lost.
+-module(epmesh_opening).
+
+-export([random/0, new_key/0, first/2, read_first/1, challenge/3, prove/3, verify/2, hmac/2]).
+
+-export_type([key/0, caller/0]).
+
+-define(VERSION, 1).
+%% A rule may slow the cable.
+-define(ANSWER_MS, 30000).
+
+-type key() :: {Id :: binary(), Secret :: binary()}.
+%% forwarded: it uses EPMESH_VIA.
+-type caller() :: #{node := binary(), creation := non_neg_integer(), forwarded := boolean()}.
+
+%% 16 bytes that nobody can guess. The file server may not run yet.
+-spec random() -> {ok, binary()} | error.
+random() ->
+    case prim_file:open("/dev/urandom", [read, binary]) of
+        {ok, File} ->
+            {ok, <<_:128>> = Bytes} = prim_file:read(File, 16),
+            ok = prim_file:close(File),
+            {ok, Bytes};
+        {error, _} ->
+            case code:ensure_loaded(crypto) of
+                {module, Crypto} -> {ok, Crypto:strong_rand_bytes(16)};
+                {error, _} -> error
+            end
+    end.
+
+-spec new_key() -> {ok, key()} | error.
+new_key() ->
+    case {random(), random()} of
+        {{ok, Id}, {ok, Secret}} -> {ok, {Id, Secret}};
+        _ -> error
+    end.
+
+-spec first(key(), caller()) -> iolist().
+first({Id, Secret}, #{node := Node, creation := Creation, forwarded := Forwarded}) ->
+    [?VERSION, Id, Secret, <<Creation:32>>, flag(Forwarded), epmesh_fields:string(Node)].
+
+flag(true) -> 1;
+flag(false) -> 0.
+
+-spec read_first(gen_tcp:socket()) -> {ok, key(), caller(), epmesh_chunks:input()} | error.
+read_first(Socket) ->
+    case recv(Socket, 40, {[], epmesh_chunks:new()}) of
+        {ok, <<?VERSION, Id:16/binary, Secret:16/binary, Creation:32, Flag, Size:16>>, More} ->
+            case recv(Socket, Size, More) of
+                {ok, Node, Input} ->
+                    Caller = #{node => Node, creation => Creation, forwarded => Flag =:= 1},
+                    {ok, {Id, Secret}, Caller, Input};
+                {error, _} ->
+                    error
+            end;
+        _ ->
+            error
+    end.
+
+%% The caller checks that a new cable leads to the stream's target. That changes nothing there.
+-spec challenge(gen_tcp:socket(), Early :: binary(), key()) ->
+    {ok, Nonces :: binary(), epmesh_chunks:input()} | unknown | {error, term()}.
+challenge(Socket, Early, {Id, Secret}) ->
+    {ok, Own} = random(),
+    _ = gen_tcp:send(Socket, [Id, Own]),
+    case recv(Socket, 33, epmesh_chunks:read(Early, epmesh_chunks:new())) of
+        {ok, <<Known, Theirs:16/binary, Proof:16/binary>>, Input} ->
+            Nonces = iolist_to_binary([Own, Theirs]),
+            case Known =:= 1 andalso Proof =:= hmac(Secret, ["target", Nonces]) of
+                true -> {ok, Nonces, Input};
+                false -> unknown
+            end;
+        {error, _} = Error ->
+            Error
+    end.
+
+%% Makes the target change to the cable, unless it has seen a higher number.
+-spec prove(key(), Nonces :: binary(), Number :: pos_integer()) -> iolist().
+prove({_Id, Secret}, Nonces, Number) ->
+    [<<Number:64>>, hmac(Secret, ["caller", Nonces, <<Number:64>>])].
+
+%% The target's side of challenge/3 and prove/3.
+-spec verify(gen_tcp:socket(), fun((Id :: binary()) -> {ok, Owner, key()} | error)) ->
+    {ok, Owner, Number :: non_neg_integer(), epmesh_chunks:input()} | error.
+verify(Socket, Find) ->
+    case recv(Socket, 32, {[], epmesh_chunks:new()}) of
+        {ok, <<Id:16/binary, Theirs:16/binary>>, Input} -> verify(Socket, Find(Id), Theirs, Input);
+        {error, _} -> error
+    end.
+
+verify(Socket, {ok, Owner, {_, Secret} = Key}, Theirs, Input) ->
+    {ok, Own} = random(),
+    Nonces = iolist_to_binary([Theirs, Own]),
+    _ = gen_tcp:send(Socket, [1, Own, hmac(Secret, ["target", Nonces])]),
+    case recv(Socket, 24, Input) of
+        {ok, <<Number:64, _/bits>> = Proof, Rest} when Number > 0 ->
+            %% Each nonce allows one guess, so the time of this comparison tells nothing.
+            case iolist_to_binary(prove(Key, Nonces, Number)) of
+                Proof -> {ok, Owner, Number, Rest};
+                _ -> error
+            end;
+        _ ->
+            error
+    end;
+verify(Socket, error, _Theirs, _Input) ->
+    _ = gen_tcp:send(Socket, <<0, 0:256>>),
+    error.
+
+%% It also reports a connection on which sending has failed.
+recv(Socket, Size, Input) ->
+    epmesh_chunks:recv(Socket, Size, Input, ?ANSWER_MS).
+
+%% RFC 2104, for a key of 16 bytes.
+-spec hmac(binary(), iodata()) -> binary().
+hmac(<<_:128>> = Key, Message) ->
+    Block = binary_to_list(Key) ++ lists:duplicate(48, 0),
+    Inner = erlang:md5([[Byte bxor 16#36 || Byte <- Block], Message]),
+    erlang:md5([[Byte bxor 16#5c || Byte <- Block], Inner]).

@@ -1,0 +1,81 @@
+%% A socket of epmesh_carrier. No function blocks, so the owner must bound what it writes.
+%%
+%% Reads come as messages, a few at a time. More are granted before the last is used, because a
+%% socket that stays active is polled faster.
+-module(epmesh_socket).
+
+-export([new/1, write/2, queued/1, used/1, grant/2, is_paused/1, shutdown/1, close/1, abort/1]).
+
+-export_type([socket/0]).
+
+-define(READ_BYTES, 131072).
+-define(GRANT, 4).
+-define(NEVER_BUSY_BYTES, 1073741824).
+
+%% Reads: how many messages may still come.
+-type socket() :: {port(), Reads :: non_neg_integer()} | none.
+
+-spec new(gen_tcp:socket()) -> socket().
+new(Port) when is_port(Port) ->
+    Options = [{nodelay, true}, {buffer, ?READ_BYTES}, {high_watermark, ?NEVER_BUSY_BYTES}],
+    check(Port, inet:setopts(Port, Options)),
+    {Port, 0}.
+
+-spec write(socket(), iodata()) -> ok.
+write(Socket, Bytes) when Socket =:= none; Bytes =:= [] -> ok;
+write({Port, _}, Bytes) -> check(Port, gen_tcp:send(Port, Bytes)).
+
+%% The bytes that the kernel has not yet taken.
+-spec queued(socket()) -> non_neg_integer().
+queued(none) ->
+    0;
+queued({Port, _}) ->
+    case erlang:port_info(Port, queue_size) of
+        {queue_size, Bytes} -> Bytes;
+        undefined -> 0
+    end.
+
+%% Counts a message with data.
+-spec used(socket()) -> socket().
+used({Port, Reads}) -> {Port, Reads - 1}.
+
+%% Goes on reading, if all that may then come fits into this many bytes.
+-spec grant(socket(), Room :: integer()) -> socket().
+grant({Port, Reads}, Room) when Reads =< ?GRANT, (Reads + ?GRANT) * ?READ_BYTES =< Room ->
+    check(Port, inet:setopts(Port, [{active, ?GRANT}])),
+    {Port, Reads + ?GRANT};
+grant(Socket, _Room) ->
+    Socket.
+
+-spec is_paused(socket()) -> boolean().
+is_paused({_, Reads}) -> Reads =:= 0;
+is_paused(none) -> false.
+
+%% Ends the output after all that is queued.
+-spec shutdown(socket()) -> ok.
+shutdown(none) -> ok;
+shutdown({Port, _}) -> check(Port, gen_tcp:shutdown(Port, write)).
+
+%% Drops what is queued, which would keep the port open, and the VM from halting.
+-spec close(socket()) -> ok.
+close(none) ->
+    ok;
+close({Port, _} = Socket) ->
+    case queued(Socket) of
+        0 -> gen_tcp:close(Port);
+        _ -> abort(Socket)
+    end.
+
+-spec abort(socket()) -> ok.
+abort(none) ->
+    ok;
+abort({Port, _}) ->
+    _ = inet:setopts(Port, [{linger, {true, 0}}]),
+    gen_tcp:close(Port).
+
+%% The owner hears of a failure after the data that was read before it.
+check(_Port, ok) ->
+    ok;
+check(Port, {error, Reason}) ->
+    self() ! {tcp_error, Port, Reason},
+    ok.

@@ -1,0 +1,179 @@
+%% One end of a byte stream that continues over a new cable: docs/internals/streams.md. It is pure:
+%% each function returns the bytes to write to the current cable.
+%%
+%%   data      1 length:32 bytes
+%%   ack       2 position:64      the sender may forget all before it
+%%   continue  3 position:64      first on each later cable: send again from here
+%%   end       4
+%%   ping      5                  asks for an ack
+-module(epmesh_stream).
+
+-export([new/0, send/2, finish/1, read/2, acknowledge/2, heartbeat/2, ping/1, break/1, resume/1]).
+-export([phase/1, sent/1, unacknowledged/1, received/1, window/0]).
+
+-export_type([stream/0]).
+
+-define(DATA, 1).
+-define(ACK, 2).
+-define(CONTINUE, 3).
+-define(END, 4).
+-define(PING, 5).
+
+-define(WINDOW_BYTES, 4194304).
+-define(ACK_BYTES, 524288).
+%% A small write costs its sender far more memory than its bytes.
+-define(ACK_FRAMES, 256).
+
+%% resuming: there is a cable, but the other end has not said where to continue.
+%% finished: the end has been written to this cable.
+-type phase() :: open | broken | resuming | finished.
+-type position() :: non_neg_integer().
+
+-record(stream, {
+    phase = open :: phase(),
+    is_complete = false :: boolean(),
+    %% Invariant: kept has the bytes from acked to sent.
+    kept = queue:new() :: queue:queue(binary()),
+    acked = 0 :: position(),
+    sent = 0 :: position(),
+    %% Invariant: reported =< received =< reported + ?WINDOW_BYTES.
+    reported = 0 :: position(),
+    received = 0 :: position(),
+    frames_until_ack = ?ACK_FRAMES :: integer(),
+    %% The start of a frame's header, or how many bytes of a data frame are still to come.
+    partial = <<>> :: binary() | pos_integer()
+}).
+
+-opaque stream() :: #stream{}.
+
+-spec new() -> stream().
+new() -> #stream{}.
+
+%% The most bytes that may be unacknowledged. The user of send/2 must keep to it.
+-spec window() -> pos_integer().
+window() -> ?WINDOW_BYTES.
+
+-spec phase(stream()) -> phase().
+phase(#stream{phase = Phase}) -> Phase.
+
+-spec sent(stream()) -> position().
+sent(#stream{sent = Sent}) -> Sent.
+
+-spec unacknowledged(stream()) -> non_neg_integer().
+unacknowledged(#stream{sent = Sent, acked = Acked}) -> Sent - Acked.
+
+-spec received(stream()) -> position().
+received(#stream{received = Received}) -> Received.
+
+-spec send(binary(), stream()) -> {iolist(), stream()}.
+send(Bytes, #stream{is_complete = false, kept = Kept, sent = Sent} = S) ->
+    Next = S#stream{kept = queue:in(Bytes, Kept), sent = Sent + byte_size(Bytes)},
+    {if_open(data([Bytes]), S), Next}.
+
+%% Nothing more will be sent.
+-spec finish(stream()) -> {iolist(), stream()}.
+finish(#stream{phase = open} = S) -> {[?END], S#stream{is_complete = true, phase = finished}};
+finish(S) -> {[], S#stream{is_complete = true}}.
+
+-spec ping(stream()) -> {iolist(), stream()}.
+ping(S) -> {if_open([?PING], S), S}.
+
+%% An ack, if one is due. Held bytes were received but not yet taken, and stay in the window.
+-spec acknowledge(Held :: non_neg_integer(), stream()) -> {iolist(), stream()}.
+acknowledge(Held, #stream{received = Received, reported = Reported} = S) ->
+    case Received - Held - Reported >= ?ACK_BYTES orelse S#stream.frames_until_ack =< 0 of
+        true -> heartbeat(Held, S);
+        false -> {[], S}
+    end.
+
+%% An ack, even if it says nothing new.
+-spec heartbeat(Held :: non_neg_integer(), stream()) -> {iolist(), stream()}.
+heartbeat(Held, #stream{phase = open, received = Received} = S) ->
+    Taken = Received - Held,
+    {[<<?ACK, Taken:64>>], S#stream{reported = Taken, frames_until_ack = ?ACK_FRAMES}};
+heartbeat(_Held, S) ->
+    {[], S}.
+
+-spec break(stream()) -> stream().
+break(S) -> S#stream{phase = broken}.
+
+%% Changes to a new cable. No more may be read from an earlier one.
+-spec resume(stream()) -> {iolist(), stream()}.
+resume(#stream{received = Received} = S) ->
+    %% The last ack may have been lost.
+    Next = S#stream{phase = resuming, partial = <<>>, frames_until_ack = 0},
+    {[<<?CONTINUE, Received:64>>], Next}.
+
+%% Reads the next pieces of the cable, which may be cut anywhere.
+-spec read([binary()], stream()) ->
+    {more | ended | malformed, Data :: [binary()], Reply :: iolist(), stream()}.
+read(Pieces, S) ->
+    read(Pieces, [], [], S).
+
+read([], Data, Reply, S) ->
+    {more, lists:reverse(Data), Reply, S};
+read([<<>> | Pieces], Data, Reply, S) ->
+    read(Pieces, Data, Reply, S);
+read([Piece | Pieces], Data, Reply, #stream{partial = Left} = S) when is_integer(Left) ->
+    Size = min(Left, byte_size(Piece)),
+    {Bytes, Rest} = split_binary(Piece, Size),
+    Next = S#stream{partial = left(Left - Size), received = S#stream.received + Size},
+    read([Rest | Pieces], [Bytes | Data], Reply, Next);
+read([Piece | Pieces], Data, Reply, #stream{partial = <<>>} = S) ->
+    case frame(Piece, S) of
+        {Rest, [], Next} -> read([Rest | Pieces], Data, Reply, Next);
+        {Rest, More, Next} -> read([Rest | Pieces], Data, [Reply, More], Next);
+        Last -> {Last, lists:reverse(Data), Reply, S}
+    end;
+read([Piece | Pieces], Data, Reply, #stream{partial = Start} = S) ->
+    read([iolist_to_binary([Start, Piece]) | Pieces], Data, Reply, S#stream{partial = <<>>}).
+
+frame(<<?CONTINUE, From:64, Rest/bits>>, #stream{phase = resuming, acked = Acked} = S) when
+    From >= Acked, From =< S#stream.sent
+->
+    Again = data(queue:to_list(drop(From - Acked, S#stream.kept))),
+    case S#stream.is_complete of
+        true -> {Rest, [Again, ?END], S#stream{phase = finished}};
+        false -> {Rest, Again, S#stream{phase = open}}
+    end;
+frame(<<Type, _/bits>>, #stream{phase = resuming}) when Type =/= ?CONTINUE ->
+    malformed;
+frame(<<?DATA, Size:32, Rest/bits>>, #stream{frames_until_ack = Frames} = S) when
+    S#stream.received + Size =< S#stream.reported + ?WINDOW_BYTES
+->
+    {Rest, [], S#stream{partial = left(Size), frames_until_ack = Frames - 1}};
+frame(<<?ACK, Taken:64, Rest/bits>>, #stream{acked = Acked, kept = Kept} = S) when
+    Taken >= Acked, Taken =< S#stream.sent
+->
+    {Rest, [], S#stream{acked = Taken, kept = drop(Taken - Acked, Kept)}};
+frame(<<?PING, Rest/bits>>, S) ->
+    {Rest, [], S#stream{frames_until_ack = 0}};
+frame(<<?END, _/bits>>, _S) ->
+    ended;
+frame(<<Type, _/bits>> = Start, S) when
+    Type =:= ?DATA, byte_size(Start) < 5;
+    Type =:= ?ACK, byte_size(Start) < 9;
+    Type =:= ?CONTINUE, byte_size(Start) < 9
+->
+    {<<>>, [], S#stream{partial = Start}};
+frame(_, _S) ->
+    malformed.
+
+left(0) -> <<>>;
+left(Bytes) -> Bytes.
+
+data([]) -> [];
+data(Binaries) -> [<<?DATA, (iolist_size(Binaries)):32>> | Binaries].
+
+if_open(Bytes, #stream{phase = open}) -> Bytes;
+if_open(_Bytes, _S) -> [].
+
+drop(0, Kept) ->
+    Kept;
+drop(Count, Kept) ->
+    case queue:out(Kept) of
+        {{value, First}, Rest} when byte_size(First) =< Count ->
+            drop(Count - byte_size(First), Rest);
+        {{value, First}, Rest} ->
+            queue:in_r(binary_part(First, Count, byte_size(First) - Count), Rest)
+    end.

@@ -1,0 +1,118 @@
+%% Serves one connection of the relay to this node's port for streams. A new stream is led to
+%% distribution's own port, so its caller passes the handshake like any other.
+%%
+%%   relay    "epmesh-stream?" mode:8 ticket      0 are you there, 1 open, 2 resume
+%%   client   "epmesh-stream!" ok:8               after 0 the relay dials distribution itself
+-module(epmesh_target).
+
+-export([accept/2]).
+
+-define(QUESTION_BYTES, 47).
+-define(QUESTION_MS, 5000).
+-define(CONNECT_MS, 1000).
+
+%% The sockets close when this process ends.
+-spec accept(gen_tcp:socket(), Ticket :: binary()) -> ok.
+accept(Listener, Ticket) ->
+    case gen_tcp:accept(Listener) of
+        {ok, Far} ->
+            ok = epmesh_streams:accepted(),
+            serve(mode(gen_tcp:recv(Far, ?QUESTION_BYTES, ?QUESTION_MS), Ticket), Far);
+        {error, _} ->
+            ok
+    end.
+
+%% Compares digests, so that the time does not tell how much of a ticket is right.
+mode({ok, <<"epmesh-stream?", Mode, Shown:32/binary>>}, Ticket) ->
+    erlang:md5(Shown) =:= erlang:md5(Ticket) andalso Mode;
+mode(_, _Ticket) ->
+    false.
+
+serve(false, _Far) ->
+    ok;
+serve(0, Far) ->
+    answer(Far, 1);
+serve(1, Far) ->
+    case epmesh_streams:join() andalso connect(inet:peername(Far), inet:sockname(Far), bound()) of
+        {ok, Near} ->
+            answer(Far, 1),
+            open(Near, Far, epmesh_opening:read_first(Far));
+        _ ->
+            answer(Far, 0)
+    end;
+serve(2, Far) ->
+    answer(Far, 1),
+    case epmesh_opening:verify(Far, fun epmesh_streams:find/1) of
+        {ok, Carrier, Number, Input} -> epmesh_carrier:resume(Carrier, Far, Number, Input);
+        error -> ok
+    end;
+serve(_LaterMode, Far) ->
+    answer(Far, 0).
+
+%% The next read shows a failure.
+answer(Far, Ok) ->
+    _ = gen_tcp:send(Far, ["epmesh-stream!", Ok]),
+    ok.
+
+open(Near, Far, {ok, Key, #{node := Node, creation := Creation, forwarded := Forwarded}, Input}) ->
+    case epmesh_streams:publish(Key) of
+        true ->
+            epmesh_carrier:stream(Near, Far, Input, #{
+                role => target,
+                key => Key,
+                own => epmesh_session:own_name(),
+                other => Node,
+                creation => Creation,
+                forwarded => Forwarded
+            });
+        false ->
+            ok
+    end;
+open(_Near, _Far, error) ->
+    ok.
+
+%% Where distribution listens. At another address the same port may belong to another program.
+bound() ->
+    Kernel = whereis(net_kernel),
+    case is_pid(Kernel) andalso {epmesh_own:listener(), process_info(Kernel, links)} of
+        {#{port := Port}, {links, Links}} ->
+            Names = [inet:sockname(Link) || Link <- Links, is_port(Link)],
+            lists:keyfind(Port, 2, [Name || {ok, Name} <- Names]);
+        _ ->
+            false
+    end.
+
+%% Distribution will see its own address in place of the relay's. That changes nothing if the relay
+%% is on this host.
+connect({ok, {Relay, _}}, {ok, {Reached, _}}, {Bound, Port}) ->
+    Address = address(Bound, Reached),
+    IsLocal = Relay =:= Reached orelse element(1, Relay) =:= 127,
+    Options = [{inet_backend, inet}, binary, {active, false}],
+    (IsLocal orelse (Address =:= Reached andalso may_hide(Relay))) andalso
+        gen_tcp:connect(Address, Port, Options, ?CONNECT_MS);
+connect(_Relay, _Reached, _Bound) ->
+    false.
+
+address({0, 0, 0, 0}, {0, 0, 0, 0, 0, 0, 0, 1}) -> {127, 0, 0, 1};
+address({0, 0, 0, 0}, {_, _, _, _} = Reached) -> Reached;
+address({0, 0, 0, 0, 0, 0, 0, 0}, {127, _, _, _}) -> {0, 0, 0, 0, 0, 0, 0, 1};
+address({0, 0, 0, 0, 0, 0, 0, 0}, Reached) -> Reached;
+address(Bound, _Reached) -> Bound.
+
+%% With an allow list, TLS distribution also admits a certificate for the address that it sees.
+may_hide(Relay) ->
+    ChecksIp = application:get_env(kernel, check_ip, false) =:= true,
+    (not ChecksIp orelse is_in_own_network(Relay)) andalso
+        (is_clear_text() orelse net_kernel:allowed() =:= {ok, []}).
+
+is_clear_text() ->
+    Known = [error, {ok, [["inet_tcp"]]}, {ok, [["inet6_tcp"]]}],
+    lists:member(init:get_argument(proto_dist), Known).
+
+%% The rule of check_ip.
+is_in_own_network(Relay) ->
+    Has = fun({Own, _, Mask}) -> inet_tcp:mask(Mask, Own) =:= inet_tcp:mask(Mask, Relay) end,
+    case tuple_size(Relay) =:= 4 andalso inet:getif() of
+        {ok, Interfaces} -> lists:any(Has, Interfaces);
+        _ -> false
+    end.
