@@ -2,10 +2,10 @@
 # Checks the shell scripts and GitHub's workflows. Sourced by bin/verify, at the top of the source
 # tree.
 
-# Prints the files that end in .sh, or whose first line names a shell.
+# Prints the files that end in .sh, or whose first line names a shell. mvnw is generated.
 scripts_all() {
-    find . \( -name .git -o -name target -o -name _build -o -name results \) -prune -o -type f \
-        -exec awk 'FILENAME ~ /\.sh$/ || /^#!.*[\/ ](ba|da)?sh( |$)/ { print FILENAME }
+    find . \( -name .git -o -name target -o -name _build -o -name results -o -name mvnw \) -prune \
+        -o -type f -exec awk 'FILENAME ~ /\.sh$/ || /^#!.*[\/ ](ba|da)?sh( |$)/ { print FILENAME }
             { nextfile }' {} +
 }
 
