@@ -17,27 +17,45 @@ build_kept=4
 build_is_current() {
     [ -f "$build_run/current/stamp" ] || return 1
     set -- "$root/pom.xml"
-    for build_module in $build_modules; do
-        [ ! -f "$root/$build_module/pom.xml" ] ||
-            set -- "$@" "$root/$build_module/pom.xml" "$root/$build_module/src/main"
+    for build_each in $build_modules; do
+        [ ! -f "$root/$build_each/pom.xml" ] ||
+            set -- "$@" "$root/$build_each/pom.xml" "$root/$build_each/src/main"
     done
     [ -z "$(find "$@" -newer "$build_run/current/stamp" -print | head -n 1)" ]
 }
 
+# Runs Maven, or its wrapper where Maven is missing. The option lets Maven's own libraries run under
+# a JDK 25 without warnings.
+build_maven() {
+    MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
+        "$(command -v mvn || echo "$root/mvnw")" -B -ntp -Dstyle.color=never "$@"
+}
+
+# Builds the module $1 and those that it needs, without tests. The rest are flags for Maven.
+build_module() {
+    build_maven -q -f "$root/pom.xml" package -Dmaven.test.skip=true -am -pl "$@" </dev/null >&2
+}
+
+# Builds target/archive/epmesh-VERSION.tar.gz. The arguments are flags for Maven.
+build_archive() {
+    mkdir -p "$build_run" && (build_lock && build_module cli -Parchive "$@" 9>&-) 9>"$build_run/lock"
+}
+
+# Locks the file of descriptor 9 until that is closed. macOS has Perl, but no flock.
+build_lock() {
+    if command -v flock >/dev/null; then
+        flock 9
+    elif command -v perl >/dev/null; then
+        perl -MFcntl=:flock -e 'flock STDIN, LOCK_EX or die "flock: $!\n"' <&9
+    fi
+}
+
 build_all() {
-    command -v mvn >/dev/null 2>&1 || {
-        echo "epmesh needs Maven for its first build (Debian: apt-get install maven)." >&2
-        return 1
-    }
     echo "epmesh: building (first run, or a source file has changed) ..." >&2
     build_new=$build_run/$(date +%Y%m%dT%H%M%S).$$
     mkdir "$build_new" && : >"$build_new/stamp" || return 1
     rm -rf "$root/cli/target/app"
-    # The option lets Maven's own libraries run under a JDK 25 without warnings.
-    if ! MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
-        mvn -B -q -ntp -f "$root/pom.xml" -pl cli -am package \
-        -Dstyle.color=never -Dmaven.test.skip=true </dev/null >&2 ||
-        ! cp "$root/cli/target/app/"*.jar "$build_new/"; then
+    if ! build_module cli || ! cp "$root/cli/target/app/"*.jar "$build_new/"; then
         rm -rf "$build_new"
         echo "epmesh: the build failed, see above." >&2
         return 1
@@ -47,13 +65,13 @@ build_all() {
     [ -z "$build_old" ] || echo "$build_old" | while read -r build_dir; do rm -rf "$build_dir"; done
 }
 
-# Sets $app, the directory of the jars, and builds them if necessary. With flock, simultaneous
-# starts build only once.
+# Sets $app, the directory of the jars, and builds them if necessary. Simultaneous starts
+# build only once.
 build_if_needed() {
     if ! build_is_current; then
         mkdir -p "$build_run" || return 1
         (
-            if command -v flock >/dev/null 2>&1; then flock 9; fi
+            build_lock
             build_is_current || build_all 9>&-
         ) 9>"$build_run/lock" || return 1
     fi
@@ -65,23 +83,27 @@ build_if_needed() {
 # Without Erlang nothing could use it.
 build_client() (
     command -v erlc >/dev/null 2>&1 || return 0
-    if command -v flock >/dev/null 2>&1; then exec 9<"$app" && flock 9; fi
-    for build_source in "$root"/erlang-client/apps/*; do
-        build_ebin=$app/erlang/${build_source##*/}/ebin
-        build_file=$build_ebin/${build_source##*/}.app
-        if [ ! -f "$build_file" ] || [ -n "$(find "$build_source/src" -newer "$build_file")" ]; then
-            mkdir -p "$build_ebin" &&
-                erlc -o "$build_ebin" "$build_source"/src/*.erl </dev/null >&2 &&
-                cp "$build_source"/src/*.app.src "$build_file" || return 1
-        fi
-    done
+    exec 9<"$app" && build_lock
+    build_stamp=$app/erlang.stamp
+    if [ ! -f "$build_stamp" ] ||
+        [ -n "$(find "$root"/erlang-client/apps/*/src -newer "$build_stamp")" ]; then
+        "$root/erlang-client/compile" "$app/erlang" && : >"$build_stamp"
+    fi
 )
+
+# Builds what epmesh needs to run with these arguments, and prints the directory of the jars.
+build_for_command() {
+    app=${EPMESH_APP:-}
+    [ -n "$app" ] || build_if_needed || return
+    case "$* " in run\ * | env\ *--client*) build_client || return ;; esac
+    printf '%s\n' "$app"
+}
 
 # Copies the program in directory $1 to $2. The class archives need the jars' times. Netty's native
 # libraries are left out: each is there for a moment while a peer starts, and cp would miss it.
 build_copy() {
     mkdir -p "$2" && cp -p "$1"/*.jar "$2" || return 1
-    for build_archive in "$1"/*.jsa; do
-        [ ! -f "$build_archive" ] || cp -p "$build_archive" "$2" || return 1
+    for build_file in "$1"/*.jsa; do
+        [ ! -f "$build_file" ] || cp -p "$build_file" "$2" || return 1
     done
 }

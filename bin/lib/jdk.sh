@@ -1,19 +1,13 @@
 # shellcheck shell=sh
-# Finds a JDK. Sourced by the scripts in bin; POSIX sh.
+# Finds Java. Sourced by the scripts in bin, also in the archive; POSIX sh. Only jdk_find changes a
+# variable of the caller, because "epmesh run" passes them all on.
 
-# The oldest JDK that builds and runs epmesh.
-JDK_OLDEST=25
-
-# Prints the feature version of the JDK in directory $1, such as 25; nothing if there is none.
+# Prints the feature version of the Java in directory $1, such as 25. Fails if it is too old, or
+# lacks the program $2.
 jdk_feature() {
-    [ -x "$1/bin/java" ] && [ -x "$1/bin/javac" ] && [ -r "$1/release" ] || return 0
-    sed -n 's/^JAVA_VERSION="\(1\.\)\{0,1\}\([0-9]*\).*/\2/p' "$1/release"
-}
-
-# Whether directory $1 holds a JDK that is new enough.
-jdk_is_new_enough() {
-    jdk_found=$(jdk_feature "$1")
-    [ -n "$jdk_found" ] && [ "$jdk_found" -ge "$JDK_OLDEST" ]
+    [ -x "$1/bin/java" ] && [ -x "$1/bin/$2" ] && [ -r "$1/release" ] || return 1
+    set -- "$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release")"
+    [ "${1:-0}" -ge "$jdk_oldest" ] && echo "$1"
 }
 
 # Prints the home of the `java` on the PATH, nothing if there is none. A shim, as of asdf, mise or
@@ -30,33 +24,76 @@ jdk_on_path() (
     fi
 )
 
-# Prints the JDKs in the places where systems install them, "feature directory", newest first.
-jdk_installed() {
-    for jdk_home in /usr/lib/jvm/* /usr/lib64/jvm/* /usr/java/* \
-        /Library/Java/JavaVirtualMachines/*/Contents/Home; do
-        jdk_found=$(jdk_feature "$jdk_home")
-        [ -z "$jdk_found" ] || printf '%s %s\n' "$jdk_found" "$jdk_home"
-    done | sort -s -rn -k 1,1
-}
+# Prints the home of the newest Java with the program $1, of those that a system, Homebrew, SDKMAN,
+# asdf, mise or jdk_install_command has installed.
+jdk_newest() (
+    jdk_user=${HOME:-/nonexistent}
+    for jdk_place in /usr/lib/jvm/* /usr/lib64/jvm/* /usr/java/* \
+        /Library/Java/JavaVirtualMachines/* "$jdk_user"/Library/Java/JavaVirtualMachines/* \
+        "${HOMEBREW_PREFIX:-/opt/homebrew}"/opt/openjdk*/libexec /usr/local/opt/openjdk*/libexec \
+        /home/linuxbrew/.linuxbrew/opt/openjdk*/libexec \
+        "${SDKMAN_DIR:-$jdk_user/.sdkman}"/candidates/java/* \
+        "${ASDF_DATA_DIR:-$jdk_user/.asdf}"/installs/java/* \
+        "${MISE_DATA_DIR:-${XDG_DATA_HOME:-$jdk_user/.local/share}/mise}"/installs/java/* \
+        "$jdk_user"/.jdks/* "$jdk_user"/.jdks/conda/lib/jvm; do
+        for jdk_each in "$jdk_place" "$jdk_place/Contents/Home" "$jdk_place"/*.jdk/Contents/Home; do
+            if [ -d "$jdk_each" ] && jdk_found=$(jdk_feature "$jdk_each" "$1"); then
+                printf '%s %s\n' "$jdk_found" "$jdk_each"
+            fi
+        done
+    done | sort -s -rn -k 1,1 | sed -n '1s/^[0-9]* //p'
+)
 
-# Sets and exports JAVA_HOME: itself if it is new enough, otherwise the `java` on the PATH,
-# otherwise the newest JDK that is installed. If there is none, says so and fails.
+# Prints a command that installs a JDK where jdk_newest looks: a package if this system has one,
+# otherwise Temurin's archive.
+jdk_install_command() (
+    jdk_sudo='sudo '
+    [ "$(id -u)" != 0 ] || jdk_sudo=
+    if command -v brew >/dev/null; then echo "brew install openjdk" && exit; fi
+    for jdk_package in "temurin-$jdk_oldest-jdk" "openjdk-$jdk_oldest-jdk-headless"; do
+        case $(apt-cache show "$jdk_package" 2>/dev/null) in
+        *Filename:*) echo "${jdk_sudo}apt-get install $jdk_package" && exit ;;
+        esac
+    done
+    for jdk_tool in micromamba mamba conda; do
+        command -v "$jdk_tool" >/dev/null || continue
+        echo "$jdk_tool create -y -p ~/.jdks/conda -c conda-forge openjdk=$jdk_oldest" && exit
+    done
+    jdk_system=linux jdk_processor=$(uname -m) jdk_fetch="curl -fL"
+    [ "$(uname -s)" != Darwin ] || jdk_system=mac
+    [ ! -e /etc/alpine-release ] || jdk_system=alpine-linux
+    case $jdk_processor in
+    x86_64) jdk_processor=x64 ;;
+    arm64) jdk_processor=aarch64 ;;
+    esac
+    if ! command -v curl >/dev/null; then
+        if command -v wget >/dev/null; then
+            jdk_fetch="wget -O -"
+        elif command -v apt-get >/dev/null; then
+            printf %s "${jdk_sudo}apt-get update && ${jdk_sudo}apt-get install curl && "
+        fi
+    fi
+    jdk_url=https://api.adoptium.net/v3/binary/latest/$jdk_oldest/ga/$jdk_system/$jdk_processor
+    echo "mkdir -p ~/.jdks && $jdk_fetch $jdk_url/jdk/hotspot/normal/eclipse | tar -xzf - -C ~/.jdks"
+)
+
+# Prints the home of a Java that is new enough and has the program $1: java to run epmesh, javac to
+# build it. JAVA_HOME comes first, then the PATH. If there is none, says how to get one and fails.
+jdk_home() (
+    jdk_oldest=25 jdk_chosen=${JAVA_HOME:-}
+    jdk_feature "$jdk_chosen" "$1" >/dev/null || {
+        jdk_chosen=$(jdk_on_path)
+        jdk_feature "$jdk_chosen" "$1" >/dev/null || jdk_chosen=$(jdk_newest "$1")
+    }
+    if [ -z "$jdk_chosen" ]; then
+        echo "epmesh needs JDK $jdk_oldest or newer. Set JAVA_HOME to one, or install it:" >&2
+        echo "    $(jdk_install_command)" >&2
+        exit 1
+    fi
+    printf '%s\n' "$jdk_chosen"
+)
+
+# Sets and exports JAVA_HOME, for a build.
 jdk_find() {
-    if [ -n "${JAVA_HOME:-}" ] && jdk_is_new_enough "$JAVA_HOME"; then
-        export JAVA_HOME
-        return 0
-    fi
-    jdk_home=$(jdk_on_path)
-    if [ -z "$jdk_home" ] || ! jdk_is_new_enough "$jdk_home"; then
-        jdk_newest=$(jdk_installed | head -n 1)
-        jdk_home=${jdk_newest#* }
-        jdk_is_new_enough "$jdk_home" || {
-            echo "epmesh needs JDK $JDK_OLDEST or newer: install one (Debian: apt-get install" \
-                "openjdk-$JDK_OLDEST-jdk-headless, or Temurin from adoptium.net)" \
-                "or set JAVA_HOME to it." >&2
-            return 1
-        }
-    fi
-    JAVA_HOME=$jdk_home
-    export JAVA_HOME
+    JAVA_HOME=$(jdk_home javac) && export JAVA_HOME
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Starts the virtual machine, for bin/epmesh and the launcher of the packages. Sourced; POSIX sh.
+# Starts the virtual machine, for bin/epmesh and the demo. Sourced; POSIX sh.
 # docs/internals/decisions/0007-compilers.md says what each step gains.
 
 # launch JAVA LIB ARCHIVES JAR ARGUMENT...: becomes the program. LIB is the directory of this file,
@@ -70,19 +70,32 @@ launch_run() {
 
 # Runs a command, passes signals on, and sets launch_status. A shell handles signals only while its
 # child is in the background, where that has no input and ignores INT and QUIT. So both are restored:
-# by trap in bash, and by env in dash.
+# by GNU's env, or by Perl. Without those and a terminal, the command gets TERM instead.
 launch_child() {
     set -- /bin/sh -c 'exec "$@"' epmesh "$@"
-    if env --default-signal=INT true 2>/dev/null; then set -- env --default-signal=INT,QUIT "$@"; fi
+    launch_passed="HUP INT QUIT TERM USR1 USR2" launch_terminal=false
+    if (true </dev/tty) 2>/dev/null; then launch_terminal=true; fi
+    if env --default-signal=INT true 2>/dev/null; then
+        set -- env --default-signal=INT,QUIT "$@"
+    elif command -v perl >/dev/null; then
+        # shellcheck disable=SC2016 # for Perl
+        set -- perl -e '$SIG{INT} = $SIG{QUIT} = "DEFAULT"; exec @ARGV' "$@"
+    elif $launch_terminal; then
+        launch_in_foreground "$@"
+        return
+    else
+        launch_passed="HUP INT:TERM QUIT:TERM TERM USR1 USR2"
+    fi
     (true 8<&0) 2>/dev/null || exec </dev/null
-    { (trap - INT QUIT && exec "$@") <&8 8<&- 9>&- & } 8<&0
+    { (exec "$@") <&8 8<&- 9>&- & } 8<&0
     launch_pid=$!
-    for launch_signal in HUP INT QUIT TERM USR1 USR2; do
+    for launch_signal in $launch_passed; do
         # shellcheck disable=SC2064 # expanded now on purpose
-        trap "launch_waits=true; kill -s $launch_signal $launch_pid 2>/dev/null || true" "$launch_signal"
+        trap "launch_waits=true; kill -s ${launch_signal#*:} $launch_pid 2>/dev/null || true" \
+            "${launch_signal%:*}"
     done
     # A terminal sends these to the command itself, and a second Ctrl-C would end an Erlang shell.
-    if (true </dev/tty) 2>/dev/null; then trap '' INT QUIT; fi
+    if $launch_terminal; then trap '' INT QUIT; fi
     trap '' PIPE
     echo "$launch_pid" >&9 || true # a dead peer is reported at the end
     launch_waits=true
@@ -91,6 +104,29 @@ launch_child() {
         wait "$launch_pid" || launch_status=$?
         [ "$launch_status" -gt 128 ] || break
     done
+}
+
+# Here Ctrl-C reaches the command without any tool. Other signals end this shell, and then the peer
+# kills the command.
+launch_in_foreground() {
+    trap : INT QUIT
+    /bin/sh -c 'echo $$ >&9; exec "$@" 9>&-' epmesh "$@" || launch_status=$?
+    trap '' PIPE
+}
+
+# Exits if this system cannot load the runtime $1. Without glibc's loader, the shell would say that
+# an existing file is "not found".
+launch_check_runtime() {
+    if [ -e /lib64/ld-linux-x86-64.so.2 ] || [ -e /lib/ld-linux-aarch64.so.1 ]; then return; fi
+    launch_status=0
+    "$1/bin/java" -fullversion </dev/null >/dev/null 2>&1 || launch_status=$?
+    case $launch_status in
+    126 | 127)
+        echo "epmesh: the Java runtime of this package needs Linux with glibc. On other systems," \
+            "such as Alpine or macOS, use the archive without a runtime: epmesh-VERSION.tar.gz" >&2
+        exit 2
+        ;;
+    esac
 }
 
 launch_program() {
@@ -105,7 +141,7 @@ launch_program() {
     set -f
     # shellcheck disable=SC2086 # split on purpose
     set -- ${EPMESH_JAVA_OPTIONS:-} -jar "$launch_jar" "$@"
-    unset EPMESH_JAVA_OPTIONS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+    unset EPMESH_APP EPMESH_JAVA_OPTIONS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
 
     # Only the character set comes from the user's locale: Java reports some errors of the system
     # just by libc's message, so that must not be translated. In the C locale, or one that is not
@@ -117,6 +153,11 @@ launch_program() {
     unset LANGUAGE LC_ALL LC_ADDRESS LC_COLLATE LC_IDENTIFICATION LC_MEASUREMENT LC_MESSAGES \
         LC_MONETARY LC_NAME LC_NUMERIC LC_PAPER LC_TELEPHONE LC_TIME
     export LANG=C LC_CTYPE="$launch_ctype"
+
+    # Linux's loader needs /proc to find the libraries next to java.
+    if [ ! -e /proc/self ]; then
+        export LD_LIBRARY_PATH="${launch_java%/bin/java}/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+    fi
 
     # Netty unpacks native libraries that the runtime lacks, and /tmp may be mounted noexec.
     [ ! -w "${launch_jar%/*}" ] || set -- "-Dio.netty.native.workdir=${launch_jar%/*}" "$@"

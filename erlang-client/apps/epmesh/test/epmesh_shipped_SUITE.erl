@@ -21,8 +21,7 @@ suite() ->
 
 init_per_suite(Config) ->
     Lib = filename:join(?config(priv_dir, Config), "lib"),
-    Make = ["-c", ". packaging/lib/client.sh && client_make . \"$0\"", Lib],
-    {0, _} = epmesh_project:run("bash", Make, epmesh_tree:root(), []),
+    {0, _} = epmesh_project:run("sh", ["erlang-client/compile", Lib], epmesh_tree:root(), []),
     [{lib, Lib} | Config].
 
 end_per_suite(_Config) ->

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The launchers find their files through any kind of link, and fail closed. A script stands in for
+/// The launcher finds its files through any kind of link, and fails closed. A script stands in for
 /// the virtual machine.
 @Timeout(60)
 @Tag("integration")
@@ -25,7 +25,7 @@ class LinkedLauncherTest {
 
     @BeforeEach
     void install() throws IOException {
-        script("package/bin/epmesh", Files.readString(Path.of("../packaging/epmesh")));
+        script("package/bin/epmesh", Files.readString(Path.of("../bin/epmesh")));
         script("package/bin/epmd", Files.readString(Path.of("../bin/epmd")));
         script("package/lib/launch.sh", Files.readString(Path.of("../bin/lib/launch.sh")));
         script("package/lib/hold-port.pl", "exec @ARGV;\n");

@@ -34,7 +34,7 @@ final class RunCommandTest {
                 """
                 mkdir "$TMPDIR"; cd "$PACKAGE"; [ ! -d bin ] || exit 0
                 mkdir -p bin lib/runtime/bin
-                cp "$ROOT/packaging/epmesh" bin
+                cp "$ROOT/bin/epmesh" bin
                 cp "$ROOT"/bin/lib/launch.sh "$ROOT"/bin/lib/*.options lib
                 cat >lib/runtime/bin/java <<'END'
                 #!/bin/bash
@@ -43,7 +43,7 @@ final class RunCommandTest {
                     io.epmesh.cli.Epmesh "${@:3}"
                 END
                 chmod +x bin/epmesh lib/runtime/bin/java
-                root=$ROOT app=$PWD/lib; . "$ROOT/bin/lib/build.sh"; build_client
+                "$ROOT/erlang-client/compile" lib/erlang
                 """);
     }
 
