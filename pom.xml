@@ -388,7 +388,7 @@
               <rules>
                 <requireJavaVersion>
                   <version>[25,)</version>
-                  <message>epmesh is built with JDK 25 or newer: set JAVA_HOME to one (for Debian: apt-get install temurin-25-jdk or openjdk-25-jdk-headless), or use bin/epmesh and bin/verify, which find it.</message>
+                  <message>epmesh is built with JDK 25 or newer: set JAVA_HOME to one. bin/epmesh and bin/verify find it, or print the command that installs it.</message>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -410,6 +410,17 @@
   </build>
 
   <profiles>
+    <!-- The archive without a runtime: ./mvnw -Parchive -pl cli -am. cli/pom.xml has the steps. -->
+    <profile>
+      <id>archive</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <epmesh.client.skip>false</epmesh.client.skip>
+      </properties>
+      <build>
+        <defaultGoal>package</defaultGoal>
+      </build>
+    </profile>
     <!-- The static checks: mvn -Pchecks. They compile into a directory of their own, because Maven
          would skip classes that it has compiled without them. -->
     <profile>
