@@ -59,6 +59,9 @@ host_start() {
     printf '%s\n' '127.0.0.1 localhost' '10.77.0.1 h1' '10.77.0.2 h2' '10.77.0.3 h3' >"$tree/etc/hosts"
     rm -f "$tree/etc/resolv.conf" "$tree/etc/machine-id"
     : >"$tree/etc/machine-id"
+    # These would change settings of the machine's kernel.
+    ln -sf /dev/null "$tree/etc/systemd/system/systemd-sysctl.service"
+    ln -sf /dev/null "$tree/etc/systemd/system/systemd-binfmt.service"
     [[ ! ${2:-} ]] || "$2" "$tree"
     group=$(hosts_groups)/${work##*/}/$name
     mkdir -p "$group"
