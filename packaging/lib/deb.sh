@@ -16,10 +16,32 @@ epmesh ($version) unstable; urgency=medium
 EOF
 }
 
+# Prints the package of the library $1, and its first version that has the symbol version $2, if any.
+deb_provider() {
+    awk -v library="$1" -v symbol="$2@$2" '
+        /^[^ |*#]/ { package = $1 == library ? $2 : "" }
+        package && symbol == "@" { found = package; exit }
+        package && $1 == symbol { found = package " " $2; exit }
+        END { if (found) print found; else exit 1 }
+    ' /var/lib/dpkg/info/*:"$(dpkg --print-architecture)".symbols ||
+        fail "the runtime needs $1 $2, which no installed package declares. Use another JDK"
+}
+
+# Prints what the runtime in $1 depends on. dpkg-shlibdeps would ask for glibc 2.34 wherever
+# functions have moved from libpthread to libc, although the runtime also links the former.
+deb_libraries() {
+    local library symbol
+    runtime_needs "$1" | while read -r library symbol; do deb_provider "$library" "$symbol"; done |
+        sort -k 1,1 -k 2,2Vr |
+        awk '!seen[$1]++ { printf "%s%s%s", (n++ ? ", " : ""), $1, ($2 ? " (>= " $2 ")" : "") }'
+}
+
 # Makes the file $1 from $tree.
 deb_make() {
     : "${root:?}" "${tree:?}" "${out:?}"
-    local stage=$out/deb units
+    local stage=$out/deb units service script libraries
+    libraries=$(deb_libraries "$tree/lib/runtime")
+    service=$stage/usr/lib/epmesh/service
     units=$stage/usr/lib/systemd/system
     mkdir -p "$stage/DEBIAN" "$stage/usr/bin" "$stage/usr/lib" "$stage/usr/share/doc" \
         "$stage/usr/share/man" "$stage/etc/init.d" "$units"
@@ -32,18 +54,23 @@ deb_make() {
     rm -rf "$stage/usr/lib/epmesh/share"
     ln -s ../lib/epmesh/bin/epmesh "$stage/usr/bin/epmesh"
     ln -s ../lib/epmesh/bin/epmd "$stage/usr/bin/epmd"
-    install -m 755 "$root/packaging/debian/"{reclaim,restrict} "$stage/usr/lib/epmesh/"
+    ln -s service/reclaim "$stage/usr/lib/epmesh/reclaim"
     install -m 755 "$root/packaging/debian/init" "$stage/etc/init.d/epmesh"
-    install -m 644 "$root/packaging/debian/epmesh.conf" "$stage/etc/epmesh.conf"
-    cp -R "$root/packaging/systemd/." "$units/"
+    mv "$service/epmesh.conf" "$stage/etc/"
+    mv "$service/systemd/"* "$units/"
+    rm -r "${service:?}/"{systemd,install,uninstall,epmesh.sysusers}
     deb_documents "$stage/usr/share/doc/epmesh"
     install -D -m 644 "$root/packaging/lintian-overrides" "$stage/usr/share/lintian/overrides/epmesh"
     (cd "$stage" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
-    install -m 755 "$root/packaging/debian/"{preinst,postinst,prerm,postrm} "$stage/DEBIAN/"
+    for script in preinst postinst prerm postrm; do
+        sed -e "\,^\. packaging/service/epmd.sh,{r $service/epmd.sh" -e 'd}' \
+            "$root/packaging/debian/$script" >"$stage/DEBIAN/$script"
+        chmod 755 "$stage/DEBIAN/$script"
+    done
     install -m 644 "$root/packaging/debian/conffiles" "$stage/DEBIAN/"
     sed -e "s/@VERSION@/$version/" -e "s/@ARCH@/$(dpkg --print-architecture)/" \
         -e "s/@SIZE@/$(du -sk --apparent-size --exclude=DEBIAN "$stage" | cut -f 1)/" \
-        "$root/packaging/debian/control" >"$stage/DEBIAN/control"
+        -e "s/@LIBRARIES@/$libraries/" "$root/packaging/debian/control" >"$stage/DEBIAN/control"
     chmod -R u+w,go-w,a+rX "$stage"
     find "$stage" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
     SOURCE_DATE_EPOCH=$SOURCE_DATE_EPOCH dpkg-deb --root-owner-group -Zgzip -b "$stage" "$1" >&2

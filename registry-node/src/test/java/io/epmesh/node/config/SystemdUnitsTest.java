@@ -70,7 +70,7 @@ class SystemdUnitsTest {
     }
 
     private List<String> dropIn() throws Exception {
-        Process script = new ProcessBuilder("../packaging/debian/restrict", "" + root).start();
+        Process script = new ProcessBuilder("../packaging/service/restrict", "" + root).start();
         try (BufferedReader output = script.inputReader()) {
             List<String> lines = output.lines().toList();
             assertThat(script.waitFor()).isZero();
