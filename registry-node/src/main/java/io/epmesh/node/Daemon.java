@@ -242,7 +242,7 @@ public final class Daemon {
                                 task -> Thread.ofVirtual().name("resolve").start(task),
                                 this::readiness,
                                 new PendingNames(replication.published(), nodes, learner)::await,
-                                () -> schedule(lifetime::stop, LEAVE_GRACE_MILLIS)));
+                                this::left));
         sessions =
                 new MeshSessions(
                         mesh,
@@ -343,8 +343,7 @@ public final class Daemon {
         } catch (IOException e) {
             return failed(e, List.of(epmd));
         }
-        lifetime.onSignal(
-                configuration.leavesOnStop() ? () -> lifetime.leave(mesh) : lifetime::stop);
+        lifetime.onSignal(configuration.leavesOnStop() ? this::leave : lifetime::stop);
         epmd.ready();
 
         replication.start();
@@ -369,6 +368,17 @@ public final class Daemon {
                 replication.identity().peer());
         up.accept(new Ports(epmd.port(), http.address()));
         return lifetime.await(() -> close(List.of(http, epmd)));
+    }
+
+    /// Ends the cables first, or each other peer would end its own when it hears of the leave.
+    private void leave() {
+        relay.close();
+        lifetime.leave(mesh);
+    }
+
+    private void left() {
+        schedule(relay::close, 0);
+        schedule(lifetime::stop, LEAVE_GRACE_MILLIS);
     }
 
     private Configuration effective() {
@@ -438,7 +448,10 @@ public final class Daemon {
         }
     }
 
+    /// The relay comes first, because the EPMD server would close the cables that came through its
+    /// port. Nodes would report that over the others, and `global` would part more nodes.
     private void close(List<AutoCloseable> servers) {
+        relay.close();
         for (AutoCloseable server : servers) {
             try {
                 server.close();
@@ -447,7 +460,6 @@ public final class Daemon {
             }
         }
         dns.close();
-        relay.close();
         sources.close();
         scheduler.shutdownNow();
         handshake.close();

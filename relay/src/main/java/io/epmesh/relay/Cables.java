@@ -19,6 +19,7 @@ final class Cables implements Cable.Owner {
     private Policy policy = (_, _, _) -> Treatment.OPEN;
     private long lastId;
     private int sources;
+    private boolean isClosed;
 
     Cables(int limit, HeldBytes held, Gatekeeper keeper) {
         this.limit = limit;
@@ -42,7 +43,7 @@ final class Cables implements Cable.Owner {
     /// Turns an admitted connection into a cable, treated as the policy says.
     ///
     /// @param seek called once, to connect the target
-    /// @return empty if the policy says reset; that is then done
+    /// @return empty if the policy says reset, or the relay closes; the connection is then reset
     Optional<Cable> add(
             Channel sourceEnd,
             String source,
@@ -50,7 +51,7 @@ final class Cables implements Cable.Owner {
             Policy.Span span,
             Consumer<Cable> seek) {
         Treatment treatment = policy.between(source, target, span);
-        if (treatment.equals(Treatment.RESET)) {
+        if (isClosed || treatment.equals(Treatment.RESET)) {
             Cable.abort(sourceEnd);
             return Optional.empty();
         }
@@ -106,7 +107,9 @@ final class Cables implements Cable.Owner {
         return views;
     }
 
+    /// Resets all cables within one task of the loop, so none carries the news of another's end.
     void close() {
+        isClosed = true;
         List.copyOf(cables.values()).forEach(Cable::reset);
     }
 }

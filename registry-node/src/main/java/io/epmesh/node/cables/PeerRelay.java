@@ -255,7 +255,7 @@ public final class PeerRelay implements AutoCloseable {
             }
         } catch (IOException e) {
             LOG.log(
-                    Level.WARNING,
+                    Level.DEBUG, // the peer is stopping, and its nodes try again at once
                     "relay: no cable to {0}: {1}",
                     handover.target(),
                     e.getMessage());
@@ -333,6 +333,9 @@ public final class PeerRelay implements AutoCloseable {
     @Override
     public void close() {
         synchronized (this) {
+            if (isClosed) {
+                return;
+            }
             isClosed = true;
         }
         started().ifPresent(Relay::close); // outside the lock: it waits for the relay's thread

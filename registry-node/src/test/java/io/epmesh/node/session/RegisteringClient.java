@@ -78,6 +78,11 @@ public final class RegisteringClient implements AutoCloseable {
                 : new Outcome(Optional.empty(), "");
     }
 
+    /// {@return the session's connection}
+    public Socket socket() {
+        return socket;
+    }
+
     private Frame read() throws IOException {
         byte[] bytes = new byte[Frame.checkLength(in.readInt(), Frame.MAX_ANSWER)];
         in.readFully(bytes);
