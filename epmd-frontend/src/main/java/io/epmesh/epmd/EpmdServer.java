@@ -5,7 +5,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.Future;
@@ -185,9 +184,7 @@ public final class EpmdServer implements AutoCloseable {
                         // rely on the others.
                         .option(ChannelOption.AUTO_READ, false)
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                        .childOption(
-                                ChannelOption.RECVBUF_ALLOCATOR,
-                                new FixedRecvByteBufAllocator(FrameDecoder.READ_BYTES))
+                        .childOption(ChannelOption.RECVBUF_ALLOCATOR, new RequestReads())
                         .handler(
                                 new ListenerPipeline(
                                         new AcceptFaultHandler(pending, counters),

@@ -8,8 +8,7 @@ import io.netty.util.UncheckedBooleanSupplier;
 /// Chooses the size of each read. It grows while a socket fills its buffers, and shrinks when it
 /// does not, so only busy cables get large ones. The largest size falls as [HeldBytes] fills up.
 ///
-/// Owned by the event loop. A channel keeps the allocator of its first read, so this does not apply
-/// to a [Handover].
+/// Owned by the event loop.
 @SuppressWarnings("deprecation") // Handle is the only way to write an allocator
 final class ReadSizes extends AdaptiveRecvByteBufAllocator {
     private static final int SMALL_BYTES = 1 << 10;

@@ -2,7 +2,6 @@ package io.epmesh.relay;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.ChannelOption;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -99,13 +98,10 @@ public final class Relay implements AutoCloseable {
             SourceFinder sources,
             Gatekeeper keeper)
             throws IOException {
-        RelayLoop loop = new RelayLoop();
         HeldBytes held = new HeldBytes(limits.heldBytes());
-        ReadSizes reads = new ReadSizes(held);
-        ServerBootstrap accepting =
-                loop.accepting().childOption(ChannelOption.RECVBUF_ALLOCATOR, reads);
-        Bootstrap connecting =
-                loop.connecting(limits.connect()).option(ChannelOption.RECVBUF_ALLOCATOR, reads);
+        RelayLoop loop = new RelayLoop(new ReadSizes(held));
+        ServerBootstrap accepting = loop.accepting();
+        Bootstrap connecting = loop.connecting(limits.connect());
         TunnelClient tunnels = new TunnelClient(connecting, tls, versions, loop.computing());
         Cables cables = new Cables(limits.cables(), held, keeper);
         Connector connector =

@@ -31,6 +31,12 @@ final class RelayLoop {
 
     private final ExecutorService computing = computingThread();
 
+    private final ReadSizes reads;
+
+    RelayLoop(ReadSizes reads) {
+        this.reads = reads;
+    }
+
     /// The thread `relay-tls`, which runs while there are handshakes.
     private static ExecutorService computingThread() {
         ThreadPoolExecutor made =
@@ -56,6 +62,7 @@ final class RelayLoop {
 
     ServerBootstrap accepting() {
         return group.tcpServer()
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, reads)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
@@ -63,6 +70,7 @@ final class RelayLoop {
 
     Bootstrap connecting(Duration deadline) {
         return group.tcpClient()
+                .option(ChannelOption.RECVBUF_ALLOCATOR, reads)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) deadline.toMillis())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
@@ -83,6 +91,7 @@ final class RelayLoop {
                         loop().register(channel)
                                 .addListener(registered -> {
                                     if (registered.isSuccess()) {
+                                        channel.config().setRecvByteBufAllocator(reads);
                                         moved.run();
                                     }
                                 }));

@@ -42,7 +42,7 @@ class HandoverTest {
     /// Far more than the buffers of four sockets hold.
     private static final long FLOOD_BYTES = 256 << 20;
 
-    private final RelayLoop server = new RelayLoop();
+    private final RelayLoop server = new RelayLoop(new ReadSizes(new HeldBytes(1 << 20)));
     private ServerSocket target;
     private Relay relay;
     private int port;

@@ -107,7 +107,6 @@ public final class MeshSessions {
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
-        channel.config().setOption(ChannelOption.SO_SNDBUF, SEND_BUFFER);
         channel.config()
                 .setWriteBufferWaterMark(
                         new WriteBufferWaterMark(

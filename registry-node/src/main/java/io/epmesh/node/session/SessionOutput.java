@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelOption;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
@@ -18,6 +19,7 @@ final class SessionOutput {
     private final SessionHello hello;
     private final Queue<PendingAnswer> queue = new ArrayDeque<>();
     private boolean scheduled;
+    private boolean hasAnswered;
     private boolean ended;
 
     /// @param retained the result that counts against the scheduler's limit, if any
@@ -116,6 +118,11 @@ final class SessionOutput {
                             request.type(),
                             request.request(),
                             Answer.Failure.of(ErrorCode.TOO_LARGE, text));
+        }
+        if (!hasAnswered) {
+            // Not earlier: a session that becomes a cable needs a buffer that the kernel may grow.
+            channel.config().setOption(ChannelOption.SO_SNDBUF, MeshSessions.SEND_BUFFER);
+            hasAnswered = true;
         }
         byte[] bytes = frame.encode();
         ChannelFuture written = channel.writeAndFlush(Unpooled.wrappedBuffer(bytes));

@@ -1,0 +1,51 @@
+package io.epmesh.epmd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.SimpleChannelInboundHandler;
+import java.net.InetAddress;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Connections that became cables once kept the small reads of the EPMD port.
+class RequestReadsTest {
+    @ParameterizedTest
+    @EnumSource(Transport.class)
+    void extension_thatSetsAnAllocator_readsWithIt(Transport transport) throws Exception {
+        StartResult result =
+                EpmdServer.start(
+                        EpmdSettings.DEFAULTS.withPort(0),
+                        new RecordingDirectory(),
+                        Map.of(0xe0, RequestReadsTest::reportReadSizes),
+                        transport,
+                        ServiceManager.NONE);
+        try (EpmdServer server = ((StartResult.Started) result).server();
+                Wire wire = new Wire(InetAddress.getLoopbackAddress(), server.port())) {
+            assertThat(wire.send("0001 e0").read(4)).isEqualTo("00000000");
+            assertThat(wire.send("01").read(4)).isEqualTo("00010000");
+        }
+    }
+
+    private static void reportReadSizes(Channel channel, ByteBuf first, Registrar registrar) {
+        channel.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(0x10000));
+        channel.pipeline()
+                .addLast(
+                        new SimpleChannelInboundHandler<ByteBuf>() {
+                            @Override
+                            protected void channelRead0(
+                                    ChannelHandlerContext context, ByteBuf bytes) {
+                                var _ = context.writeAndFlush(Unpooled.copyInt(bytes.capacity()));
+                            }
+                        });
+        channel.eventLoop()
+                .execute(() -> {
+                    var _ = channel.writeAndFlush(Unpooled.copyInt(0));
+                });
+    }
+}
