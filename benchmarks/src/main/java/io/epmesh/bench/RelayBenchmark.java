@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -123,44 +124,20 @@ public final class RelayBenchmark {
                 .formatted(HAPROXY_PORT, target, SPLICING_PORT, target);
     }
 
-    /// Like one end of a tunnel: same key, TLS 1.3, and each end verifies the other's certificate.
     private static String encrypting(Path key) {
-        return """
-        listen encrypting
-            bind 127.0.0.1:%d
-            server other 127.0.0.1:%d ssl verify required ca-file %s crt %s ssl-min-ver TLSv1.3
-        """
-                .formatted(ENCRYPTING_PORT, DECRYPTING_PORT, key, key);
+        return Haproxy.encrypting(
+                key, "127.0.0.1:" + ENCRYPTING_PORT, "127.0.0.1:" + DECRYPTING_PORT);
     }
 
     private static String decrypting(Path key, int target) {
-        return """
-        listen decrypting
-            bind 127.0.0.1:%d ssl crt %s ca-file %s verify required ssl-min-ver TLSv1.3
-            server target 127.0.0.1:%d
-        """
-                .formatted(DECRYPTING_PORT, key, key, target);
+        return Haproxy.decrypting(key, "127.0.0.1:" + DECRYPTING_PORT, "127.0.0.1:" + target);
     }
 
     private static NameServer haproxy(
             Path directory, String core, String name, String listens, int port)
             throws IOException, InterruptedException {
-        Path file = directory.resolve(name + ".cfg");
-        Files.writeString(
-                file,
-                """
-                global
-                    nbthread 1
-                defaults
-                    mode tcp
-                    timeout connect 5s
-                    timeout client 1h
-                    timeout server 1h
-                """
-                        + listens);
-        return NameServer.start(
-                List.of("taskset", "-c", core, "haproxy", "-db", "-f", file.toString()),
-                port,
-                directory.resolve(name + ".log"));
+        List<String> command = new ArrayList<>(List.of("taskset", "-c", core));
+        command.addAll(Haproxy.command(directory.resolve(name + ".cfg"), listens));
+        return NameServer.start(command, port, directory.resolve(name + ".log"));
     }
 }

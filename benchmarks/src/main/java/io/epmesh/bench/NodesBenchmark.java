@@ -1,0 +1,213 @@
+package io.epmesh.bench;
+
+import io.epmesh.bench.NodePath.Result;
+import io.epmesh.bench.NodePath.Work;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Measures messages between two Erlang nodes: directly, through two HAProxys with TLS, and through
+/// two peers, as between containers. The nodes and the two programs between them each have a host
+/// of a [Lab], and share all cores. They end with the namespaces that `bin/bench nodes` has made.
+public final class NodesBenchmark {
+    private static final long WARM_UP_MILLIS = 2_000;
+    private static final int DIRECT_PORT = 9_001;
+    private static final int PROXIED_PORT = 9_002;
+
+    /// Schedulers that spin while they wait would take the cores from the programs in between.
+    private static final String ERL =
+            "erl +S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none -noshell -start_epmd false"
+                    + " -setcookie bench -kernel logger_level error";
+
+    private final Path epmesh;
+    private final String client;
+    private final Path directory;
+    private final Path key;
+    private final LabHost sending;
+    private final LabHost near;
+    private final LabHost far;
+    private final LabHost receiving;
+
+    private NodesBenchmark(Path epmesh, String client, Path directory)
+            throws IOException, InterruptedException {
+        this.epmesh = epmesh;
+        this.client = client;
+        this.directory = directory;
+        key = Machine.newKey(epmesh, directory.resolve("key.pem"));
+        List<LabHost> hosts = new Lab(4).hosts(4, directory);
+        sending = hosts.get(0);
+        near = hosts.get(1);
+        far = hosts.get(2);
+        receiving = hosts.get(3);
+    }
+
+    /// Measures, and prints tables in Markdown.
+    ///
+    /// @param args number of rounds, milliseconds per run, path of `epmesh`, the Erlang client's
+    ///   `ebin`, path of `epmesh_bench_nodes.erl`
+    /// @throws IOException if a program cannot be started, or the nodes lose their connection
+    /// @throws InterruptedException if the thread is interrupted
+    public static void main(String[] args) throws IOException, InterruptedException {
+        if (args.length != 5) {
+            throw new IllegalArgumentException(
+                    args.length + " arguments (expected: ROUNDS MILLIS EPMESH EBIN SENDER)");
+        }
+        int rounds = Integer.parseInt(args[0]);
+        long millis = Long.parseLong(args[1]);
+        String load = Machine.loadAverage();
+        Path directory = Files.createTempDirectory("epmesh-bench");
+        Machine.run(List.of("erlc", "-o", directory.toString(), args[4]));
+        NodesBenchmark lab = new NodesBenchmark(Path.of(args[2]), args[3], directory);
+        NodePath peers = lab.throughPeers();
+        NodePath proxies = lab.throughHaproxy();
+        List<NodePath> all = List.of(lab.direct(), proxies, peers);
+        for (NodePath each : all) {
+            System.err.println("bench: warming up: " + each.name());
+            for (Work work : Work.values()) {
+                var _ = each.run(work, WARM_UP_MILLIS);
+            }
+        }
+        for (int round = 0; round < rounds; round++) {
+            System.err.printf("bench: round %d of %d%n", round + 1, rounds);
+            for (Work work : Work.values()) {
+                for (int i = 0; i < all.size(); i++) {
+                    all.get((round + i) % all.size()).measure(work, millis);
+                }
+            }
+        }
+        System.out.printf(
+                "N = %d interleaved rounds, %d ms per run; medians of the runs. The last row has"
+                        + " ratios within rounds, with their confidence interval (sign test). Load"
+                        + " average before: %s.%n%n",
+                rounds, millis, load);
+        print(all, peers, proxies);
+    }
+
+    private static void print(List<NodePath> all, NodePath peers, NodePath proxies) {
+        System.out.println("| between | MiB/s | 1,000 small messages/s | round trip, µs |");
+        System.out.println("|---|--:|--:|--:|");
+        all.forEach(path -> row(path.name(), work -> median(path, work, Result::figure)));
+        row("the peers to the HAProxys", work -> ratio(peers, proxies, work));
+        System.out.println("\nProcessor time in µs: of both nodes + of the programs between.\n");
+        System.out.println("| between | a MiB | 1,000 small messages | a round trip |");
+        System.out.println("|---|--:|--:|--:|");
+        for (NodePath path : all) {
+            row(
+                    path.name(),
+                    work ->
+                            median(path, work, Result::nodesMicros)
+                                    + " + "
+                                    + median(path, work, Result::betweenMicros));
+        }
+    }
+
+    private static void row(String title, Function<Work, String> cell) {
+        System.out.println(
+                Stream.of(Work.values())
+                        .map(cell)
+                        .collect(Collectors.joining(" | ", "| " + title + " | ", " |")));
+    }
+
+    private static String median(NodePath path, Work work, ToDoubleFunction<Result> value) {
+        return String.format(Locale.ROOT, "%,.0f", Paired.median(path.values(work, value)));
+    }
+
+    private static String ratio(NodePath path, NodePath base, Work work) {
+        double[] ours = path.values(work, Result::figure);
+        double[] theirs = base.values(work, Result::figure);
+        Paired ratio =
+                Paired.of(
+                        IntStream.range(0, ours.length)
+                                .mapToDouble(i -> ours[i] / theirs[i])
+                                .toArray());
+        return String.format(
+                Locale.ROOT, "%.2f (%.2f..%.2f)", ratio.median(), ratio.low(), ratio.high());
+    }
+
+    private NodePath direct() throws IOException {
+        return withoutEpmd("nothing", receiving, DIRECT_PORT, List.of());
+    }
+
+    private NodePath throughHaproxy() throws IOException {
+        Function<LabHost, String> at = host -> host.address() + ":" + PROXIED_PORT;
+        String out = Haproxy.encrypting(key, at.apply(near), at.apply(far));
+        String in = Haproxy.decrypting(key, at.apply(far), at.apply(receiving));
+        List<Process> proxies =
+                List.of(
+                        start(near, Haproxy.command(directory.resolve("out.cfg"), out)),
+                        start(far, Haproxy.command(directory.resolve("in.cfg"), in)));
+        return withoutEpmd("two HAProxys", near, PROXIED_PORT, proxies);
+    }
+
+    /// The receiver is named after the host that the sender must dial.
+    private NodePath withoutEpmd(String title, LabHost dialled, int port, List<Process> between)
+            throws IOException {
+        String erl = ERL + " -erl_epmd_port " + port;
+        return path(title, "b@" + dialled.address(), erl, erl, between);
+    }
+
+    private NodePath throughPeers() throws IOException, InterruptedException {
+        List<Process> peers = List.of(peer(near, sending), peer(far, receiving));
+        for (LabHost host : List.of(near, far)) {
+            Machine.run(host.inside(List.of(epmesh.toString(), "wait", "--timeout=2m")));
+        }
+        Function<LabHost, String> erl =
+                peer ->
+                        "env EPMESH_PEER=%s %s -epmd_module epmesh_epmd"
+                                .formatted(peer.address(), ERL);
+        // Only the peers know the way to this name.
+        return path("two peers", "b@container.invalid", erl.apply(near), erl.apply(far), peers);
+    }
+
+    private Process peer(LabHost host, LabHost container) throws IOException {
+        return start(
+                host,
+                List.of(
+                        epmesh.toString(),
+                        "start",
+                        "--host-name=" + host.name(),
+                        "--gossip-address=" + host.address(),
+                        "--join=" + near.address(),
+                        "--key-file=" + key,
+                        "--relay=module",
+                        "--register-allow=" + container.address(),
+                        "--log-level=warning",
+                        "--data-dir=" + directory.resolve(host.name())));
+    }
+
+    private NodePath path(
+            String title,
+            String target,
+            String senderErl,
+            String receiverErl,
+            List<Process> between)
+            throws IOException {
+        Process receiver = node(receiving, receiverErl + " -name " + target);
+        Process sender =
+                node(
+                        sending,
+                        senderErl + " -name a@sender.invalid -s epmesh_bench_nodes main " + target);
+        return new NodePath(title, sender, receiver, between);
+    }
+
+    private Process node(LabHost host, String erl) throws IOException {
+        List<String> command = new ArrayList<>(List.of(erl.split(" ", -1)));
+        command.addAll(List.of("-pa", client, directory.toString()));
+        return start(host, command);
+    }
+
+    private Process start(LabHost host, List<String> command) throws IOException {
+        return new ProcessBuilder(host.inside(command))
+                .directory(directory.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
+}
