@@ -27,6 +27,7 @@ final class MeshSession implements AutoCloseable {
     private static final int ADD_MAPPING = 5;
     private static final int REMOVE_MAPPING = 6;
     private static final int WATCH = 32;
+    private static final int REGISTER = 40;
     private static final int CUT = 48;
     private static final int FIX = 49;
     private static final int SLOW = 50;
@@ -125,6 +126,29 @@ final class MeshSession implements AutoCloseable {
     Socket connect(String node) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         new DataOutputStream(body).writeUTF(node);
+        exchange(CONNECT, body.toByteArray());
+        return socket;
+    }
+
+    /// Registers a node with one port for both distribution and streams.
+    void registerWithStreams(String node, int port, String ticket) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(body);
+        out.writeUTF(node);
+        out.writeShort(port);
+        out.write(new byte[] {'M', 0, 6, 0, 5, 0, 0, 0});
+        out.writeShort(port);
+        out.writeUTF(ticket);
+        exchange(REGISTER, body.toByteArray());
+    }
+
+    /// Like [#connect], but asks for a new stream.
+    Socket connectStream(String node, String ticket) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(body);
+        out.writeUTF(node);
+        out.writeByte(1);
+        out.writeUTF(ticket);
         exchange(CONNECT, body.toByteArray());
         return socket;
     }

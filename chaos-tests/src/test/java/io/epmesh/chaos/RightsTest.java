@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RightsTest {
     private static final String LOOPBACK = "127.0.0.1";
     private static final String TOKEN = "0123456789abcdefgh";
+    private static final String TICKET = "0".repeat(32);
     private static final int EPMD_PORT = 4369;
     private static final int HTTP_PORT = 4371;
     private static final int RELAY_PORT = 4372;
@@ -238,7 +239,10 @@ final class RightsTest {
                 .isInstanceOf(EpmdClient.RefusedException.class);
     }
 
-    private static void forwardWhileOff() {
+    private static void forwardWhileOff() throws IOException {
+        session(LOOPBACK, "", "").registerWithStreams("me@h2", 5008, TICKET); // nothing listens
+        assertThatThrownBy(() -> session(LOOPBACK, "me@h2", "").connectStream("x@h1", TICKET))
+                .hasMessageContaining("remote-access = false");
         assertThatThrownBy(() -> forward(LOOPBACK, "x@h1"))
                 .hasMessageContaining("remote-access = false");
     }
@@ -267,6 +271,8 @@ final class RightsTest {
         registered("http", HTTP_PORT);
         assertThat(firstByte(keep(RawCable.dial(LOOPBACK, HTTP_PORT)), GET)).isEqualTo('H');
         assertIsReset(forward(LOOPBACK, "http@h1"), GET);
+        session(LOOPBACK, "", "").registerWithStreams("streams@h1", EPMD_PORT, TICKET);
+        assertIsReset(session(LOOPBACK, "", "").connectStream("streams@h1", TICKET), GET);
 
         ServerSocket service = keep(new ServerSocket(5003));
         session(LOOPBACK, "", TOKEN).add("banner@h1", LOOPBACK, 5003);

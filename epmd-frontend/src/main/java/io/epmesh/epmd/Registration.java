@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 /// @param source the address from which the node registered
 /// @param host the host part of its full name, if known, see [RegistrationHolder#host]
 /// @param ownCreation the one that the node had before and keeps, see [RegistrationHolder#creation]
+/// @param takesStreams see [RegistrationHolder#takesStreams]
 public record Registration(
         long id,
         NodeName name,
@@ -23,7 +24,8 @@ public record Registration(
         Instant since,
         InetAddress source,
         Optional<String> host,
-        OptionalLong ownCreation) {
+        OptionalLong ownCreation,
+        boolean takesStreams) {
     /// A registration by EPMD's own request, which has no host part.
     ///
     /// @param id unique during one run of this server, rising from 1
@@ -39,7 +41,16 @@ public record Registration(
             long creation,
             Instant since,
             InetAddress source) {
-        this(id, name, info, creation, since, source, Optional.empty(), OptionalLong.empty());
+        this(
+                id,
+                name,
+                info,
+                creation,
+                since,
+                source,
+                Optional.empty(),
+                OptionalLong.empty(),
+                false);
     }
 
     /// @throws IllegalArgumentException if the creation is not an unsigned 32-bit number

@@ -69,6 +69,11 @@ public interface RegistrationHolder {
         return Optional.empty();
     }
 
+    /// {@return whether the node can continue its connections after a restart of the peer}
+    default boolean takesStreams() {
+        return false;
+    }
+
     /// The creation of a node that registers again and keeps it. EPMD's request does not have it.
     /// This server did not assign it, so it does not affect the creation counters.
     ///

@@ -118,7 +118,8 @@ final class Registrations {
                         now,
                         source,
                         owner.host(),
-                        owner.creation());
+                        owner.creation(),
+                        owner.takesStreams());
         put(registration, owner, counter);
         return registration;
     }

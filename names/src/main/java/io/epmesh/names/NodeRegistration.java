@@ -19,7 +19,7 @@ import java.util.OptionalLong;
 /// ```
 /// | port 16 | nodeType 8 | protocol 8 | highestVersion 16 | lowestVersion 16 | creation 64 |
 /// | since, ms since 1970, 64 | flags 8: 1 host verified, 2 adopted, 4 creation verified,
-///   8 declined |
+///   8 declined, 16 takes streams |
 /// | host: length 16, UTF-8 | address: the same, empty for the peer's own |
 /// | Extra: length 16, bytes |
 /// ```
@@ -37,6 +37,7 @@ import java.util.OptionalLong;
 /// @param extra EPMD's Extra field
 /// @param adopted whether it registered before its peer started, and holds no connection
 /// @param declined whether it has refused to give its name, and would log each further question
+/// @param takesStreams whether its Erlang client has a stream port at its peer
 public record NodeRegistration(
         String name,
         String host,
@@ -50,13 +51,15 @@ public record NodeRegistration(
         Instant since,
         Bytes extra,
         boolean adopted,
-        boolean declined) {
+        boolean declined,
+        boolean takesStreams) {
     public static final int KIND = 1;
 
     private static final int HOST_VERIFIED = 1;
     private static final int ADOPTED = 2;
     private static final int CREATION_VERIFIED = 4;
     private static final int DECLINED = 8;
+    private static final int TAKES_STREAMS = 16;
 
     public NodeRegistration {
         Ranges.check("port", port, 0, 0xffff);
@@ -89,6 +92,7 @@ public record NodeRegistration(
                 creationVerified,
                 since,
                 extra,
+                false,
                 false,
                 false);
     }
@@ -124,7 +128,8 @@ public record NodeRegistration(
                 since,
                 extra,
                 adopted,
-                false);
+                false,
+                takesStreams);
     }
 
     /// {@return a copy for a node that is reached at an address literal}
@@ -142,7 +147,8 @@ public record NodeRegistration(
                 since,
                 extra,
                 adopted,
-                declined);
+                declined,
+                takesStreams);
     }
 
     /// {@return a copy, adopted or not}
@@ -162,7 +168,8 @@ public record NodeRegistration(
                 since,
                 extra,
                 nowAdopted,
-                declined);
+                declined,
+                takesStreams);
     }
 
     /// {@return a copy for a node that has refused to give its name, unless that is known}
@@ -180,7 +187,8 @@ public record NodeRegistration(
                 since,
                 extra,
                 adopted,
-                hostIs == HostIs.ASSUMED);
+                hostIs == HostIs.ASSUMED,
+                takesStreams);
     }
 
     /// Whether peers may connect to the node by themselves.
@@ -239,7 +247,8 @@ public record NodeRegistration(
                 (hostIs == HostIs.VERIFIED ? HOST_VERIFIED : 0)
                         | (adopted ? ADOPTED : 0)
                         | (creationVerified ? CREATION_VERIFIED : 0)
-                        | (declined ? DECLINED : 0);
+                        | (declined ? DECLINED : 0)
+                        | (takesStreams ? TAKES_STREAMS : 0);
         return new FieldWriter()
                 .u16(port)
                 .u8(nodeType)
@@ -285,6 +294,7 @@ public record NodeRegistration(
                 since,
                 in.bytes("Extra"),
                 (flags & ADOPTED) != 0,
-                (flags & DECLINED) != 0);
+                (flags & DECLINED) != 0,
+                (flags & TAKES_STREAMS) != 0);
     }
 }

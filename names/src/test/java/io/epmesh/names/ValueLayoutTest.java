@@ -201,7 +201,7 @@ class ValueLayoutTest {
     void decode_unknownFlags_areIgnored() {
         byte[] value = NODE.encode().toArray();
         int flags = HexFormat.of().formatHex(value).indexOf("05000268") / 2;
-        value[flags] |= (byte) 0xf0;
+        value[flags] |= (byte) 0xe0;
 
         assertThat(NodeRegistration.decode(NODE.key(), Bytes.copyOf(value))).hasValue(NODE);
     }

@@ -109,7 +109,8 @@ public final class Samples {
                                             new Treatment(Effect.open(), Effect.stall()),
                                             Duration.ofSeconds(7),
                                             258,
-                                            65_537))),
+                                            65_537,
+                                            false))),
                     List.of("h3 (" + ID_2 + ")"));
 
     /// The peer that answers.

@@ -11,8 +11,10 @@ import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// end is stalled, the cable stays until it opens, and is then reset.
 ///
 /// Both directions withhold their data until the [HandshakeCheck] has seen a node's first message.
+/// The cable of a [stream][Purpose] needs no such check, see [StreamCall].
 final class Cable {
     /// Keeps the cables of a relay.
     interface Owner {
@@ -38,6 +41,8 @@ final class Cable {
     }
 
     private static final Logger LOG = System.getLogger(Cable.class.getName());
+
+    private static final long NOTICE_SECONDS = 5;
 
     private final long id;
     private final String source;
@@ -56,6 +61,7 @@ final class Cable {
     private boolean wantsTls;
     private Treatment treatment;
     private boolean seeking;
+    private boolean isStream;
     private boolean isOver;
 
     /// @param seek called once, to connect the target
@@ -112,6 +118,16 @@ final class Cable {
         return isOver;
     }
 
+    boolean isStream() {
+        return isStream;
+    }
+
+    /// The target has accepted a stream. Called just before [#join].
+    void carryStream() {
+        isStream = true;
+        check = null;
+    }
+
     /// Connects the target, unless the direction to it is stalled: a cut network lets no connection
     /// through.
     void seekTarget() {
@@ -130,13 +146,18 @@ final class Cable {
         toSource = new Direction(channel, treatment.toSource(), held, this::endIfFinished);
         toSource.connect(sourceEnd);
         toTarget.connect(channel);
-        askAboutTls();
+        if (isStream) {
+            toSource.allow();
+            toTarget.allow();
+        } else {
+            askAboutTls();
+        }
     }
 
     /// Applies a new treatment.
     void govern(Treatment fresh) {
         if (fresh.equals(Treatment.RESET)) {
-            reset();
+            resetForGood();
         } else if (!fresh.equals(treatment)) {
             carry(fresh);
         }
@@ -148,7 +169,7 @@ final class Cable {
                 heals(toTarget, fresh.toTarget())
                         || (toSource != null && heals(toSource, fresh.toSource()));
         if (healed) {
-            reset();
+            resetForGood();
             return;
         }
         toTarget.effect(fresh.toTarget());
@@ -187,7 +208,7 @@ final class Cable {
                 askAboutTls();
             }
             case ANSWER -> {
-                if (toTarget.isWithheld()) {
+                if (toTarget.passedBytes() == 0) {
                     refuse(Refusal.TARGET_IS_NO_NODE); // it has not been sent anything yet
                 } else {
                     check = null;
@@ -245,19 +266,24 @@ final class Cable {
     }
 
     /// An end will send no more data.
-    void ended(Channel end) {
-        Direction direction = from(end);
-        if (isOver || direction == null) {
-            return;
-        }
-        if (toSource == null) {
+    void ended(Channel end, Notice why) {
+        Direction incoming = from(end);
+        Direction outgoing = to(end);
+        if (isOver) {
+            FrameWriter.closeFlushed(end);
+        } else if (incoming == null || outgoing == null) {
             reset(); // the source gave up before there was a target
-            return;
+        } else if (why == Notice.RESET) {
+            resetForGood();
+        } else if (outgoing.discards()) {
+            abort(end); // once a write has taken the error, a reset reads like a normal end
+        } else {
+            incoming.ended(why);
         }
-        direction.ended();
     }
 
-    /// An end has closed. That breaks the cable, unless both directions have ended.
+    /// An end has closed. That breaks the cable, unless both directions have ended, or it is a node
+    /// with a stream.
     void closed(Channel end) {
         Direction incoming = from(end);
         if (isOver || incoming == null) {
@@ -265,13 +291,29 @@ final class Cable {
         }
         Direction outgoing = to(end);
         Channel other = end.equals(sourceEnd) ? targetEnd : sourceEnd;
+        Optional<StreamEnd.Probe> node = StreamEnd.probeOf(end);
         if (outgoing == null || other == null || !other.isOpen()) {
             reset();
-        } else if (incoming.isStalled()) {
+        } else if (incoming.isStalled() && isStream && node.isEmpty()) {
+            reset(); // the nodes notice nothing, and resume after the fix
+        } else if (incoming.isStalled() && !(incoming.isFinished() && outgoing.isFinished())) {
             incoming.lost();
             outgoing.pump(); // stops reading the other end
+        } else if (node.isPresent()) {
+            outgoing.discard();
+            if (!incoming.isEnded()) {
+                node.get().ask(result -> probed(incoming, result));
+            }
         } else if (!incoming.isEnded() || !outgoing.isFinished()) {
             reset();
+        }
+    }
+
+    private void probed(Direction fromNode, StreamCall.Result result) {
+        switch (result) {
+            case ACCEPTED, DECLINED -> reset(); // the node runs, so its stream can be resumed
+            case ABSENT -> fromNode.ended(Notice.CLOSED);
+            case SILENT -> fromNode.ended(Notice.LOST);
         }
     }
 
@@ -280,36 +322,44 @@ final class Cable {
                 && toSource != null
                 && toSource.isFinished()
                 && heldBytes() == 0) {
-            end(false);
+            end(FrameWriter::closeFlushed);
         }
     }
 
-    /// Resets both connections.
+    /// Resets both connections. A stream can be resumed.
     void reset() {
-        end(true);
+        end(Cable::abort);
     }
 
-    private void end(boolean abruptly) {
+    /// Ends the connection between the nodes, even if it is a stream.
+    void resetForGood() {
+        end(isStream ? Cable::sendReset : Cable::abort);
+    }
+
+    private void end(Consumer<Channel> close) {
         if (isOver) {
             return;
         }
         isOver = true;
         toTarget.close();
-        close(sourceEnd, abruptly);
         if (toSource != null) {
             toSource.close();
         }
+        close.accept(sourceEnd);
         if (targetEnd != null) {
-            close(targetEnd, abruptly);
+            close.accept(targetEnd);
         }
         owner.ended(this);
     }
 
-    private static void close(Channel channel, boolean abruptly) {
-        if (abruptly) {
-            abort(channel);
-        } else {
-            TunnelFrames.closeFlushed(channel);
+    /// Keeps reading for a while, because closing with unread data would destroy the notice.
+    private static void sendReset(Channel channel) {
+        if (channel.isOpen()) {
+            FrameWriter.finish(channel, Notice.RESET);
+            channel.config().setAutoRead(true);
+            var _ =
+                    channel.eventLoop()
+                            .schedule(() -> abort(channel), NOTICE_SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -344,6 +394,7 @@ final class Cable {
                 treatment,
                 Duration.ofNanos(System.nanoTime() - since),
                 toTarget.passedBytes(),
-                toSource == null ? 0 : toSource.passedBytes());
+                toSource == null ? 0 : toSource.passedBytes(),
+                isStream);
     }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 /// @param age since its connection was accepted
 /// @param bytesToTarget forwarded so far
 /// @param bytesToSource forwarded so far
+/// @param resumable whether it carries a [stream][Purpose], which outlives a restart of the peers
 public record CableView(
         String source,
         String target,
@@ -17,7 +18,8 @@ public record CableView(
         Treatment treatment,
         Duration age,
         long bytesToTarget,
-        long bytesToSource) {
+        long bytesToSource,
+        boolean resumable) {
     public enum State {
         /// The target is not connected: it is being dialled, or the direction to it is stalled.
         WAITING,

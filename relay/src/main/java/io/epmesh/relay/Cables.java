@@ -85,6 +85,10 @@ final class Cables implements Cable.Owner {
         cables.remove(cable.id());
     }
 
+    Policy policy() {
+        return policy;
+    }
+
     void govern(Policy fresh) {
         policy = fresh;
         for (Cable cable : List.copyOf(cables.values())) {
@@ -95,7 +99,7 @@ final class Cables implements Cable.Owner {
     void resetTunnels(Set<InetAddress> hosts) {
         for (Cable cable : List.copyOf(cables.values())) {
             if (cable.span() == Policy.Span.HALF && cable.hasEndAt(hosts)) {
-                cable.reset();
+                cable.resetForGood();
             }
         }
     }

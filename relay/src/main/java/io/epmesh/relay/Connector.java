@@ -8,7 +8,9 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -24,6 +26,12 @@ final class Connector {
         void failed(Cable cable, TunnelAnswer why);
     }
 
+    /// Long enough for a busy node, and shorter than another relay waits for this one.
+    static final Duration CALL_PATIENCE = Duration.ofMillis(3_500);
+
+    /// The news of a node's end waits for this at most.
+    private static final Duration PROBE_PATIENCE = Duration.ofMillis(500);
+
     private final Bootstrap bootstrap;
     private final TunnelClient tunnels;
     private final Gatekeeper keeper;
@@ -38,10 +46,61 @@ final class Connector {
         this.deadlineNanos = deadlineNanos;
     }
 
-    void connect(Cable cable, Place place, Listener listener) {
+    void connect(Cable cable, Place place, Purpose purpose, Listener listener) {
         switch (place) {
-            case Place.Near(var addresses) -> near(cable, addresses.iterator(), listener);
-            case Place.Far(InetSocketAddress tunnel) -> far(cable, tunnel, listener);
+            case Place.Near near when purpose != Purpose.PLAIN && near.streams().isPresent() ->
+                    stream(cable, near, purpose, listener);
+            case Place.Near near -> withoutStream(cable, near, purpose, listener);
+            case Place.Far(InetSocketAddress tunnel) -> far(cable, tunnel, purpose, listener);
+        }
+    }
+
+    /// Asks a stream port whether its client is still there.
+    StreamEnd.Probe probe(StreamPort port, Duration patience) {
+        return asker ->
+                StreamCall.start(
+                        bootstrap,
+                        port,
+                        StreamCall.Question.ALIVE,
+                        patience,
+                        (result, channel) -> {
+                            if (result == StreamCall.Result.ACCEPTED) {
+                                var _ = channel.close();
+                            }
+                            asker.accept(result);
+                        });
+    }
+
+    /// The handler for the connection of a node with a stream.
+    StreamEnd endOf(Optional<StreamPort> node) {
+        return new StreamEnd(
+                node.map(it -> probe(it, PROBE_PATIENCE)).orElse(StreamEnd.Probe.NONE));
+    }
+
+    private void stream(Cable cable, Place.Near place, Purpose purpose, Listener listener) {
+        StreamCall.start(
+                bootstrap,
+                place.streams().orElseThrow(),
+                purpose == Purpose.OPEN_STREAM
+                        ? StreamCall.Question.OPEN
+                        : StreamCall.Question.RESUME,
+                CALL_PATIENCE,
+                (result, channel) -> {
+                    if (result == StreamCall.Result.ACCEPTED) {
+                        cable.carryStream();
+                        channel.pipeline().addLast(endOf(place.streams()));
+                        join(cable, channel, listener, Connector::decidedThere);
+                    } else {
+                        withoutStream(cable, place, purpose, listener);
+                    }
+                });
+    }
+
+    private void withoutStream(Cable cable, Place.Near place, Purpose purpose, Listener listener) {
+        if (purpose == Purpose.RESUME_STREAM) {
+            fail(cable, TunnelAnswer.NOT_REACHED, listener);
+        } else if (!cable.isOver()) {
+            near(cable, place.addresses().iterator(), listener);
         }
     }
 
@@ -66,12 +125,12 @@ final class Connector {
                         });
     }
 
-    private void far(Cable cable, InetSocketAddress tunnel, Listener listener) {
+    private void far(Cable cable, InetSocketAddress tunnel, Purpose purpose, Listener listener) {
         tunnels.call(
                 tunnel,
-                new TunnelRequest.Join(cable.source(), cable.target()),
+                new TunnelRequest.Join(cable.source(), cable.target(), purpose),
                 deadlineNanos,
-                () -> new Answered(cable, listener),
+                () -> new Answered(cable, tunnel, purpose, listener),
                 () -> fail(cable, TunnelAnswer.NOT_REACHED, listener));
     }
 
@@ -89,6 +148,11 @@ final class Connector {
         cable.join(channel, allowsTls);
     }
 
+    /// Another relay decides about TLS itself, and an Erlang client leads only to its own node.
+    private static CompletionStage<Boolean> decidedThere() {
+        return CompletableFuture.completedFuture(true);
+    }
+
     private static void fail(Cable cable, TunnelAnswer why, Listener listener) {
         if (!cable.isOver()) {
             listener.failed(cable, why);
@@ -96,35 +160,53 @@ final class Connector {
     }
 
     /// Reads the other relay's answer.
-    private static final class Answered extends ChannelInboundHandlerAdapter {
+    private final class Answered extends ChannelInboundHandlerAdapter {
         private final Cable cable;
+        private final InetSocketAddress tunnel;
+        private final Purpose purpose;
         private final Listener listener;
+        private boolean isRefused;
 
-        Answered(Cable cable, Listener listener) {
+        Answered(Cable cable, InetSocketAddress tunnel, Purpose purpose, Listener listener) {
             this.cable = cable;
+            this.tunnel = tunnel;
+            this.purpose = purpose;
             this.listener = listener;
+        }
+
+        private void refused(byte code) {
+            boolean isOlder = code == TunnelAnswer.MALFORMED.code();
+            if (isOlder && purpose == Purpose.OPEN_STREAM) {
+                far(cable, tunnel, Purpose.PLAIN, listener);
+            } else if (purpose == Purpose.RESUME_STREAM
+                    && (isOlder || code == TunnelAnswer.ENDED.code())) {
+                fail(cable, TunnelAnswer.ENDED, listener);
+            } else {
+                fail(cable, TunnelAnswer.NOT_REACHED, listener);
+            }
         }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
+            if (isRefused) { // an older relay may repeat its answer
+                bytes.release();
+                return;
+            }
             byte code = bytes.readByte();
-            if (code != TunnelAnswer.JOINED.code()) {
+            if (code == TunnelAnswer.STREAM.code() && purpose != Purpose.PLAIN) {
+                cable.carryStream();
+            } else if (code != TunnelAnswer.JOINED.code()) {
+                isRefused = true;
                 bytes.release();
                 var _ = context.close();
-                fail(
-                        cable,
-                        code == TunnelAnswer.NO_SUCH_NODE.code()
-                                ? TunnelAnswer.NO_SUCH_NODE
-                                : TunnelAnswer.NOT_REACHED,
-                        listener);
+                refused(code);
                 return;
             }
             Channel channel = context.channel();
             channel.pipeline().remove(Deadline.class);
-            channel.pipeline().addLast(new TunnelFrames());
-            // The relay that dials the target decides about TLS.
-            join(cable, channel, listener, () -> CompletableFuture.completedFuture(true));
+            channel.pipeline().addLast(TunnelFrames.of(cable));
+            join(cable, channel, listener, Connector::decidedThere);
             if (bytes.isReadable()) {
                 context.fireChannelRead(bytes); // the target sent data at once
             } else {

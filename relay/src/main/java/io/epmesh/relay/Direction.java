@@ -34,6 +34,23 @@ final class Direction {
     /// @param due when it may be forwarded, by [System#nanoTime]
     private record Item(Optional<ByteBuf> bytes, long due) {}
 
+    /// Invariant: the stage only moves down this list. The queue holds the end of the data exactly
+    /// in [#ENDING], as its last item, and is empty after that. So the receiver gets the end only
+    /// after all allowed data, and never from a direction that has lost some.
+    private enum Stage {
+        /// Data is queued until it is allowed.
+        WITHHELD,
+        FLOWING,
+        /// The sender has finished sending.
+        ENDING,
+        /// All data and its end have been forwarded.
+        FINISHED,
+        /// Reached only during a stall. The cable is reset when that ends.
+        LOST,
+        /// The cable is over, and nothing counts as held.
+        CLOSED
+    }
+
     private final Channel from;
     private final HeldBytes held;
     private final Runnable whenFinished;
@@ -44,12 +61,15 @@ final class Direction {
     private long heldBytes;
     private long lastDue = System.nanoTime();
     private @Nullable Future<?> timer;
-    private boolean withheld = true;
+    private Stage stage = Stage.WITHHELD;
+    private Notice ending = Notice.CLOSED;
+
+    /// Whether a write to the receiver is on the stack.
     private boolean writing;
-    private boolean closed;
-    private boolean lost;
-    private boolean ended;
-    private boolean finished;
+
+    /// Whether the receiver is gone while the other direction still delivers its last data.
+    private boolean discards;
+
     private long passedBytes;
 
     /// @param held by all directions of the relay
@@ -71,14 +91,30 @@ final class Direction {
         return heldBytes;
     }
 
-    boolean isWithheld() {
-        return withheld;
-    }
-
     /// Stops withholding the sender's data.
     void allow() {
-        withheld = false;
+        advance(Stage.FLOWING);
         pump();
+    }
+
+    private void advance(Stage next) {
+        if (next.compareTo(stage) > 0) {
+            stage = next;
+        }
+    }
+
+    /// Goes on without the receiver, so that the sender is read to its end.
+    void discard() {
+        discards = true;
+        pump();
+    }
+
+    boolean discards() {
+        return discards;
+    }
+
+    private boolean takesMore(Channel receiver) {
+        return discards || receiver.isWritable();
     }
 
     boolean isStalled() {
@@ -87,17 +123,17 @@ final class Direction {
 
     /// Whether the sender ended or sent too much while stalled: the receiver never gets the rest.
     boolean isLost() {
-        return lost;
+        return stage == Stage.LOST;
     }
 
-    /// Whether the sender has finished sending.
+    /// Whether no more data is taken from the sender.
     boolean isEnded() {
-        return ended;
+        return stage.compareTo(Stage.ENDING) >= 0;
     }
 
     /// Whether all data and its end have been forwarded.
     boolean isFinished() {
-        return finished;
+        return stage == Stage.FINISHED;
     }
 
     /// Starts to forward data to the receiver.
@@ -126,14 +162,19 @@ final class Direction {
     /// @param bytes owned by this direction from now on
     void received(ByteBuf bytes) {
         Channel receiver = to;
-        if (receiver != null && !withheld && queue.isEmpty() && effect instanceof Effect.Open) {
+        if (receiver != null
+                && stage == Stage.FLOWING
+                && queue.isEmpty()
+                && effect instanceof Effect.Open) {
             hold(cost(bytes));
             pass(receiver, bytes);
             if (held.isFull() || !receiver.isWritable()) {
                 receiver.flush(); // if the kernel takes it all, reading need not be switched off
             }
             updateReading();
-        } else if (lost || (isStalled() && queuedBytes > MAX_HELD_BYTES)) {
+        } else if (isEnded()) {
+            bytes.release();
+        } else if (isStalled() && queuedBytes > MAX_HELD_BYTES) {
             bytes.release();
             lost();
         } else {
@@ -160,24 +201,25 @@ final class Direction {
     }
 
     /// The sender will send no more data.
-    void ended() {
-        if (!ended) {
-            ended = true;
-            if (isStalled()) {
-                lost();
-            } else {
-                if (withheld) { // its first message stays incomplete, so only the end passes
-                    dropQueue();
-                    withheld = false;
-                }
-                enqueue(Optional.empty());
-            }
+    void ended(Notice why) {
+        if (isEnded()) {
+            return;
         }
+        if (isStalled()) {
+            lost();
+            return;
+        }
+        if (stage == Stage.WITHHELD) {
+            dropQueue(); // its first message stays incomplete, so only the end passes
+        }
+        ending = why;
+        advance(Stage.ENDING);
+        enqueue(Optional.empty());
     }
 
     /// The sender is gone, and its queued data will never be delivered.
     void lost() {
-        lost = true;
+        advance(Stage.LOST);
         dropQueue();
     }
 
@@ -207,7 +249,7 @@ final class Direction {
             timer = null;
         }
         Channel receiver = to;
-        if (receiver != null && !withheld && !isStalled()) {
+        if (receiver != null && stage != Stage.WITHHELD && !isStalled()) {
             pump(receiver);
         }
         updateReading();
@@ -215,7 +257,7 @@ final class Direction {
 
     private void pump(Channel receiver) {
         long now = System.nanoTime();
-        while (!queue.isEmpty() && receiver.isWritable()) {
+        while (!queue.isEmpty() && takesMore(receiver)) {
             Item next = queue.element();
             long wait = next.due() - now;
             if (wait > 0 && effect instanceof Effect.Slow) {
@@ -227,12 +269,14 @@ final class Direction {
                 queuedBytes -= next.bytes().get().readableBytes();
                 pass(receiver, next.bytes().get());
             } else {
-                finished = true;
-                TunnelFrames.finish(receiver);
+                advance(Stage.FINISHED);
+                if (!discards) {
+                    FrameWriter.finish(receiver, ending);
+                }
             }
         }
         receiver.flush();
-        if (finished) {
+        if (isFinished()) {
             whenFinished.run();
         }
     }
@@ -240,6 +284,11 @@ final class Direction {
     /// Netty reports a change of writability within a write, even between the header and the body
     /// of a frame. No other data may be written then, so the caller goes on afterwards.
     private void pass(Channel receiver, ByteBuf bytes) {
+        if (discards) {
+            hold(-cost(bytes));
+            bytes.release();
+            return;
+        }
         passedBytes += bytes.readableBytes();
         Sent sent = new Sent(cost(bytes));
         writing = true;
@@ -263,28 +312,33 @@ final class Direction {
     }
 
     private void sent(Channel receiver, long cost, boolean isSuccess) {
-        if (closed) {
+        if (stage == Stage.CLOSED) {
             return;
         }
         hold(-cost);
-        if (!isSuccess) {
+        if (!isSuccess && receiver.config().isAutoClose()) {
             var _ = receiver.close();
+        } else if (!isSuccess) {
+            discard();
         } else if (heldBytes == 0) {
             updateReading();
-            if (finished) {
+            if (isFinished()) {
                 whenFinished.run();
             }
         }
     }
 
     private void updateReading() {
+        if (stage == Stage.CLOSED) {
+            return;
+        }
         boolean wanted =
-                !ended
+                !isEnded()
                         && !isStalled()
                         && to != null
-                        && to.isWritable()
+                        && takesMore(to)
                         && queuedBytes < MAX_DELAYED_BYTES
-                        && (heldBytes == 0 || withheld || !held.isFull());
+                        && (heldBytes == 0 || stage == Stage.WITHHELD || !held.isFull());
         if (from.config().isAutoRead() != wanted) {
             from.config().setAutoRead(wanted);
         }
@@ -297,7 +351,7 @@ final class Direction {
         }
         dropQueue();
         hold(-heldBytes);
-        closed = true;
+        advance(Stage.CLOSED);
     }
 
     private void dropQueue() {

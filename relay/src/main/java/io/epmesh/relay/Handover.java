@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// A connection that another server has accepted, to become the source of a cable. The relay sends
@@ -13,16 +14,23 @@ import java.util.function.Function;
 ///   does
 /// @param source name of the client's node, 1 to 1,500 bytes of UTF-8
 /// @param target name of the node to reach, with the same limits
+/// @param sourcePort the stream port of the client's node, if it has one at this peer
 /// @param reply makes the bytes of the reply, on the relay's thread
 public record Handover(
         Channel channel,
         String source,
         String target,
         Place place,
+        Purpose purpose,
+        Optional<StreamPort> sourcePort,
         Function<Outcome, byte[]> reply) {
     /// What the reply says. A connection that a policy or a limit resets gets none.
     public enum Outcome {
         JOINED,
+        /// Joined, and the cable carries a stream.
+        STREAM,
+        /// The stream must not be resumed. The connection is closed after the reply.
+        ENDED,
         /// The connection is closed after the reply.
         NOT_REACHED
     }
@@ -40,7 +48,9 @@ public record Handover(
                             source,
                             target,
                             Route.span(place),
-                            cable -> connector.connect(cable, place, new Replying()))
+                            cable ->
+                                    connector.connect(
+                                            cable, place, purpose, new Replying(connector)))
                     .ifPresent(Cable::seekTarget);
         }
     }
@@ -50,16 +60,25 @@ public record Handover(
     }
 
     private final class Replying implements Connector.Listener {
+        private final Connector connector;
+
+        Replying(Connector connector) {
+            this.connector = connector;
+        }
+
         @Override
         public void joining(Cable cable) {
-            var _ = channel.writeAndFlush(bytes(Outcome.JOINED), channel.voidPromise());
+            Outcome outcome = cable.isStream() ? Outcome.STREAM : Outcome.JOINED;
+            var _ = channel.writeAndFlush(bytes(outcome), channel.voidPromise());
+            if (cable.isStream()) {
+                channel.pipeline().addFirst(connector.endOf(sourcePort));
+            }
         }
 
         @Override
         public void failed(Cable cable, TunnelAnswer why) {
-            var _ =
-                    channel.writeAndFlush(bytes(Outcome.NOT_REACHED))
-                            .addListener(ChannelFutureListener.CLOSE);
+            Outcome outcome = why == TunnelAnswer.ENDED ? Outcome.ENDED : Outcome.NOT_REACHED;
+            var _ = channel.writeAndFlush(bytes(outcome)).addListener(ChannelFutureListener.CLOSE);
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.Optional;
 /// ```
 /// status:8=0 length:32 total:32 cable*             length of all that follows, at most 4 MiB
 /// cable    size:16 id:64 source target state:8 treatment age:64 toTarget:64 toSource:64
+///          resumable:8, left out if false
 /// treatment  0:8 effect effect (to the target, to the source)   or   1:8 (reset)
 /// effect     0:8 (open)   or   1:8 latency:64 jitter:64   or   2:8 (stalled)
 /// ```
@@ -63,6 +64,9 @@ final class ListingCodec {
         out.writeLong(cable.age().toNanos())
                 .writeLong(cable.bytesToTarget())
                 .writeLong(cable.bytesToSource());
+        if (cable.resumable()) {
+            out.writeBoolean(true);
+        }
         out.setShort(start, out.writerIndex() - start - 2);
     }
 
@@ -115,7 +119,8 @@ final class ListingCodec {
                 treatment(in),
                 Duration.ofNanos(in.readLong()),
                 in.readLong(),
-                in.readLong());
+                in.readLong(),
+                in.isReadable() && in.readBoolean());
     }
 
     private static Treatment treatment(ByteBuf in) {

@@ -2,6 +2,7 @@ package io.epmesh.relay;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 
 /// Where the target of a route is. Immutable.
 public sealed interface Place {
@@ -9,7 +10,13 @@ public sealed interface Place {
     ///
     /// @param addresses resolved, at least one; where the node's distribution port may be, tried in
     ///   this order
-    record Near(List<InetSocketAddress> addresses) implements Place {
+    /// @param streams empty if the node accepts none
+    record Near(List<InetSocketAddress> addresses, Optional<StreamPort> streams) implements Place {
+        /// The place of a node that accepts no streams.
+        public Near(List<InetSocketAddress> addresses) {
+            this(addresses, Optional.empty());
+        }
+
         public Near {
             addresses = List.copyOf(addresses);
             if (addresses.isEmpty()) {

@@ -166,6 +166,16 @@ public final class Relay implements AutoCloseable {
         loop.adopt(handover.channel(), () -> handover.start(cables, connector));
     }
 
+    /// {@return whether an Erlang client that knows the ticket answers at a stream port}
+    public CompletionStage<Boolean> answers(StreamPort port) {
+        CompletableFuture<StreamCall.Result> result = new CompletableFuture<>();
+        loop.run(
+                () -> connector.probe(port, Connector.CALL_PATIENCE).ask(result::complete),
+                () -> result.complete(StreamCall.Result.SILENT));
+        return result.thenApply(
+                it -> it == StreamCall.Result.ACCEPTED || it == StreamCall.Result.DECLINED);
+    }
+
     /// Applies a new policy to all cables, present and future.
     ///
     /// @param policy called on the relay's thread from now on

@@ -223,7 +223,9 @@ final class RouteListeners {
                             source,
                             route.target(),
                             Route.span(route.place()),
-                            cable -> connector.connect(cable, route.place(), new Silent()))
+                            cable ->
+                                    connector.connect(
+                                            cable, route.place(), Purpose.PLAIN, new Silent()))
                     .ifPresentOrElse(
                             cable -> {
                                 cable.received(channel, bytes);

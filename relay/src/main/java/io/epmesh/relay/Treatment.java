@@ -13,6 +13,11 @@ public record Treatment(Effect toTarget, Effect toSource) {
     /// Both connections of the cable are reset, and so are new ones.
     public static final Treatment RESET = new Treatment(Effect.reset(), Effect.reset());
 
+    /// {@return whether data is held back in either direction}
+    public boolean stalls() {
+        return toTarget instanceof Effect.Stall || toSource instanceof Effect.Stall;
+    }
+
     /// A reset in one direction ends the whole cable, so it applies to both.
     public Treatment {
         if (toTarget instanceof Effect.Reset || toSource instanceof Effect.Reset) {

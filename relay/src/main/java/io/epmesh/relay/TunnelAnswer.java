@@ -7,7 +7,11 @@ enum TunnelAnswer {
     NOT_REACHED(2),
     MALFORMED(3),
     /// Two bytes follow: the lowest and the highest version that the other relay speaks.
-    VERSION(4);
+    VERSION(4),
+    /// Like [#JOINED], and the cable carries a stream.
+    STREAM(5),
+    /// The stream must not be resumed.
+    ENDED(6);
 
     private final byte code;
 

@@ -13,11 +13,13 @@ import java.util.Optional;
 /// The wire format of a [TunnelRequest], defined only here:
 ///
 /// ```
-/// magic:16=0x6572 version:8 kind:8=1 sourceLength:16 source targetLength:16 target
+/// magic:16=0x6572 version:8 kind:8=1|4|5 sourceLength:16 source targetLength:16 target
 /// magic:16=0x6572 version:8 kind:8=2
 /// magic:16=0x6572 version:8 kind:8=3 end end          of a connection, the client's first
 /// end    port:16 length:8=4|16 address
 /// ```
+///
+/// Kind 4 opens a stream, and 5 resumes one.
 ///
 /// The answer to kind 3 is `status:8=0 nameLength:16 name`, or `status:8=1` if the node is not
 /// known.
@@ -32,6 +34,8 @@ final class TunnelCodec {
     private static final int JOIN = 1;
     private static final int LIST_CABLES = 2;
     private static final int FIND_SOURCE = 3;
+    private static final int OPEN_STREAM = 4;
+    private static final int RESUME_STREAM = 5;
 
     private TunnelCodec() {}
 
@@ -60,8 +64,13 @@ final class TunnelCodec {
     static void encode(TunnelRequest request, int version, ByteBuf out) {
         out.writeShort(MAGIC).writeByte(version);
         switch (request) {
-            case TunnelRequest.Join(String source, String target) -> {
-                out.writeByte(JOIN);
+            case TunnelRequest.Join(String source, String target, Purpose purpose) -> {
+                out.writeByte(
+                        switch (purpose) {
+                            case PLAIN -> JOIN;
+                            case OPEN_STREAM -> OPEN_STREAM;
+                            case RESUME_STREAM -> RESUME_STREAM;
+                        });
                 writeName(out, source);
                 writeName(out, target);
             }
@@ -95,22 +104,24 @@ final class TunnelCodec {
         int kind = seen.readUnsignedByte();
         Optional<TunnelRequest> request =
                 switch (kind) {
-                    case JOIN -> join(seen);
+                    case JOIN -> join(seen, Purpose.PLAIN);
+                    case OPEN_STREAM -> join(seen, Purpose.OPEN_STREAM);
+                    case RESUME_STREAM -> join(seen, Purpose.RESUME_STREAM);
                     case LIST_CABLES -> Optional.of(new TunnelRequest.ListCables());
                     case FIND_SOURCE -> findSource(seen);
                     default ->
                             throw new CorruptedFrameException(
                                     "tunnel request: kind %d (expected: %d..%d)"
-                                            .formatted(kind, JOIN, FIND_SOURCE));
+                                            .formatted(kind, JOIN, RESUME_STREAM));
                 };
         request.ifPresent(_ -> in.readerIndex(seen.readerIndex()));
         return request;
     }
 
-    private static Optional<TunnelRequest> join(ByteBuf in) {
+    private static Optional<TunnelRequest> join(ByteBuf in, Purpose purpose) {
         Optional<String> source = name(in);
         Optional<String> target = source.isEmpty() ? Optional.empty() : name(in);
-        return target.map(name -> new TunnelRequest.Join(source.orElseThrow(), name));
+        return target.map(name -> new TunnelRequest.Join(source.orElseThrow(), name, purpose));
     }
 
     private static Optional<TunnelRequest> findSource(ByteBuf in) {

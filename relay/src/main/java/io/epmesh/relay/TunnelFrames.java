@@ -1,84 +1,33 @@
 package io.epmesh.relay;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.CorruptedFrameException;
+import java.util.List;
 
-/// The frames of a joined tunnel: `length:32 bytes[length]`. Length 0 ends the data of one side.
-/// TLS has no half-close, and without that mark a lost relay would look like one.
+/// Reads and writes the frames of a joined tunnel. A [Notice] ends the data of one side. TLS has no
+/// half-close, and without that mark a lost relay would look like one.
 ///
 /// A frame is forwarded as it arrives, never assembled. Owned by the event loop.
-final class TunnelFrames extends ChannelDuplexHandler {
-    /// Far more than one read.
-    static final int MAX_FRAME_BYTES = 1 << 20;
-
-    /// Up to this size, copying the data is cheaper than writing its length separately.
-    private static final int MAX_COPIED_BYTES = 4 << 10;
-
-    private static final Object END = new Object();
-
+final class TunnelFrames extends FrameWriter {
+    private final List<Notice> notices;
     private int nextLength; // complete once lengthBytes is 4
     private int lengthBytes;
     private int remaining; // of the current frame
     private boolean hasEnded;
 
-    /// Ends the data for a channel, after all that was written before: with a frame in a tunnel,
-    /// otherwise with TCP's FIN.
-    static void finish(Channel channel) {
-        if (channel.pipeline().get(TunnelFrames.class) != null) {
-            var _ = channel.writeAndFlush(END);
-        } else {
-            // A shutdown would drop unflushed data.
-            var _ =
-                    channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                            .addListener(_ -> {
-                                var _ = ((DuplexChannel) channel).shutdownOutput();
-                            });
-        }
+    /// For a cable without a stream.
+    TunnelFrames() {
+        this(List.of(Notice.CLOSED));
     }
 
-    /// Closes a channel after flushing all that was written before.
-    static void closeFlushed(Channel channel) {
-        var _ =
-                channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                        .addListener(ChannelFutureListener.CLOSE);
+    private TunnelFrames(List<Notice> notices) {
+        this.notices = notices;
     }
 
-    @Override
-    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        if (message.equals(END)) {
-            var _ = context.write(Unpooled.copyInt(0), promise);
-        } else if (message instanceof ByteBuf bytes && bytes.isReadable()) {
-            while (bytes.readableBytes() > MAX_FRAME_BYTES) {
-                writeFrame(
-                        context, bytes.readRetainedSlice(MAX_FRAME_BYTES), context.voidPromise());
-            }
-            writeFrame(context, bytes, promise);
-        } else {
-            var _ = context.write(message, promise);
-        }
-    }
-
-    private static void writeFrame(
-            ChannelHandlerContext context, ByteBuf bytes, ChannelPromise promise) {
-        int length = bytes.readableBytes();
-        if (length <= MAX_COPIED_BYTES) {
-            ByteBuf frame = context.alloc().ioBuffer(Integer.BYTES + length);
-            frame.writeInt(length).writeBytes(bytes);
-            bytes.release();
-            var _ = context.write(frame, promise);
-        } else {
-            ByteBuf header = context.alloc().ioBuffer(Integer.BYTES).writeInt(length);
-            var _ = context.write(header, context.voidPromise());
-            var _ = context.write(bytes, promise);
-        }
+    static TunnelFrames of(Cable cable) {
+        return cable.isStream() ? new TunnelFrames(List.of(Notice.values())) : new TunnelFrames();
     }
 
     @Override
@@ -123,15 +72,21 @@ final class TunnelFrames extends ChannelDuplexHandler {
             lengthBytes++;
         }
         lengthBytes = 0;
+        if (nextLength <= 0) {
+            for (Notice notice : notices) {
+                if (notice.code() == nextLength) {
+                    hasEnded = true;
+                    context.fireUserEventTriggered(
+                            notice == Notice.CLOSED ? ChannelInputShutdownEvent.INSTANCE : notice);
+                    return;
+                }
+            }
+        }
         if (nextLength < 0 || nextLength > MAX_FRAME_BYTES) {
             throw new CorruptedFrameException(
                     "tunnel frame: %d bytes (expected: 0..%d)"
                             .formatted(nextLength, MAX_FRAME_BYTES));
         }
         remaining = nextLength;
-        if (remaining == 0) {
-            hasEnded = true;
-            context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
-        }
     }
 }

@@ -66,6 +66,14 @@ final class TunnelPort extends ChannelInitializer<Channel> {
             return;
         }
         channel.config().setAutoRead(false);
+        if (request.purpose() == Purpose.RESUME_STREAM) {
+            Treatment now =
+                    cables.policy().between(request.source(), request.target(), Policy.Span.HALF);
+            if (now.stalls() || now.equals(Treatment.RESET)) {
+                answer(channel, now.stalls() ? TunnelAnswer.NOT_REACHED : TunnelAnswer.ENDED);
+                return;
+            }
+        }
         Optional<Place.Near> place = settings.targets().find(request.target());
         if (place.isEmpty()) {
             answer(channel, TunnelAnswer.NO_SUCH_NODE);
@@ -76,7 +84,9 @@ final class TunnelPort extends ChannelInitializer<Channel> {
                         request.source(),
                         request.target(),
                         Policy.Span.HALF,
-                        cable -> connector.connect(cable, place.get(), new Answering()))
+                        cable ->
+                                connector.connect(
+                                        cable, place.get(), request.purpose(), new Answering()))
                 .ifPresent(Cable::seekTarget);
     }
 
@@ -114,15 +124,16 @@ final class TunnelPort extends ChannelInitializer<Channel> {
         @Override
         public void joining(Cable cable) {
             Channel channel = cable.sourceEnd();
+            TunnelAnswer answer = cable.isStream() ? TunnelAnswer.STREAM : TunnelAnswer.JOINED;
             var _ =
                     channel.writeAndFlush(
-                            Unpooled.wrappedBuffer(new byte[] {TunnelAnswer.JOINED.code()}),
+                            Unpooled.wrappedBuffer(new byte[] {answer.code()}),
                             channel.voidPromise());
             channel.pipeline()
                     .addBefore(
                             channel.pipeline().context(CableEnd.class).name(),
                             null,
-                            new TunnelFrames());
+                            TunnelFrames.of(cable));
         }
 
         @Override

@@ -179,6 +179,8 @@ class HandoverTest {
                             "me@laptop",
                             "x@h2",
                             place,
+                            Purpose.PLAIN,
+                            Optional.empty(),
                             outcome -> outcome.name().getBytes(StandardCharsets.UTF_8)));
         }
     }

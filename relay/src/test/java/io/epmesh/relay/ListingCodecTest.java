@@ -24,7 +24,8 @@ class ListingCodecTest {
                     Treatment.OPEN,
                     Duration.ofNanos(3),
                     4,
-                    5);
+                    5,
+                    false);
     private static final String BYTES =
             "00 00000036 00000001" // status, length, total
                     + "0030 0000000000000007 0004 61406831 0004 62406832 01"
@@ -72,7 +73,8 @@ class ListingCodecTest {
 
     @Test
     void fieldsOfALaterVersion_areSkipped() {
-        String longer = BYTES.replace("00 00000036", "00 00000037").replace("0030", "0031") + "ff";
+        String longer =
+                BYTES.replace("00 00000036", "00 00000038").replace("0030", "0032") + "00ff";
         ByteBuf bytes = Unpooled.wrappedBuffer(HexFormat.of().parseHex(longer.replace(" ", "")));
         assertThat(ListingCodec.decode(bytes)).contains(new CableListing(List.of(PLAIN), 1));
     }
@@ -110,6 +112,7 @@ class ListingCodecTest {
                 treatment,
                 Duration.ofSeconds(1),
                 Long.MAX_VALUE,
-                0);
+                0,
+                false);
     }
 }

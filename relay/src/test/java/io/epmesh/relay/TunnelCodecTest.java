@@ -25,10 +25,10 @@ class TunnelCodecTest {
             in.writeByte(bytes[i]);
         }
         assertThat(TunnelCodec.decode(in, TunnelVersions.OURS))
-                .contains(new TunnelRequest.Join("a@h1", "b@h2"));
+                .contains(new TunnelRequest.Join("a@h1", "b@h2", Purpose.PLAIN));
         assertThat(in.isReadable()).isFalse();
         ByteBuf out = Unpooled.buffer();
-        TunnelCodec.encode(new TunnelRequest.Join("a@h1", "b@h2"), 1, out);
+        TunnelCodec.encode(new TunnelRequest.Join("a@h1", "b@h2", Purpose.PLAIN), 1, out);
         assertThat(out).isEqualTo(Unpooled.wrappedBuffer(bytes));
     }
 
@@ -57,7 +57,7 @@ class TunnelCodecTest {
                 List.of(
                         "65720201",
                         "00000101",
-                        "65720104",
+                        "65720106",
                         "65720103117205",
                         "657201010000",
                         "65720101ffff",

@@ -7,6 +7,7 @@ import io.epmesh.epmd.RegistrationHolder.Connection;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeRegistration;
 import io.epmesh.node.config.Allowed;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.RelayMode;
@@ -18,12 +19,15 @@ import io.epmesh.relay.CableView;
 import io.epmesh.relay.Gatekeeper;
 import io.epmesh.relay.Handover;
 import io.epmesh.relay.OpenResult;
+import io.epmesh.relay.Place;
 import io.epmesh.relay.Policy;
 import io.epmesh.relay.PortRange;
+import io.epmesh.relay.Purpose;
 import io.epmesh.relay.Relay;
 import io.epmesh.relay.RelayLimits;
 import io.epmesh.relay.Route;
 import io.epmesh.relay.SourceFinder;
+import io.epmesh.relay.StreamPort;
 import io.epmesh.relay.Treatment;
 import io.epmesh.relay.TunnelSettings;
 import io.netty.channel.Channel;
@@ -54,6 +58,7 @@ public final class PeerRelay implements AutoCloseable {
     private final Supplier<NameTable> table;
     private final SourceFinder sources;
     private final CableGatekeeper keeper;
+    private final StreamPorts streamPorts = new StreamPorts();
     private final LimitedLog refusedPorts = new LimitedLog(LOG, Level.WARNING);
     private final LimitedLog forwarded = new LimitedLog(LOG, Level.INFO);
 
@@ -94,13 +99,60 @@ public final class PeerRelay implements AutoCloseable {
                                 OwnAddresses.contains(gossip) ? gossip : OwnAddresses.loopback(),
                                 configuration.relay().port()),
                         key,
-                        target ->
-                                FullName.read(target)
-                                        .flatMap(it -> resolver.placeHere(it, table.get())));
+                        target -> FullName.read(target).flatMap(this::placeHere));
         started =
                 Optional.of(
                         Relay.start(Optional.of(tunnel), RelayLimits.DEFAULTS, sources, keeper));
-        LOG.log(Level.INFO, "the relay is on: connections through it end when this peer stops");
+        LOG.log(
+                Level.INFO,
+                "the relay is on: connections through it end when this peer stops, unless both"
+                        + " nodes have the Erlang client");
+    }
+
+    private Optional<Place.Near> placeHere(FullName node) {
+        return resolver.placeHere(node, table.get()).map(it -> streamPorts.addTo(it, node));
+    }
+
+    public StreamPorts streamPorts() {
+        return streamPorts;
+    }
+
+    /// Calls a stream port for [StreamPorts#isProved].
+    ///
+    /// @return completes after the call; empty if none is needed
+    public Optional<CompletionStage<Void>> prove(StreamPort port) {
+        return started()
+                .filter(_ -> !streamPorts.isProved(port))
+                .map(relay ->
+                        relay.answers(port)
+                                .thenAccept(answers -> {
+                                    if (answers) {
+                                        streamPorts.answered(port);
+                                    }
+                                }));
+    }
+
+    /// {@return how the rules would treat a cable now}
+    public synchronized Treatment treatment(Optional<String> source, String target) {
+        return policy.between(source.orElseGet(this::unknownSource), target, Policy.Span.WHOLE);
+    }
+
+    private Place withStreamPort(Resolution.ViaRelay target) {
+        return target.place() instanceof Place.Near near
+                ? streamPorts.addTo(near, target.node())
+                : target.place();
+    }
+
+    private boolean takesStreams(Resolution.ViaRelay target) {
+        NameTable now = table.get();
+        return switch (withStreamPort(target)) {
+            case Place.Near near -> near.streams().isPresent();
+            case Place.Far _ ->
+                    now.lookup(target.node())
+                            .flatMap(now::registration)
+                            .filter(NodeRegistration::takesStreams)
+                            .isPresent();
+        };
     }
 
     /// Lets TLS reach this host's registered nodes.
@@ -156,7 +208,11 @@ public final class PeerRelay implements AutoCloseable {
             case Resolution.ViaRelay via ->
                     open(via, loopback, source)
                             .thenApply(port ->
-                                    port.map(it -> new Endpoint(loopback.getHostAddress(), it)));
+                                    port.map(it ->
+                                            new Endpoint(
+                                                    loopback.getHostAddress(),
+                                                    it,
+                                                    takesStreams(via))));
             case Resolution.Direct(NodeEntry entry) ->
                     CompletableFuture.completedFuture(Endpoint.of(entry));
             case Resolution.SameHost _, Resolution.Unknown _ ->
@@ -220,10 +276,12 @@ public final class PeerRelay implements AutoCloseable {
     public Forwarding forward(
             Channel channel,
             Optional<String> source,
-            String node,
+            Question node,
+            Purpose purpose,
             Runnable detach,
             Function<Handover.Outcome, byte[]> reply) {
-        return switch (resolver.resolve(new Question.Forward(node), table.get())) {
+        InetAddress client = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        return switch (resolver.resolve(node, table.get())) {
             case Resolution.ViaRelay target -> {
                 // Made first: after the detach, no session is left to report a bad name.
                 Handover handover =
@@ -231,10 +289,19 @@ public final class PeerRelay implements AutoCloseable {
                                 channel,
                                 source.orElseGet(this::unknownSource),
                                 target.node().toString(),
-                                target.place(),
+                                withStreamPort(target),
+                                purpose,
+                                streamPorts.ofClient(source, client),
                                 reply);
                 detach.run();
                 adopt(handover);
+                if (client.isLoopbackAddress()
+                        && node instanceof Question.Forward
+                        && purpose != Purpose.RESUME_STREAM) {
+                    forwarded.log(
+                            "remote-access: connecting %s to %s"
+                                    .formatted(handover.source(), handover.target()));
+                }
                 yield Forwarding.TAKEN;
             }
             case Resolution.Direct _, Resolution.SameHost _ -> Forwarding.NO_ADDRESS;
@@ -244,15 +311,7 @@ public final class PeerRelay implements AutoCloseable {
 
     private void adopt(Handover handover) {
         try {
-            boolean isForwardedPort =
-                    handover.channel().remoteAddress() instanceof InetSocketAddress client
-                            && client.getAddress().isLoopbackAddress();
             running().adopt(handover);
-            if (isForwardedPort) {
-                forwarded.log(
-                        "remote-access: connecting %s to %s"
-                                .formatted(handover.source(), handover.target()));
-            }
         } catch (IOException e) {
             LOG.log(
                     Level.DEBUG, // the peer is stopping, and its nodes try again at once

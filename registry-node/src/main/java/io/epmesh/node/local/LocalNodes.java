@@ -192,7 +192,7 @@ public final class LocalNodes {
     private NodeRegistration live(Node adopted, Registration successor) {
         NodeRegistration known = adopted.registration();
         // Creation 0: imported from another epmd, which reports none.
-        if (known.creation() != 0 && successor.host().isEmpty()) {
+        if (known.creation() != 0 && successor.host().isEmpty() && !successor.takesStreams()) {
             return known.adopted(false);
         }
         NodeRegistration fresh = asRegistered(successor).orElse(known);
@@ -342,7 +342,10 @@ public final class LocalNodes {
                         registration.creation(),
                         false,
                         registration.since().truncatedTo(ChronoUnit.MILLIS), // as in the table
-                        Bytes.copyOf(info.extra().toBytes()));
+                        Bytes.copyOf(info.extra().toBytes()),
+                        false,
+                        false,
+                        registration.takesStreams());
         long creation = registration.ownCreation().orElse(registration.creation());
         return registration
                 .host()

@@ -58,6 +58,17 @@ sealed interface Answer {
     /// Where to connect; empty if no such node exists or is reachable.
     record Route(Optional<Endpoint> route) implements Answer {}
 
+    /// What became of a [Request.Connect] for a stream.
+    enum Connected implements Answer {
+        /// A cable without a stream follows.
+        PLAIN,
+        STREAM,
+        /// The stream must not be resumed.
+        ENDED,
+        /// There is no cable now, but the stream may wait for one.
+        LATER
+    }
+
     /// A removal has succeeded.
     ///
     /// @param existed whether there was a mapping; older peers do not say, which reads as true

@@ -208,6 +208,9 @@ final class CableCodec {
                 .i64(cable.age().toMillis())
                 .i64(cable.bytesToTarget())
                 .i64(cable.bytesToSource());
+        if (cable.resumable()) {
+            out.bool(true);
+        }
     }
 
     private static CableEntry cable(FieldReader in) {
@@ -220,6 +223,7 @@ final class CableCodec {
                         new Treatment(Effect.read(in), Effect.read(in)),
                         Duration.ofMillis(in.i64("age")),
                         in.i64("bytesToTarget"),
-                        in.i64("bytesToSource")));
+                        in.i64("bytesToSource"),
+                        in.hasMore() && in.bool("resumable")));
     }
 }

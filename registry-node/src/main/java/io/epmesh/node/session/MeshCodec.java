@@ -39,6 +39,19 @@ final class MeshCodec {
     private static final List<NameUpdate.Kind> KINDS =
             List.of(NameUpdate.Kind.CHANGES, NameUpdate.Kind.SNAPSHOT);
 
+    private static final List<Request.Connect.Mode> MODES =
+            List.of(
+                    Request.Connect.Mode.PLAIN,
+                    Request.Connect.Mode.OPEN_STREAM,
+                    Request.Connect.Mode.RESUME_STREAM,
+                    Request.Connect.Mode.ASK_RULES);
+    private static final List<Answer.Connected> OUTCOMES =
+            List.of(
+                    Answer.Connected.PLAIN,
+                    Answer.Connected.STREAM,
+                    Answer.Connected.ENDED,
+                    Answer.Connected.LATER);
+
     private MeshCodec() {}
 
     /// Encodes the first frame with its length.
@@ -113,16 +126,24 @@ final class MeshCodec {
             case Request.Unwatch(long watch) -> body.u32(watch);
             case Request.Route(String node, var family) ->
                     body.string(node).choice(family, FAMILIES);
-            case Request.Connect(String node) -> body.string(node);
-            case Request.Register register ->
-                    body.string(register.node())
-                            .u16(register.port())
-                            .u8(register.nodeType())
-                            .u16(register.protocol().highestVersion())
-                            .u16(register.protocol().lowestVersion())
-                            .u8(register.protocol().protocol())
-                            .optional(register.creation(), FieldWriter::u32)
-                            .optional(register.resume(), FieldWriter::string);
+            case Request.Connect(String node, var mode, var ticket) -> {
+                body.string(node);
+                if (mode != Request.Connect.Mode.PLAIN) {
+                    body.choice(mode, MODES);
+                    ticket.ifPresent(body::string);
+                }
+            }
+            case Request.Register register -> {
+                body.string(register.node())
+                        .u16(register.port())
+                        .u8(register.nodeType())
+                        .u16(register.protocol().highestVersion())
+                        .u16(register.protocol().lowestVersion())
+                        .u8(register.protocol().protocol())
+                        .optional(register.creation(), FieldWriter::u32)
+                        .optional(register.resume(), FieldWriter::string);
+                register.streams().ifPresent(it -> body.u16(it.port()).string(it.ticket()));
+            }
             case Request.Cut cut -> CableCodec.cut(body, cut);
             case Request.Fix(var sides) -> body.optional(sides, CableCodec::sides);
             case Request.Slow slow -> CableCodec.slow(body, slow);
@@ -182,7 +203,7 @@ final class MeshCodec {
                     case MessageType.ROUTE ->
                             new Request.Route(
                                     fields.string("node"), fields.choice("family", FAMILIES));
-                    case MessageType.CONNECT -> new Request.Connect(fields.string("node"));
+                    case MessageType.CONNECT -> connect(fields);
                     case MessageType.REGISTER ->
                             new Request.Register(
                                     fields.string("node"),
@@ -193,7 +214,8 @@ final class MeshCodec {
                                             fields.u16("lowestVersion"),
                                             fields.u8("protocol")),
                                     fields.optional("creation", f -> f.u32("creation")),
-                                    fields.optional("resume", f -> f.string("resume")));
+                                    fields.optional("resume", f -> f.string("resume")),
+                                    streams(fields));
                     case MessageType.CUT -> CableCodec.cut(fields);
                     case MessageType.FIX ->
                             new Request.Fix(fields.optional("sides", CableCodec::sides));
@@ -203,6 +225,40 @@ final class MeshCodec {
                     case MessageType.CABLES -> new Request.Cables();
                     default -> null;
                 });
+    }
+
+    private static Request.Connect connect(FieldReader fields) {
+        return new Request.Connect(
+                fields.string("node"),
+                fields.hasMore() ? fields.choice("mode", MODES) : Request.Connect.Mode.PLAIN,
+                fields.hasMore() ? Optional.of(fields.string("ticket")) : Optional.empty());
+    }
+
+    /// A plain cable reads alike from all peers, although older ones send no outcome.
+    private static Answer connected(FieldReader fields) {
+        Answer.Connected outcome =
+                fields.hasMore() ? fields.choice("outcome", OUTCOMES) : Answer.Connected.PLAIN;
+        return outcome == Answer.Connected.PLAIN ? new Answer.Done() : outcome;
+    }
+
+    private static Optional<Request.Register.Streams> streams(FieldReader fields) {
+        return fields.hasMore()
+                ? Optional.of(
+                        new Request.Register.Streams(
+                                fields.u16("streamPort"), fields.string("ticket")))
+                : Optional.empty();
+    }
+
+    private static void endpoint(FieldWriter out, Endpoint endpoint) {
+        out.string(endpoint.address()).u16(endpoint.port());
+        if (endpoint.takesStreams()) {
+            out.bool(true);
+        }
+    }
+
+    private static Endpoint endpoint(FieldReader in) {
+        return new Endpoint(
+                in.string("address"), in.u16("port"), in.hasMore() && in.bool("streams"));
     }
 
     /// Encodes an answer to a frame of the given type.
@@ -231,8 +287,8 @@ final class MeshCodec {
                     body.u32(creation).string(resume);
             case Answer.RulesChanged accepted -> CableCodec.answer(body, accepted);
             case Answer.Cables(var more, var rows) -> body.bool(more).list(rows, CableCodec::row);
-            case Answer.Route(var route) ->
-                    body.optional(route, (out, it) -> out.string(it.address()).u16(it.port()));
+            case Answer.Route(var route) -> body.optional(route, MeshCodec::endpoint);
+            case Answer.Connected outcome -> body.choice(outcome, OUTCOMES);
             case Answer.Removed(boolean existed) -> body.bool(existed);
             case Answer.Warning(Staleness it) -> {
                 type = MessageType.WARNING;
@@ -293,13 +349,10 @@ final class MeshCodec {
             case MessageType.ANSWER + MessageType.CABLES ->
                     new Answer.Cables(fields.bool("more"), fields.list("rows", CableCodec::row));
             case MessageType.ANSWER + MessageType.ROUTE ->
-                    new Answer.Route(
-                            fields.optional(
-                                    "route",
-                                    f -> new Endpoint(f.string("address"), f.u16("port"))));
+                    new Answer.Route(fields.optional("route", MeshCodec::endpoint));
+            case MessageType.ANSWER + MessageType.CONNECT -> connected(fields);
             case MessageType.ANSWER + MessageType.ADD_MAPPING,
                     MessageType.ANSWER + MessageType.OVERRIDE_MAPPING,
-                    MessageType.ANSWER + MessageType.CONNECT,
                     MessageType.ANSWER + MessageType.FORGET,
                     MessageType.ANSWER + MessageType.LEAVE,
                     MessageType.ANSWER + MessageType.PING,

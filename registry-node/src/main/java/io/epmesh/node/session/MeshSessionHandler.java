@@ -149,9 +149,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             return;
         }
         Optional<CompletionStage<Void>> pending =
-                request instanceof Request.ForNode it
-                        ? mesh.pendingName(it.node())
-                        : Optional.empty();
+                request instanceof Request.ForNode it ? nodes.pending(it) : Optional.empty();
         if (pending.isEmpty()) {
             start(ctx, frame, request);
             return;
@@ -254,18 +252,18 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
             }
             case Request.Register register -> register(frame, register, ctx);
             case Request.Route(String node, var family) ->
-                    await(ctx, frame, nodes.endpoint(node, family), Answer.Route::new);
-            case Request.Connect(String node) -> connect(ctx, frame, node);
+                    await(ctx, frame, nodes.endpoint(node, family, hasTicket()), Answer.Route::new);
+            case Request.Connect connect -> connect(ctx, frame, connect);
         }
     }
 
     /// Cancels pending replies first, because from here on the socket carries the node's bytes.
-    private void connect(ChannelHandlerContext ctx, Frame frame, String node) {
+    private void connect(ChannelHandlerContext ctx, Frame frame, Request.Connect connect) {
         if (requests > 1 || internalBuffer().isReadable()) {
             throw new IllegalArgumentException(
                     "connect: with other requests (expected: as the only one of its session)");
         }
-        nodes.connect(ctx.channel(), frame, node, () -> leave(ctx))
+        nodes.connect(ctx.channel(), frame, connect, () -> leave(ctx))
                 .ifPresent(refusal -> output.write(frame, refusal));
     }
 
@@ -378,6 +376,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                 new SessionRegistration(
                         request,
                         registrar,
+                        nodes,
                         new SessionRegistration.Client() {
                             @Override
                             public void answered(Answer answer) {
@@ -398,6 +397,10 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         registration = claim;
         inFlight++;
         claim.claim();
+    }
+
+    private boolean hasTicket() {
+        return registration != null && registration.takesStreams();
     }
 
     private void registered(ChannelHandlerContext ctx, Frame frame, Answer answer) {

@@ -4,13 +4,18 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.names.FullName;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.cables.PeerRelay;
+import io.epmesh.node.lookup.Question;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.relay.Handover;
+import io.epmesh.relay.Purpose;
+import io.epmesh.relay.StreamPort;
+import io.epmesh.relay.Treatment;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /// How the client of one session reaches nodes: it learns where to connect, or its session's
 /// connection becomes a cable. Used on the session's event loop.
@@ -37,7 +42,8 @@ record NodeAccess(
     }
 
     /// Adds what this client must know to reach nodes.
-    Welcome withFeatures(Welcome plain) {
+    Welcome withFeatures(Welcome common) {
+        Welcome plain = relay.isPresent() ? common.with(Welcome.STREAMS) : common;
         Welcome welcome =
                 relay.filter(PeerRelay::isOn).isPresent()
                         ? plain.with(Welcome.ASK_FOR_ROUTES)
@@ -53,9 +59,12 @@ record NodeAccess(
     ///
     /// @param node a full name, or a short name of this host
     /// @param family of the addresses that the client can use
+    /// @param hasTicket whether the session has registered a stream port
     /// @return empty if no such node exists or is reachable
     /// @throws IllegalArgumentException if `node` is not valid
-    CompletionStage<Optional<Endpoint>> endpoint(String node, Request.Family family) {
+    CompletionStage<Optional<Endpoint>> endpoint(
+            String node, Request.Family family, boolean hasTicket) {
+        boolean mayConnect = hasTicket || denial().isEmpty();
         Optional<Endpoint> onLoopback =
                 relay.filter(it -> origin != Origin.THIS_HOST || !it.carriesClients())
                         .flatMap(it ->
@@ -64,7 +73,10 @@ record NodeAccess(
             return CompletableFuture.completedFuture(onLoopback);
         }
         return relay.filter(it -> origin == Origin.THIS_HOST && it.isOn())
-                .map(it -> it.endpoint(node, source(), loopback(family)))
+                .map(it ->
+                        it.endpoint(node, source(), loopback(family))
+                                .thenApply(found ->
+                                        mayConnect ? found : found.map(Endpoint::withoutStreams)))
                 .orElseGet(() ->
                         CompletableFuture.completedFuture(mesh.lookup(node).flatMap(Endpoint::of)));
     }
@@ -74,18 +86,44 @@ record NodeAccess(
     /// @param leave ends the session without closing the connection
     /// @return the answer if the request is refused; the session continues then
     /// @throws IllegalArgumentException if `node` is not valid
-    Optional<Answer> connect(Channel channel, Frame request, String node, Runnable leave) {
-        Optional<String> denial = denial();
+    Optional<Answer> connect(
+            Channel channel, Frame frame, Request.Connect request, Runnable leave) {
+        Optional<Answer> ruled = byRules(request);
+        if (ruled.isPresent()) {
+            return ruled;
+        }
+        boolean isLocalNode =
+                ownPort(request)
+                        .filter(it -> relay.orElseThrow().streamPorts().isProved(it))
+                        .isPresent();
+        Optional<String> denial = denial().filter(_ -> !isLocalNode);
         if (denial.isPresent()) {
             return refusal(ErrorCode.NOT_ALLOWED, denial.get());
         }
+        // A node of this host gets no more than a route would give it.
+        Question question =
+                isLocalNode
+                        ? new Question.Connect(request.node())
+                        : new Question.Forward(request.node());
+        Purpose purpose =
+                switch (request.mode()) {
+                    case PLAIN, ASK_RULES -> Purpose.PLAIN;
+                    case OPEN_STREAM -> Purpose.OPEN_STREAM;
+                    case RESUME_STREAM -> Purpose.RESUME_STREAM;
+                };
         Runnable detach =
                 () -> {
                     leave.run();
                     release.run();
                 };
         return switch (relay.orElseThrow()
-                .forward(channel, source(), node, detach, it -> reply(request, node, it))) {
+                .forward(
+                        channel,
+                        source(),
+                        question,
+                        purpose,
+                        detach,
+                        it -> reply(frame, request, it))) {
             case TAKEN -> Optional.empty();
             case NO_ADDRESS ->
                     refusal(
@@ -97,6 +135,37 @@ record NodeAccess(
                             "the mesh has no such node. List its nodes with 'epmesh names' or"
                                     + " epmesh:names().");
         };
+    }
+
+    /// What a request must wait for: the name of a new node, and the proof of the client's ticket.
+    Optional<CompletionStage<Void>> pending(Request.ForNode request) {
+        Optional<StreamPort> port =
+                request instanceof Request.Connect connect ? ownPort(connect) : Optional.empty();
+        return Stream.concat(
+                        mesh.pendingName(request.node()).stream(),
+                        port.flatMap(it -> relay.orElseThrow().prove(it)).stream())
+                .reduce((name, proof) -> name.thenCompose(_ -> proof));
+    }
+
+    /// The stream port on this host whose ticket the client has shown.
+    private Optional<StreamPort> ownPort(Request.Connect request) {
+        return relay.filter(it -> origin == Origin.THIS_HOST && it.isOn())
+                .flatMap(it -> it.streamPorts().ofClient(source(), remote))
+                .filter(it -> request.ticket().filter(it::hasTicket).isPresent());
+    }
+
+    /// The answer for a waiting stream, if the rules give it. Any session may read those.
+    private Optional<Answer> byRules(Request.Connect request) {
+        boolean onlyAsks = request.mode() == Request.Connect.Mode.ASK_RULES;
+        if (relay.isEmpty()
+                || !(onlyAsks || request.mode() == Request.Connect.Mode.RESUME_STREAM)) {
+            return Optional.empty();
+        }
+        Treatment now = relay.get().treatment(source(), request.node());
+        if (now.equals(Treatment.RESET)) {
+            return Optional.of(Answer.Connected.ENDED);
+        }
+        return onlyAsks || now.stalls() ? Optional.of(Answer.Connected.LATER) : Optional.empty();
     }
 
     /// Why this client gets no cable; empty if it does.
@@ -117,17 +186,22 @@ record NodeAccess(
                                 + " configuration and restart it, or use another host.");
     }
 
-    private static byte[] reply(Frame request, String node, Handover.Outcome what) {
+    private static byte[] reply(Frame frame, Request.Connect request, Handover.Outcome what) {
         Answer answer =
                 switch (what) {
-                    case JOINED -> new Answer.Done();
+                    case JOINED ->
+                            request.mode() == Request.Connect.Mode.PLAIN
+                                    ? new Answer.Done()
+                                    : Answer.Connected.PLAIN;
+                    case STREAM -> Answer.Connected.STREAM;
+                    case ENDED -> Answer.Connected.ENDED;
                     case NOT_REACHED ->
                             Answer.Failure.of(
                                     ErrorCode.REFUSED,
                                     "the peer cannot connect to the node's port. Run 'epmesh doctor"
-                                            + " %s' on the peer's host.".formatted(node));
+                                            + " %s' on the peer's host.".formatted(request.node()));
                 };
-        return MeshCodec.encodeAnswer(request.type(), request.request(), answer).encode();
+        return MeshCodec.encodeAnswer(frame.type(), frame.request(), answer).encode();
     }
 
     private static Optional<Answer> refusal(ErrorCode code, String text) {

@@ -80,14 +80,18 @@ sealed interface Request {
     /// @param protocol EPMD's versions and protocol
     /// @param creation the node's previous one, if any
     /// @param resume secret of the registration that this one continues
+    /// @param streams where the node accepts streams, at the address of its session
     record Register(
             String node,
             int port,
             int nodeType,
             NodeEntry.Protocol protocol,
             Optional<Long> creation,
-            Optional<String> resume)
-            implements Request {}
+            Optional<String> resume,
+            Optional<Streams> streams)
+            implements Request {
+        record Streams(int port, String ticket) {}
+    }
 
     /// A request that makes or ends rules.
     sealed interface ForRules extends Request {}
@@ -148,7 +152,20 @@ sealed interface Request {
     /// Turns the session's connection into a cable to a node.
     ///
     /// @param node a full name, or a short name of this host
-    record Connect(String node) implements ForNode {}
+    /// @param ticket of the client's own stream port, to prove that it runs on this host
+    record Connect(String node, Mode mode, Optional<String> ticket) implements ForNode {
+        enum Mode {
+            PLAIN,
+            OPEN_STREAM,
+            RESUME_STREAM,
+            /// Makes no cable, and only asks whether a rule has ended the stream.
+            ASK_RULES
+        }
+
+        Connect(String node) {
+            this(node, Mode.PLAIN, Optional.empty());
+        }
+    }
 
     enum Family {
         IPV4,

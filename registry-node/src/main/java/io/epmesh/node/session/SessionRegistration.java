@@ -8,7 +8,9 @@ import io.epmesh.epmd.Refusal;
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.Registration;
 import io.epmesh.epmd.RegistrationHolder;
+import io.epmesh.relay.StreamPort;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -30,11 +32,14 @@ final class SessionRegistration implements RegistrationHolder {
     private final Optional<String> host;
     private final Registrar registrar;
     private final Client client;
+    private final NodeAccess nodes;
+    private final Optional<StreamPort> streamPort;
     private final String secret = secret();
 
     /// Null until the name is granted.
     private @Nullable Registration registration;
 
+    private Runnable removeStreamPort = () -> {};
     private boolean ended;
 
     interface Client {
@@ -48,10 +53,18 @@ final class SessionRegistration implements RegistrationHolder {
     }
 
     /// @throws IllegalArgumentException if an argument is not valid
-    SessionRegistration(Request.Register request, Registrar registrar, Client client) {
+    SessionRegistration(
+            Request.Register request, Registrar registrar, NodeAccess nodes, Client client) {
         this.request = request;
         this.registrar = registrar;
         this.client = client;
+        this.nodes = nodes;
+        this.streamPort =
+                request.streams()
+                        .map(it ->
+                                new StreamPort(
+                                        new InetSocketAddress(nodes.remote(), it.port()),
+                                        it.ticket()));
         String node = request.node();
         boolean full = node.indexOf('@') >= 0;
         var checked = io.epmesh.names.FullName.parse(full ? node : node + "@host");
@@ -88,6 +101,11 @@ final class SessionRegistration implements RegistrationHolder {
     }
 
     @Override
+    public boolean takesStreams() {
+        return streamPort.isPresent();
+    }
+
+    @Override
     public OptionalLong creation() {
         return request.creation().map(OptionalLong::of).orElse(OptionalLong.empty());
     }
@@ -95,6 +113,13 @@ final class SessionRegistration implements RegistrationHolder {
     @Override
     public void granted(Registration granted) {
         registration = granted;
+        if (streamPort.isPresent() && nodes.relay().isPresent()) {
+            removeStreamPort =
+                    nodes.relay()
+                            .get()
+                            .streamPorts()
+                            .add(request.node(), request.port(), streamPort.get());
+        }
         long creation = granted.ownCreation().orElse(granted.creation());
         client.answered(new Answer.Registered(creation, secret));
     }
@@ -158,6 +183,7 @@ final class SessionRegistration implements RegistrationHolder {
         if (registration == null) {
             registrar.withdraw(alive.name(), this);
         } else {
+            removeStreamPort.run();
             registrar.release(registration);
         }
     }

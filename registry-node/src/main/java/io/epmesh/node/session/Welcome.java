@@ -6,7 +6,7 @@ package io.epmesh.node.session;
 /// @param peer id of the peer, 32 hexadecimal digits
 /// @param mesh name of its mesh
 /// @param software its software version
-/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER] and [#RULE_IDS]
+/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER], [#RULE_IDS] and [#STREAMS]
 public record Welcome(int version, String peer, String mesh, String software, long features) {
     /// Nodes on the peer's host must send [Request.Route] before they connect to another node,
     /// because the relay may apply.
@@ -17,6 +17,9 @@ public record Welcome(int version, String peer, String mesh, String software, lo
 
     /// Rules have ids and add up. The peer takes partitions, and delays within a group.
     static final long RULE_IDS = 8;
+
+    /// The peer takes stream ports, and every [Request.Connect.Mode].
+    static final long STREAMS = 16;
 
     /// {@return the welcome of this protocol version, with the features of every session}
     public static Welcome of(String peer, String mesh, String software) {

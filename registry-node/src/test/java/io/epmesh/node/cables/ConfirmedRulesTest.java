@@ -89,7 +89,14 @@ class ConfirmedRulesTest {
     private void treat(Treatment treatment) {
         CableView cable =
                 new CableView(
-                        "a@h1", "b@h2", CableView.State.JOINED, treatment, Duration.ZERO, 0, 0);
+                        "a@h1",
+                        "b@h2",
+                        CableView.State.JOINED,
+                        treatment,
+                        Duration.ZERO,
+                        0,
+                        0,
+                        false);
         written.cables = new CableList(List.of(), List.of(new CableEntry("h2", cable)), List.of());
     }
 

@@ -473,7 +473,8 @@ class MeshRulesTest {
                         Treatment.OPEN,
                         Duration.ofSeconds(1),
                         2,
-                        3));
+                        3,
+                        false));
     }
 
     private static void failOnBug(Throwable bug) {

@@ -54,7 +54,8 @@ class RuleRemarksTest {
                         Treatment.OPEN,
                         Duration.ZERO,
                         0,
-                        0);
+                        0,
+                        false);
         Sides sides = Sides.parse(List.of(side), List.of("*"));
         return new RuleRemarks(
                         new RuleRequest(sides, Effect.stall(), false, Optional.empty()),

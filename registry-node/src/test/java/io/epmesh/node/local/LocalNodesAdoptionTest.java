@@ -64,7 +64,8 @@ class LocalNodesAdoptionTest {
                         plain.since(),
                         plain.source(),
                         Optional.of("h9"),
-                        OptionalLong.of(5)));
+                        OptionalLong.of(5),
+                        false));
         assertThat(published().adopted()).isFalse();
         assertThat(published().host()).isEqualTo("h9");
         assertThat(published().creation()).isEqualTo(5);

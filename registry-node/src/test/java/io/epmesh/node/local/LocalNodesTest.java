@@ -114,7 +114,8 @@ class LocalNodesTest {
                         plain.since(),
                         plain.source(),
                         Optional.of("h9"),
-                        OptionalLong.of(77));
+                        OptionalLong.of(77),
+                        false);
         nodes.registered(full);
 
         NodeRegistration published = published("a").orElseThrow();

@@ -60,7 +60,8 @@ final class FakeRegistrar implements Registrar {
                         Instant.EPOCH,
                         source,
                         owner.host(),
-                        owner.creation()));
+                        owner.creation(),
+                        owner.takesStreams()));
     }
 
     @Override

@@ -103,6 +103,7 @@ class MeshCodecTest {
                                             77,
                                             new NodeEntry.Protocol(6, 5, 0),
                                             Optional.empty(),
+                                            Optional.empty(),
                                             Optional.empty())),
                             Map.entry(
                                     "register-again",
@@ -112,7 +113,8 @@ class MeshCodecTest {
                                             72,
                                             new NodeEntry.Protocol(6, 5, 1),
                                             Optional.of(0xfedcba98L),
-                                            Optional.of(Samples.ID_2)))));
+                                            Optional.of(Samples.ID_2),
+                                            Optional.empty()))));
 
     private static Request cut(
             boolean oneWay, Request.Cut.Treatment treatment, Optional<Long> lasts) {

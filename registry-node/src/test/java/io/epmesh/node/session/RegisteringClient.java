@@ -71,11 +71,23 @@ public final class RegisteringClient implements AutoCloseable {
     public Outcome register(String node, int port, Optional<Long> creation, Optional<String> resume)
             throws IOException {
         Request request =
-                new Request.Register(node, port, 'M', NodeEntry.Protocol.MODERN, creation, resume);
+                new Request.Register(
+                        node,
+                        port,
+                        'M',
+                        NodeEntry.Protocol.MODERN,
+                        creation,
+                        resume,
+                        Optional.empty());
         socket.getOutputStream().write(MeshCodec.encodeRequest(1, request).encode());
         return MeshCodec.decodeAnswer(read()) instanceof Answer.Registered registered
                 ? new Outcome(Optional.of(registered.creation()), registered.resume())
                 : new Outcome(Optional.empty(), "");
+    }
+
+    Answer ask(Request request) throws IOException {
+        socket.getOutputStream().write(MeshCodec.encodeRequest(1, request).encode());
+        return MeshCodec.decodeAnswer(read());
     }
 
     /// {@return the session's connection}

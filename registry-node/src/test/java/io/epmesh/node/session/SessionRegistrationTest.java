@@ -251,6 +251,7 @@ class SessionRegistrationTest {
     }
 
     private static Request register(String node, Optional<Long> creation, Optional<String> resume) {
-        return new Request.Register(node, 40001, 77, NodeEntry.Protocol.MODERN, creation, resume);
+        return new Request.Register(
+                node, 40001, 77, NodeEntry.Protocol.MODERN, creation, resume, Optional.empty());
     }
 }

@@ -1,0 +1,143 @@
+package io.epmesh.relay;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/// Greets a [StreamPort], and leaves the pipeline once a client has answered. No other service
+/// gives that answer, not even an echo, so it takes the place of the [HandshakeCheck]. Owned by the
+/// event loop.
+///
+/// ```
+/// greeting  "epmesh-stream?" question:8 ticket
+/// answer    "epmesh-stream!" accepted:8
+/// ```
+final class StreamCall extends ByteToMessageDecoder {
+    enum Question {
+        ALIVE(0),
+        OPEN(1),
+        RESUME(2);
+
+        private final int code;
+
+        Question(int code) {
+            this.code = code;
+        }
+    }
+
+    enum Result {
+        /// Only this leaves the connection open.
+        ACCEPTED,
+        DECLINED,
+        /// The port is closed, or belongs to something else now.
+        ABSENT,
+        /// Nothing came in time, or the host cannot be reached.
+        SILENT
+    }
+
+    /// A firewall may drop the call, and a plain cable must then still be made in time.
+    private static final int CONNECT_MILLIS = 1_500;
+
+    private static final String GREETING = "epmesh-stream?";
+    private static final String ANSWER = "epmesh-stream!";
+
+    private final String greeting;
+    private final BiConsumer<Result, Channel> done;
+    private boolean isOver;
+
+    private StreamCall(String greeting, BiConsumer<Result, Channel> done) {
+        this.greeting = greeting;
+        this.done = done;
+    }
+
+    /// @param done called once; the handlers that it adds get the bytes after the answer
+    static void start(
+            Bootstrap bootstrap,
+            StreamPort port,
+            Question question,
+            Duration patience,
+            BiConsumer<Result, Channel> done) {
+        StreamCall call = new StreamCall(GREETING + (char) question.code + port.ticket(), done);
+        ChannelFuture connecting =
+                bootstrap
+                        .clone()
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                        .handler(call)
+                        .connect(port.address());
+        Channel channel = connecting.channel();
+        if (!channel.isRegistered()) { // there is no socket, as when descriptors have run out
+            call.end(channel, Result.SILENT);
+            return;
+        }
+        var _ =
+                channel.eventLoop()
+                        .schedule(
+                                () -> call.end(channel, Result.SILENT),
+                                patience.toNanos(),
+                                TimeUnit.NANOSECONDS);
+        connecting.addListener(future -> {
+            if (!future.isSuccess()) {
+                call.end(channel, isRefusal(future.cause()) ? Result.ABSENT : Result.SILENT);
+            }
+        });
+    }
+
+    private static boolean isRefusal(Throwable cause) {
+        return cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        var _ =
+                context.writeAndFlush(
+                        Unpooled.copiedBuffer(greeting, StandardCharsets.US_ASCII),
+                        context.voidPromise());
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        int length = Math.min(in.readableBytes(), ANSWER.length());
+        if (!ANSWER.startsWith(in.toString(in.readerIndex(), length, StandardCharsets.US_ASCII))) {
+            end(context.channel(), Result.ABSENT);
+        } else if (in.readableBytes() > length) {
+            boolean isAccepted = in.skipBytes(length).readByte() == 1;
+            end(context.channel(), isAccepted ? Result.ACCEPTED : Result.DECLINED);
+            if (context.channel().isOpen()) {
+                context.pipeline().remove(this);
+            }
+        }
+    }
+
+    /// The other side has closed.
+    @Override
+    protected void decodeLast(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        end(context.channel(), Result.ABSENT);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        end(context.channel(), Result.ABSENT);
+    }
+
+    private void end(Channel channel, Result result) {
+        if (!isOver) {
+            isOver = true;
+            if (result != Result.ACCEPTED && channel.isRegistered()) {
+                var _ = channel.close();
+            }
+            done.accept(result, channel);
+        }
+    }
+}

@@ -1,0 +1,298 @@
+package io.epmesh.relay;
+
+import static io.epmesh.relay.Nodes.assertReset;
+import static io.epmesh.relay.Nodes.assertSilent;
+import static io.epmesh.relay.Nodes.await;
+import static io.epmesh.relay.Nodes.get;
+import static io.epmesh.relay.Nodes.read;
+import static io.epmesh.relay.Nodes.send;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.base.network.Effect;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests what the two clients of a stream learn from one relay, and from two with a tunnel.
+@ParameterizedClass
+@EnumSource(Policy.Span.class)
+class StreamTest {
+    private static final String TICKET = "0123456789abcdef".repeat(2);
+    private static final String ACCEPTED = "epmesh-stream!\1";
+    private static final Treatment CUT = new Treatment(Effect.stall(), Effect.stall());
+
+    private final RelayLoop server = new RelayLoop(new ReadSizes(new HeldBytes(1 << 20)));
+    private final ServerSocket distribution = Nodes.listening();
+    private final ServerSocket streams = Nodes.listening();
+    private final List<Socket> sockets = new ArrayList<>();
+    private final Relay first;
+    private final Relay last;
+    private Place place;
+
+    StreamTest(Policy.Span span) throws IOException {
+        Place.Near node =
+                new Place.Near(
+                        List.of(Nodes.address(distribution)),
+                        Optional.of(new StreamPort(Nodes.address(streams), TICKET)));
+        TunnelSettings tunnel =
+                new TunnelSettings(
+                        new InetSocketAddress(Nodes.LOOPBACK, 0),
+                        Optional::empty,
+                        _ -> Optional.of(node));
+        last =
+                Relay.start(
+                        Optional.of(tunnel),
+                        RelayLimits.DEFAULTS,
+                        SourceFinder.NONE,
+                        Nodes.ANY_TLS);
+        first =
+                span == Policy.Span.WHOLE
+                        ? last
+                        : Relay.start(
+                                Optional.empty(),
+                                RelayLimits.DEFAULTS,
+                                SourceFinder.NONE,
+                                Nodes.ANY_TLS);
+        place =
+                span == Policy.Span.WHOLE
+                        ? node
+                        : new Place.Far(last.tunnelAddress().orElseThrow());
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        first.close();
+        last.close();
+        server.shutDown();
+        distribution.close();
+        streams.close();
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+    }
+
+    @Test
+    void nodeCloses_theOtherGetsItsDataAndThenTheNotice() throws Exception {
+        Relays.Ends ends = stream();
+        assertThat(get(first.cablesOf(last.tunnelAddress().orElseThrow())).orElseThrow().cables())
+                .singleElement()
+                .matches(CableView::resumable);
+
+        send(ends.source(), "last words");
+        ends.source().close();
+
+        assertThat(rest(ends.target())).isEqualTo("last words CLOSED");
+        ends.target().close();
+        awaitNoCables();
+    }
+
+    @Test
+    void nodeEndsWhileItIsWrittenTo_itsDelayedDataStillArrives() throws Exception {
+        Relays.Ends ends = stream();
+        govern(
+                first,
+                new Treatment(new Effect.Slow(Duration.ofMinutes(1), Duration.ZERO), Effect.open()));
+        send(ends.source(), "last words");
+        ends.source().close();
+        ends.target().getOutputStream().write(new byte[32 << 20]); // more than all buffers hold
+
+        govern(first, Treatment.OPEN);
+
+        assertThat(rest(ends.target())).isIn("last words CLOSED", "last words LOST");
+        ends.target().close();
+        awaitNoCables();
+    }
+
+    @Test
+    void nodeIsKilled_isARealEnd() throws Exception {
+        Relays.Ends ends = stream();
+        streams.close();
+        abort(ends.target());
+
+        assertThat(rest(ends.source())).isEqualTo(" CLOSED");
+    }
+
+    @Test
+    void connectionBreaks_andTheNodeIsSilent_isLost() throws Exception {
+        Relays.Ends ends = stream();
+        abort(ends.target());
+
+        assertThat(rest(ends.source())).isEqualTo(" LOST");
+        answer(0, "");
+    }
+
+    @Test
+    void relayStops_givesNoNotice_evenDuringACut() throws Exception {
+        Relays.Ends ends = stream();
+        govern(first, CUT);
+        last.close();
+
+        assertReset(ends.target());
+        govern(first, Treatment.OPEN);
+        assertReset(ends.source());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void resetAtOneRelay_fixedAtOnce_reachesBothNodes(boolean isAtFirst) throws Exception {
+        Relays.Ends ends = stream();
+        govern(isAtFirst ? first : last, Treatment.RESET);
+        govern(isAtFirst ? first : last, Treatment.OPEN);
+
+        assertThat(rest(ends.source())).isEqualTo(" RESET");
+        assertThat(rest(ends.target())).isEqualTo(" RESET");
+        awaitNoCables();
+    }
+
+    @Test
+    void nodeClosesDuringACut_theOtherLearnsItAtTheFix() throws Exception {
+        Relays.Ends ends = stream();
+        govern(first, CUT);
+        ends.source().close();
+        assertSilent(ends.target());
+
+        govern(first, Treatment.OPEN);
+
+        assertThat(rest(ends.target())).isIn(" RESET", " CLOSED");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"epmesh-stream!\0", "epmesh-stream?\1", "220"})
+    void portThatDoesNotAccept_getsNoByteOfTheSource(String answer) throws Exception {
+        Socket resuming = connect(Purpose.RESUME_STREAM);
+        assertThat(answer(2, answer).getInputStream().read()).isEqualTo(-1);
+        assertThat(read(resuming, 100)).isEqualTo("NOT_REACHED");
+
+        Socket opening = connect(Purpose.OPEN_STREAM);
+        assertThat(answer(1, answer).getInputStream().read()).isEqualTo(-1);
+        assertThat(read(opening, 6)).isEqualTo("JOINED");
+        send(opening, "GET / HTTP/1.0\r\n\r\n");
+        assertReset(accept(distribution));
+    }
+
+    @Test
+    void resume_followsTheRulesOfTheOtherRelay() throws Exception {
+        place = new Place.Far(last.tunnelAddress().orElseThrow());
+        try (Relay other =
+                Relay.start(
+                        Optional.empty(), RelayLimits.DEFAULTS, SourceFinder.NONE, Nodes.ANY_TLS)) {
+            govern(last, new Treatment(Effect.open(), Effect.stall()));
+            assertThat(read(connect(other, Purpose.RESUME_STREAM), 100)).isEqualTo("NOT_REACHED");
+            assertSilent(streams);
+            govern(last, Treatment.RESET);
+            assertThat(read(connect(other, Purpose.RESUME_STREAM), 100)).isEqualTo("ENDED");
+        }
+    }
+
+    @Test
+    void olderRelay_isAskedForAPlainCable() throws Exception {
+        place = new Place.Far(Nodes.address(distribution));
+        Socket source = connect(Purpose.OPEN_STREAM);
+
+        answerAsRelay("er\1\4", "\3");
+        answerAsRelay("er\1\1", "\0");
+
+        assertThat(read(source, 6)).isEqualTo("JOINED");
+    }
+
+    private void answerAsRelay(String request, String answer) throws IOException {
+        Socket tunnel = accept(distribution);
+        assertThat(read(tunnel, request.length())).isEqualTo(request);
+        send(tunnel, answer);
+    }
+
+    private Relays.Ends stream() throws IOException {
+        Socket source = connect(Purpose.OPEN_STREAM);
+        Socket target = answer(1, ACCEPTED + "x");
+        assertThat(read(source, 11)).isEqualTo("STREAM\0\0\0\1x");
+        return new Relays.Ends(source, target);
+    }
+
+    private Socket answer(int question, String answer) throws IOException {
+        Socket call = accept(streams);
+        assertThat(read(call, 47)).isEqualTo("epmesh-stream?" + (char) question + TICKET);
+        send(call, answer);
+        return call;
+    }
+
+    private Socket accept(ServerSocket port) throws IOException {
+        sockets.add(Nodes.accept(port));
+        return sockets.getLast();
+    }
+
+    private Socket connect(Purpose purpose) throws IOException {
+        return connect(first, purpose);
+    }
+
+    private Socket connect(Relay relay, Purpose purpose) throws IOException {
+        ChannelHandler handingOver =
+                new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void channelActive(ChannelHandlerContext context) {
+                        context.pipeline().remove(this);
+                        relay.adopt(
+                                new Handover(
+                                        context.channel(),
+                                        "a@h1",
+                                        "b@h2",
+                                        place,
+                                        purpose,
+                                        Optional.empty(),
+                                        it -> it.name().getBytes(StandardCharsets.UTF_8)));
+                    }
+                };
+        Channel listener =
+                server.accepting()
+                        .childOption(ChannelOption.AUTO_READ, false)
+                        .childHandler(handingOver)
+                        .bind(Nodes.LOOPBACK, 0)
+                        .syncUninterruptibly()
+                        .channel();
+        sockets.add(Nodes.connect(((InetSocketAddress) listener.localAddress()).getPort()));
+        return sockets.getLast();
+    }
+
+    /// The data of all further frames, and the notice after them.
+    private static String rest(Socket node) throws IOException {
+        DataInputStream in = new DataInputStream(node.getInputStream());
+        StringBuilder data = new StringBuilder();
+        int length;
+        while ((length = in.readInt()) > 0) {
+            data.append(read(node, length));
+        }
+        return data + " " + List.of("CLOSED", "RESET", "LOST").get(-length);
+    }
+
+    private static void abort(Socket socket) throws IOException {
+        socket.setSoLinger(true, 0);
+        socket.close();
+    }
+
+    private static void govern(Relay relay, Treatment treatment) throws Exception {
+        get(relay.govern((_, _, _) -> treatment));
+    }
+
+    private void awaitNoCables() throws Exception {
+        await(
+                "no cable is left",
+                () -> get(first.cables()).isEmpty() && get(last.cables()).isEmpty());
+    }
+}
