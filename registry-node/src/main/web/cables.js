@@ -1,7 +1,7 @@
 // The panel that cuts, slows and fixes cables between two sides, and lists the rules in force.
 
 import {cablesNow} from '/conditions.js';
-import {cableCount, cutCount} from '/counts.js';
+import {cableCount, cutCount, restartNote} from '/counts.js';
 import {h, show} from '/dom.js';
 import {count, duration} from '/format.js';
 import {anyRelay, changeRules, mesh, seesCables, silentRelays} from '/mesh.js';
@@ -123,18 +123,20 @@ export function cablesPanel(sides, choose, onRelay) {
   function showRules() {
     const {at} = mesh.cables;
     const cables = seesCables() && at && cableCount();
+    const restart = cables ? restartNote() : '';
     const gaps = gapsNow();
     const left = (cut) => (cut.remainingMs === undefined ? 'until fixed'
       : `${duration(cut.remainingMs - (Date.now() - at))} left`);
     const rules = rulesNow().map((rule) => ({id: rule.id, isCut: rule.isCut, sides: sidesOf(rule),
       details: `traffic ${words(rule.effect)}${rule.isOneWay ? ' one way' : ''}, ${left(rule.pairs[0])}, `
         + `set on ${rule.pairs[0].writer}`}));
-    const text = JSON.stringify([rules, cables, gaps]);
+    const text = JSON.stringify([rules, cables, restart, gaps]);
     if (text === last) return;
     last = text;
     show(listing,
       cables ? heading('Cables', cables) : h('h2', {}, 'Cables'),
-      h('p', {class: 'empty'}, 'A cable is a connection between two nodes that runs through a peer’s relay.'),
+      h('p', {class: 'empty'}, 'A cable is a connection between two nodes that runs through a peer’s relay. ',
+        restart),
       gaps.map((gap) => h('p', {class: 'gap'}, gap)),
       heading('Cuts in force', cutCount()),
       rules.length > 0 && [

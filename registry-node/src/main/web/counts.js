@@ -15,6 +15,13 @@ export function cutCount() {
     alarm: cut > 0};
 }
 
+/** How many cables would survive a restart of their peers; empty if there are no cables. */
+export function restartNote() {
+  const all = cablesNow();
+  const surviving = all.filter((cable) => cable.resumable).length;
+  return all.length ? `${count(surviving)} of ${count(all.length)} would survive a restart of a peer.` : '';
+}
+
 export function cableCount() {
   const all = cablesNow().map((cable) => cable.condition);
   const parts = CONDITIONS.filter((it) => all.includes(it)).map((condition) =>

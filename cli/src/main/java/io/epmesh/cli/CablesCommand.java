@@ -89,7 +89,8 @@ final class CablesCommand implements Command {
                         "TO SOURCE",
                         "AGE",
                         "BYTES TO",
-                        "BYTES FROM");
+                        "BYTES FROM",
+                        "ON RESTART");
         for (CableEntry entry : list.cables().stream().sorted(ORDER).toList()) {
             CableView cable = entry.cable();
             cables.row(
@@ -105,7 +106,8 @@ final class CablesCommand implements Command {
                     cable.treatment().toSource().toString(),
                     seconds(cable.age()),
                     Long.toString(cable.bytesToTarget()),
-                    Long.toString(cable.bytesToSource()));
+                    Long.toString(cable.bytesToSource()),
+                    cable.resumable() ? "survives" : "ends");
         }
         cables.print(out);
         list.silent().stream()

@@ -282,8 +282,8 @@ class EpmeshTest {
                         ONE   OTHER  ONE SENDS                OTHER SENDS  TIME LEFT  BY  WHEN                  RULE
                         *@h2  a@h1   slow 50 ms, jitter 5 ms  stall        599s       h1  2025-11-20T11:13:08Z  -
 
-                        RELAY  SOURCE  TARGET  STATE   TO TARGET  TO SOURCE  AGE  BYTES TO  BYTES FROM
-                        h1     ?@h1    b@h2    broken  open       stall      7s   258       65537
+                        RELAY  SOURCE  TARGET  STATE   TO TARGET  TO SOURCE  AGE  BYTES TO  BYTES FROM  ON RESTART
+                        h1     ?@h1    b@h2    broken  open       stall      7s   258       65537       ends
                         silent: h3 (ffeeddccbbaa99887766554433221100)
                         orphaned: ffeeddccbbaa99887766554433221100 (if it has cables, they are not listed)
                         """);

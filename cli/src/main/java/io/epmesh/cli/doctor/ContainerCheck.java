@@ -25,9 +25,9 @@ record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
         }
         results.note(
                 STEP,
-                "nodes with the Erlang client connect through the peers, and lose the connection when one of them stops",
+                "nodes with the Erlang client connect through the peers",
                 isOrdinaryToo
-                        ? "let them connect again, for example with auto_connect"
+                        ? "'epmesh cables' says which connections survive a restart of a peer"
                         : "from other networks, ordinary nodes find no epmd in a container:"
                                 + " they need 'epmesh env'"
                                 + " if the node has its container's host name, or relay = all"

@@ -263,19 +263,9 @@ final class HostCheck {
         }
     }
 
-    /// Mapped hosts without an epmd are reached through the peer even if the relay is off.
     private void relay() {
-        long cables =
-                inspector.cables(
-                        configuration.epmd().port(), configuration.host().names().getFirst());
-        if (!configuration.relay().isOn() && cables == 0) {
-            return;
-        }
-        results.note(
-                "relay",
-                "connections between nodes that end if this peer stops: " + cables,
-                "Mnesia, RabbitMQ and ejabberd treat that as a partition: stop this host's nodes"
-                        + " before you restart or upgrade the peer");
+        new Restarts(inspector.cables(configuration.epmd().port()), results)
+                .ofHost(configuration.host().names().getFirst(), configuration.relay().isOn());
     }
 
     private void hostsFile() {

@@ -4,6 +4,7 @@ import io.epmesh.epmd.EpmdResult;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.config.NodePorts;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.handshake.CookieResult;
@@ -54,8 +55,8 @@ interface Inspector {
     /// The addresses that listen at a port of this host; none if the system does not say.
     List<InetAddress> bound(int port);
 
-    /// Asks the peer at a port of this host how many cables the relay of a host has.
-    long cables(int port, String host);
+    /// Asks the peer at a port of this host for the cables of all relays.
+    List<CableEntry> cables(int port);
 
     /// Attempts a TLS handshake with a peer's gossip port, with the mesh key if one is given.
     KeyResult checkKey(InetSocketAddress gossip, Optional<Path> keyFile);

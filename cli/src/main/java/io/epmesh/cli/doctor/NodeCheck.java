@@ -219,7 +219,7 @@ final class NodeCheck {
         }
         found.filter(NodeEntry::conflicting).ifPresent(it -> conflict());
         dns = peer.dns();
-        rules(hostNames(peer, found));
+        cables(hostNames(peer, found));
         hasContainerAddress = found.filter(new Owners(peers)::hasOtherAddress).isPresent();
         isInContainer =
                 found.filter(it -> isRegisteredFromOtherAddress(peer.peers(), it)).isPresent();
@@ -243,7 +243,8 @@ final class NodeCheck {
                 .toList();
     }
 
-    private void rules(List<String> hostNames) {
+    private void cables(List<String> hostNames) {
+        new Restarts(inspector.cables(epmdPort), results).ofNode(node.toString());
         for (RuleEntry cut : inspector.rules(epmdPort)) {
             NodePair pair = cut.pair();
             if (pair.low().matches(node, hostNames) || pair.high().matches(node, hostNames)) {

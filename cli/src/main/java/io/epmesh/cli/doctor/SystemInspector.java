@@ -12,6 +12,7 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.rules.RuleEntry;
 import io.epmesh.names.rules.SortedRules;
+import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.config.NodePorts;
 import io.epmesh.node.dns.DnsClient;
 import io.epmesh.node.handshake.Cookie;
@@ -221,13 +222,8 @@ final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
-    public long cables(int port, String host) {
-        return query(
-                port,
-                client ->
-                        client.cables().cables().stream()
-                                .filter(it -> it.peer().equals(host))
-                                .count());
+    public List<CableEntry> cables(int port) {
+        return query(port, client -> client.cables().cables());
     }
 
     @Override

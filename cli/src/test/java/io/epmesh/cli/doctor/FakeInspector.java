@@ -5,6 +5,7 @@ import io.epmesh.epmd.NamedPort;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.names.rules.RuleEntry;
+import io.epmesh.node.cables.CableEntry;
 import io.epmesh.node.config.NodePorts;
 import io.epmesh.node.handshake.Cookie;
 import io.epmesh.node.handshake.CookieResult;
@@ -194,7 +195,7 @@ final class FakeInspector implements Inspector {
     }
 
     @Override
-    public long cables(int port, String host) {
-        return 0;
+    public List<CableEntry> cables(int port) {
+        return List.of();
     }
 }

@@ -95,6 +95,7 @@ public final class CableJson {
         json.writeNumberField("ageMs", cable.age().toMillis());
         json.writeNumberField("bytesToTarget", cable.bytesToTarget());
         json.writeNumberField("bytesToSource", cable.bytesToSource());
+        json.writeBooleanField("resumable", cable.resumable());
         json.writeEndObject();
     }
 

@@ -240,6 +240,7 @@ class DashboardTest {
         browser.awaitText("#strip dl", "Cuts in force0"); // only a poll can find the cable now
         try (MeshOfThree.Connection _ = mesh.connect("a@h1", "b@h2")) {
             browser.awaitText(".panel", "Cables: 1 (all open)");
+            browser.awaitText(".panel", "0 of 1 would survive a restart of a peer.");
             assertThat(browser.texts(".panel")).doesNotContain("epmesh.internal"); // dns is off
         }
     }

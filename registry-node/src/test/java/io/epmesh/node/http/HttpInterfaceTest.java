@@ -321,7 +321,7 @@ class HttpInterfaceTest {
                         "cables":[{"relay":"h1","source":"?@h1","target":"b@h2",\
                         "state":"broken","toTarget":{"effect":"open"},\
                         "toSource":{"effect":"stall"},"ageMs":7000,"bytesToTarget":258,\
-                        "bytesToSource":65537}],\
+                        "bytesToSource":65537,"resumable":false}],\
                         "silent":["h3 (ffeeddccbbaa99887766554433221100)"]}\
                         """);
     }

@@ -1,0 +1,68 @@
+package io.epmesh.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.node.cables.CableEntry;
+import io.epmesh.relay.CableView;
+import io.epmesh.relay.Treatment;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RestartsTest {
+    private final CheckResults results = new CheckResults();
+    private final Restarts restarts =
+            new Restarts(
+                    List.of(
+                            cable("h1", "a@h1", "b@h2", true),
+                            cable("h2", "a@h1", "b@h2", true),
+                            cable("h1", "c@h1", "a@h1", false)),
+                    results);
+
+    @Test
+    void ofHost_countsOnlyItsOwnCables() {
+        restarts.ofHost("h1", true);
+
+        assertThat(results.all())
+                .map(CheckResult::text)
+                .containsExactly(
+                        "connections between nodes that survive a restart of this peer: 1",
+                        "connections between nodes that end if this peer stops: 1");
+    }
+
+    @Test
+    void ofHost_whereAllSurvive_doesNotWarn() {
+        restarts.ofHost("h2", true);
+
+        assertThat(results.all())
+                .map(CheckResult::text)
+                .singleElement()
+                .asString()
+                .contains("survive");
+    }
+
+    @Test
+    void ofNode_namesEachOtherNodeOnce() {
+        restarts.ofNode("a@h1");
+
+        assertThat(results.all())
+                .map(CheckResult::text)
+                .containsExactly(
+                        "its connections to b@h2 survive a restart of the peers",
+                        "its connections to c@h1 end if a peer that carries them stops");
+    }
+
+    private static CableEntry cable(String relay, String source, String target, boolean resumable) {
+        return new CableEntry(
+                relay,
+                new CableView(
+                        source,
+                        target,
+                        CableView.State.JOINED,
+                        Treatment.OPEN,
+                        Duration.ZERO,
+                        0,
+                        0,
+                        resumable));
+    }
+}
