@@ -109,7 +109,8 @@ class StreamTest {
         Relays.Ends ends = stream();
         govern(
                 first,
-                new Treatment(new Effect.Slow(Duration.ofMinutes(1), Duration.ZERO), Effect.open()));
+                new Treatment(
+                        new Effect.Slow(Duration.ofMinutes(1), Duration.ZERO), Effect.open()));
         send(ends.source(), "last words");
         ends.source().close();
         ends.target().getOutputStream().write(new byte[32 << 20]); // more than all buffers hold
