@@ -58,6 +58,22 @@ final class DemoTest {
         }
     }
 
+    /// `packaging/test/busybox` runs that command, and then the demo.
+    @Test
+    void once_oneLoopbackAddress_printsACommandThatAddsAllFive(@TempDir Path directory)
+            throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            String asOnMacOs = "ip address del 127.0.0.1/8 dev lo; ip address add 127.0.0.1 dev lo";
+
+            Finished demo = Commands.run(demo(hosts.host(1), directory, asOnMacOs, "--once"));
+
+            assertThat(demo.err())
+                    .containsPattern("sudo sh -c 'for a in( 127[.0-9]+){5}; do ip address add")
+                    .doesNotContain("Exception");
+            checkNothingLeft(directory);
+        }
+    }
+
     @Test
     void anotherUser_changesNothing_andHasNoRemoteAccess(@TempDir Path directory)
             throws IOException {

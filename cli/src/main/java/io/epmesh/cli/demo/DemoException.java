@@ -15,7 +15,7 @@ public final class DemoException extends Exception {
         this.output = output;
     }
 
-    /// The output of the failed program; may be empty. It is kept here because the log files are
+    /// A command that helps, or the output of the failed program; may be empty. The log files are
     /// removed when the demo ends.
     public String output() {
         return output;

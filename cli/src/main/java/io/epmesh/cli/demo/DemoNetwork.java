@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /// Makes one machine look like the hosts h1 to h4, at 127.0.0.11 to 127.0.0.14. Not thread-safe.
 ///
@@ -45,7 +46,7 @@ final class DemoNetwork implements Closeable {
     private int dashboardPort;
 
     /// Chooses the ports, writes the hosts' files, and starts to forward.
-    void open(Path home, Launcher launcher, Optional<Path> erl) throws IOException {
+    void open(Path home, Launcher launcher, Optional<Path> erl) throws IOException, DemoException {
         List<Integer> ports = freePorts(PEERS + 4);
         // Nodes resolve the machine's own name to 127.0.0.1, whatever the mesh knows of it.
         String prefix = HostName.read().matches("(?i)h[1-4](\\..*)?") ? "g" : "h";
@@ -53,6 +54,8 @@ final class DemoNetwork implements Closeable {
             InetAddress address = InetAddress.ofLiteral("127.0.0.1" + number);
             hosts.add(new Host(prefix + number, address, ports.removeLast(), home));
         }
+        Loopback.require(
+                Stream.concat(hosts.stream().map(Host::address), Stream.of(alias())).toList());
         int gossipPort = ports.removeLast();
         int dnsPort = ports.removeLast();
         dashboardPort = ports.removeLast();
@@ -124,8 +127,6 @@ final class DemoNetwork implements Closeable {
                                 host.port(),
                                 Host.quoted(host.file("inetrc")),
                                 tuple(host.address()));
-        // A real peer listens on all addresses, and so at the alias of a host without epmd.
-        InetAddress alias = new HostAliases().of(hosts.getLast().name());
         String peerVariables =
                 """
                 export EPMESH_HOST_NAME=%1$s EPMESH_DATA_DIR=%2$s
@@ -140,12 +141,17 @@ final class DemoNetwork implements Closeable {
                                 host.name(),
                                 Host.quoted(host.file("data")),
                                 host.address().getHostAddress(),
-                                alias.getHostAddress(),
+                                alias().getHostAddress(),
                                 gossipPort,
                                 dnsPort,
                                 dashboardPort,
                                 TOKEN_FILE);
         return withPeers().contains(host) ? nodeVariables + peerVariables : nodeVariables;
+    }
+
+    /// A real peer listens on all addresses, and so at the alias of a host without epmd.
+    private InetAddress alias() {
+        return new HostAliases().of(hosts.getLast().name());
     }
 
     private static String commands(Launcher launcher, Optional<Path> erl) {

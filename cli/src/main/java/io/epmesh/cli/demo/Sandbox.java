@@ -166,7 +166,7 @@ final class Sandbox implements AutoCloseable {
             running = List.copyOf(processes);
         }
         for (Process process : running) {
-            List<ProcessHandle> children = process.descendants().toList();
+            List<ProcessHandle> children = descendants(process);
             process.destroyForcibly();
             children.forEach(ProcessHandle::destroyForcibly);
         }
@@ -174,6 +174,13 @@ final class Sandbox implements AutoCloseable {
         sendPidsToCleaner();
         toCleaner.close();
         awaitEnd(cleaner);
+    }
+
+    /// On Linux without `/proc` Java sees no processes, and `descendants` would throw.
+    private static List<ProcessHandle> descendants(Process process) {
+        return ProcessHandle.of(process.pid()).stream()
+                .flatMap(ProcessHandle::descendants)
+                .toList();
     }
 
     private static void awaitEnd(Process process) {
