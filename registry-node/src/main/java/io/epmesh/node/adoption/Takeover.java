@@ -238,6 +238,12 @@ public final class Takeover {
                     ? Optional.empty()
                     : Optional.of("the epmd was told to stop, but the port is still in use");
         }
+        if (sockets.read(Set.of(port)).isEmpty()) {
+            return Optional.of(
+                    "the epmd has live nodes, and its process cannot be found without Linux's /proc."
+                            + " Stop that epmd yourself, then run 'epmesh start'. Nodes of OTP 23.3"
+                            + " or newer register again");
+        }
         if (holders.isEmpty()) {
             return Optional.of(
                     "the epmd has live nodes, and its process is not visible. Run this as root or"
@@ -274,11 +280,17 @@ public final class Takeover {
         return sockets.read(Set.of(port)).map(now -> now.at(port)).orElse(List.of());
     }
 
+    private boolean isPortFree() {
+        return sockets.read(Set.of(port))
+                .map(now -> now.at(port).isEmpty())
+                .orElseGet(() -> epmd.names() instanceof EpmdResult.Unavailable);
+    }
+
     /// Waits for the end of the socket, not of the process, which may remain as a zombie.
     private boolean awaitPortFree() throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
         while (true) {
-            if (listeners().isEmpty()) {
+            if (isPortFree()) {
                 return true;
             }
             if (System.nanoTime() > end) {

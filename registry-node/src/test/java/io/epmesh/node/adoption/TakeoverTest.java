@@ -54,6 +54,11 @@ class TakeoverTest {
     /// PORT_PLEASE2_REQ for an unknown name.
     private static final byte[] LOOKUP = {0, 3, 122, 'n', 'o'};
 
+    /// ALIVE2_REQ for the name a.
+    private static final byte[] REGISTRATION = {
+        0, 14, 120, 0, 1, 77, 0, 0, 6, 0, 5, 0, 1, 'a', 0, 0
+    };
+
     private final DistributionHandshake handshake =
             new DistributionHandshake(Duration.ofSeconds(1));
 
@@ -92,6 +97,31 @@ class TakeoverTest {
     @Test
     void inspect_nothingListens_isNothing() throws Exception {
         assertThat(takeover(freePort()).inspect()).isEqualTo(new Takeover.Found.Nothing());
+    }
+
+    @Tag("integration")
+    @Test
+    void end_systemListsNoSockets_endsOnlyAnEpmdWithoutNodes() throws Exception {
+        int port = freePort();
+        Process epmd = startEpmd(port);
+        Takeover takeover = new Takeover(port, _ -> Optional.empty(), handshake, PortInfo::isBeam);
+        try {
+            try (Socket node = new Socket(ListeningNode.LOOPBACK, port)) {
+                node.getOutputStream().write(REGISTRATION);
+                assertThat(node.getInputStream().read()).isPositive();
+
+                assertThat(takeover.end().orElseThrow()).contains("/proc").doesNotContain("root");
+            }
+            Await.until(
+                    "the node is gone",
+                    () ->
+                            client(port).names() instanceof EpmdResult.Listed(int _, var names)
+                                    && names.isEmpty());
+            assertThat(takeover.end()).isEmpty();
+            assertThat(client(port).names()).isInstanceOf(EpmdResult.Unavailable.class);
+        } finally {
+            epmd.destroyForcibly();
+        }
     }
 
     @Tag("integration")
