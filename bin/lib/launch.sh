@@ -87,13 +87,14 @@ launch_child() {
         launch_passed="HUP INT:TERM QUIT:TERM TERM USR1 USR2"
     fi
     (true 8<&0) 2>/dev/null || exec </dev/null
-    { (exec "$@") <&8 8<&- 9>&- & } 8<&0
-    launch_pid=$!
+    # Before the command starts, which may send a signal at once.
     for launch_signal in $launch_passed; do
-        # shellcheck disable=SC2064 # expanded now on purpose
-        trap "launch_waits=true; kill -s ${launch_signal#*:} $launch_pid 2>/dev/null || true" \
+        # shellcheck disable=SC2064 # the signal is expanded now, the process later
+        trap "launch_waits=true; kill -s ${launch_signal#*:} \$! 2>/dev/null || true" \
             "${launch_signal%:*}"
     done
+    { (exec "$@") <&8 8<&- 9>&- & } 8<&0
+    launch_pid=$!
     # A terminal sends these to the command itself, and a second Ctrl-C would end an Erlang shell.
     if $launch_terminal; then trap '' INT QUIT; fi
     trap '' PIPE

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// The processes that a command has left running. Detached nodes are no longer its descendants, so
-/// they are recognized by a variable that only this command got. That works only on Linux.
+/// they are recognized by a variable that only this command got. That needs Linux's `/proc`.
 final class Leftovers {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -19,6 +19,9 @@ final class Leftovers {
     ///
     /// @param variable `NAME=VALUE`
     static List<ProcessHandle> kill(String variable) {
+        if (!Files.exists(Path.of("/proc/self/environ"))) {
+            return List.of();
+        }
         Polling polling = new Polling(TIMEOUT);
         List<ProcessHandle> found;
         do {

@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,21 @@ class LinkedLauncherTest {
     void launcher_underAnyUmask_setsItsOwn(String umask) throws Exception {
         script("package/lib/runtime/bin/java", "#!/bin/sh\necho ERL_AFLAGS=$(umask)\n");
         assertThat(evaluate("umask " + umask + "; bin/epmesh start")).isEqualTo("0 0026\n");
+    }
+
+    /// As on musl, the loader that `java` names is missing, and so are those that the launcher
+    /// knows.
+    @Test
+    void package_withoutGlibc_namesTheArchive() throws Exception {
+        String launch = Files.readString(directory.resolve("package/lib/launch.sh"));
+        script("package/lib/launch.sh", launch.replace("/ld-linux", "/missing"));
+        script("package/lib/runtime/bin/java", "#!/lib/missing.so\n");
+
+        assertThat(evaluate("bin/epmesh version 2>errors; echo ERL_AFLAGS=$?")).isEqualTo("0 2\n");
+        assertThat(directory.resolve("errors"))
+                .content()
+                .contains("glibc", "archive without a runtime")
+                .doesNotContain("not found");
     }
 
     /// The exit code of `eval`, and the flags after it.

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `epmesh run` as a package has it, and the examples of its page.
@@ -146,6 +147,23 @@ final class RunCommandTest {
                                 .formatted(signal));
         assertThat(output).endsWith("left: .\n");
         assertThat(output.contains("trapped")).isEqualTo(signal.equals("TERM"));
+    }
+
+    /// `setsid` takes the terminal away. Perl undoes what a caller in the background has ignored.
+    @ParameterizedTest
+    @CsvSource({"perl, INT", "'', TERM"})
+    void interrupt_withoutGnuEnv_reachesTheCommand(String tool, String signal) throws Exception {
+        assumeTrue(has("perl"), "needs Perl");
+        String script =
+                """
+                mkdir path
+                for it in cat mkfifo mktemp rm setsid sh sleep %s; do ln -s "$(command -v $it)" path; done
+                perl -e '$SIG{INT} = "DEFAULT"; exec @ARGV' env PATH="$PWD/path:$PACKAGE/bin" \\
+                    setsid -w epmesh run --keep-guard -- sh -c '
+                        trap "echo INT; exit 0" INT; trap "echo TERM; exit 0" TERM
+                        kill -INT $PPID; for second in $0; do sleep 1; done' "$(seq 30)"
+                """;
+        assertThat(shell(script.formatted(tool))).endsWith(signal + "\n");
     }
 
     @Test
