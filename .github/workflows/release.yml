@@ -1,6 +1,6 @@
 # This workflow has never run on GitHub. Only actionlint has checked it.
-# Builds the packages, the image and the chart of a tag, and keeps them as an artifact of the run.
-# It publishes nothing.
+# Publishes a tag: the archives, packages and chart as a release of this repository, and the image
+# for both processors as ghcr.io/OWNER/REPOSITORY:VERSION.
 name: Release
 
 on:
@@ -12,7 +12,14 @@ permissions:
 
 jobs:
   build:
-    runs-on: ubuntu-24.04
+    strategy:
+      matrix:
+        include:
+          - { arch: amd64, runner: ubuntu-24.04 }
+          - { arch: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    env:
+      ARCH: ${{ matrix.arch }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
@@ -30,20 +37,52 @@ jobs:
             exit 1
           fi
           echo "VERSION=$version" >>"$GITHUB_ENV"
-      - name: Install erlc for the Erlang client
+      - name: Install OTP 25 for the Erlang client
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends erlang-base
-      - run: mvn -B -ntp test
+      - run: ./mvnw -B -ntp test
       - run: bin/package
       - name: Build the image
         run: |
           docker build -f packaging/docker/Dockerfile -t "epmesh:$VERSION" target/package
-          docker save -o "target/package/epmesh-image-$VERSION.tar" "epmesh:$VERSION"
-      - name: Build the chart
-        run: helm package packaging/helm/epmesh -d target/package
-      - run: sha256sum epmesh* >SHA256SUMS
-        working-directory: target/package
+          docker run --rm "epmesh:$VERSION" version
+          docker save -o "target/package/epmesh-image-$VERSION-$ARCH.tar" "epmesh:$VERSION"
+      - if: matrix.arch == 'amd64'
+        name: Add what fits all processors
+        run: |
+          cp "target/archive/epmesh-$VERSION.tar.gz" target/package/
+          helm package packaging/helm/epmesh -d target/package
       - uses: actions/upload-artifact@v7
         with:
-          name: epmesh-${{ github.ref_name }}
+          name: epmesh-${{ github.ref_name }}-${{ matrix.arch }}
           path: target/package
           if-no-files-found: error
+
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: write
+      packages: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          merge-multiple: true
+      - name: Push the image
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          image=ghcr.io/${GITHUB_REPOSITORY,,}:$version
+          docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          for arch in amd64 arm64; do
+            docker load -i "epmesh-image-$version-$arch.tar"
+            docker tag "epmesh:$version" "$image-$arch"
+            docker push "$image-$arch"
+          done
+          docker buildx imagetools create -t "$image" "$image-amd64" "$image-arm64"
+      - name: Create the release
+        run: |
+          sha256sum epmesh* >SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md." epmesh* SHA256SUMS

@@ -28,6 +28,37 @@ jobs:
           cache: maven
       - run: mvn -B -ntp spotless:check test
 
+  # As a user without root: bin/verify leaves out what the system cannot run.
+  other-systems:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - if: runner.os == 'macOS'
+        run: brew install elixir rebar3
+      - if: runner.os == 'Linux'
+        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends elixir rebar3
+      - run: /bin/bash bin/verify --fast
+      - run: ./mvnw -B -ntp -Parchive -pl cli -am
+      - run: tar -xzf target/archive/*.tar.gz -C "$RUNNER_TEMP" --strip-components=1
+      - if: runner.os == 'macOS'
+        name: Add the loopback addresses, by the command that the demo prints
+        run: |
+          "$RUNNER_TEMP/bin/epmesh" demo --once 2>&1 | grep 'ifconfig lo0' | sh
+      - run: |
+          "$RUNNER_TEMP/bin/epmesh" demo --once
+
   verify:
     uses: ./.github/workflows/debian.yml
     with:
