@@ -1,5 +1,16 @@
 # shellcheck shell=bash
-# Inspects and strips the native files of a Java runtime. Sourced by bin/package; bash.
+# Prepares and inspects the Java runtime of a package. Sourced by bin/package; bash.
+
+# Adds the licences of the runtime in $1 to the documents in $2.
+runtime_add_licenses() {
+    cp -RL --no-preserve=mode "$1/legal" "$2/licenses/java"
+    [[ ! -r $JAVA_HOME/NOTICE ]] || install -m 644 "$JAVA_HOME/NOTICE" "$2/licenses/java/"
+    cat >>"$2/copyright" <<EOF
+The Java runtime
+    GPL-2.0-only WITH Classpath-exception-2.0, Oracle and others
+$(sed -nE 's/^(IMPLEMENTOR|JAVA_RUNTIME_VERSION|SOURCE|SOURCE_REPO)=/    &/p' "$JAVA_HOME/release")
+EOF
+}
 
 runtime_binaries() { find "$1" -type f \( -name '*.so' -o -perm -u+x \); }
 
