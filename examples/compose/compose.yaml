@@ -1,14 +1,13 @@
-# A peer, and three replicas of a stock Mix release that form a cluster through it. Run bin/package
-# once, then "docker compose up" here, and open http://localhost:4371. One host needs no variables;
+# A peer, and three replicas of a stock Mix release that form a cluster through it. Run
+# "docker compose up" here, and open http://localhost:4371. One host needs no variables;
 # docs/containers.md says how to set them for several.
 name: epmesh
 
 services:
   peer:
     image: epmesh
-    build:
-      context: ../../target/package
-      dockerfile: ../../packaging/docker/Dockerfile
+    build: ../..
+    pull_policy: never # no registry has our image under this name
     hostname: ${HOST_NAME:-}
     environment:
       # Nodes register here, and their connections pass through the relay.

@@ -28,7 +28,7 @@ USER 4369:4369
 WORKDIR /
 
 # A new volume at /epmesh has the Erlang client as soon as the peer's container is created. A package
-# that was made without Erlang has no client, and still makes a peer.
+# that was made with --without-client still makes a peer.
 RUN epmesh-offer-client || [ ! -d /opt/epmesh-*/lib/erlang ]
 
 # Asks for the names, like a node would; needs no virtual machine.

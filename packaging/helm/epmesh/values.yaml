@@ -5,7 +5,7 @@
 fullnameOverride: ""
 
 image:
-  # Where you pushed the image of packaging/docker/Dockerfile.
+  # Where you pushed the peer's image.
   repository: registry.example.org/epmesh
   # Empty: the chart's appVersion.
   tag: ""
