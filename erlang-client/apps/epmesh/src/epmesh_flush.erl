@@ -12,7 +12,7 @@
 
 -define(BOOT_POLL_MS, 100).
 -define(POLL_MS, 10).
--define(STUCK_MS, 2000).
+-define(STUCK_MS, 3000).
 -define(LIMIT_MS, 30000).
 %% A carrier that reads less than this between two polls has caught up with distribution.
 -define(TRICKLE_BYTES, 16384).

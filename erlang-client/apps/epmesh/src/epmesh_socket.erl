@@ -1,6 +1,6 @@
 %% A socket of epmesh_carrier. No function blocks, so the owner must bound what it writes.
 %%
-%% Reads come as messages, a few at a time. More are granted before the last is used, because a
+%% Reads come as messages, a number at a time. More are granted before the last is used, because a
 %% socket that stays active is polled faster.
 -module(epmesh_socket).
 
@@ -8,8 +8,8 @@
 
 -export_type([socket/0]).
 
--define(READ_BYTES, 131072).
--define(GRANT, 4).
+-define(READ_BYTES, 262144).
+-define(FEW_READS, 2).
 -define(NEVER_BUSY_BYTES, 1073741824).
 
 %% Reads: how many messages may still come.
@@ -39,11 +39,11 @@ queued({Port, _}) ->
 -spec used(socket()) -> socket().
 used({Port, Reads}) -> {Port, Reads - 1}.
 
-%% Goes on reading, if all that may then come fits into this many bytes.
+%% Allows as many reads as fit into this many bytes.
 -spec grant(socket(), Room :: integer()) -> socket().
-grant({Port, Reads}, Room) when Reads =< ?GRANT, (Reads + ?GRANT) * ?READ_BYTES =< Room ->
-    check(Port, inet:setopts(Port, [{active, ?GRANT}])),
-    {Port, Reads + ?GRANT};
+grant({Port, Reads}, Room) when Reads =< ?FEW_READS, Reads < Room div ?READ_BYTES ->
+    check(Port, inet:setopts(Port, [{active, Room div ?READ_BYTES - Reads}])),
+    {Port, Room div ?READ_BYTES};
 grant(Socket, _Room) ->
     Socket.
 

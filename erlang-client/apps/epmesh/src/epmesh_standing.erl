@@ -90,7 +90,7 @@ judge({no, {Code, Text}}, #{link := up}, _, _) when is_binary(Text) -> {refused,
 judge(_, #{link := up}, _, Before) -> Before;
 judge(_, _, _, Before) -> without_peer(epmesh_via:is_offered(), Before).
 
-%% A relay takes the node's connections with it, so a namesake may take the node's place.
+%% Without its relay nobody reaches the node, so a namesake may take its place.
 without_peer(_IsRelayed = true, member) -> {doubtful, now_ms()};
 without_peer(_IsRelayed = true, {doubtful, _}) -> {doubtful, now_ms()};
 without_peer(_IsRelayed, Before) -> Before.

@@ -93,14 +93,18 @@ join(Near, Node) ->
     end.
 
 connect(Own, Node, {ok, Key}) ->
-    case epmesh_exchange:stream(Own, Node, open, ?JOIN_MS) of
+    case epmesh_exchange:stream(Own, Node, open, join_ms()) of
         {stream, Far, Early} -> {stream, Far, Early, Key};
         {plain, Far, Early} -> {ok, Far, Early};
         {_EndedOrLater, _Far, _} -> {error, closed};
         {error, _} = Error -> Error
     end;
 connect(_Own, Node, _NoStream) ->
-    epmesh_exchange:connect(Node, ?JOIN_MS).
+    epmesh_exchange:connect(Node, join_ms()).
+
+%% With a longer net_setuptime, a connection waits longer for the end of a cut.
+join_ms() ->
+    max(?JOIN_MS, net_kernel:connecttime() - 500).
 
 %% Distribution gives no reason. This is not logged: a remote shell that cannot connect halts the
 %% VM before the logger has written anything. A container stays as silent as any node, since it may
