@@ -25,7 +25,7 @@ erlang_tests() {
     mkdir -p "$root/erlang-client/_build/test/eunit"
     erlang_run eunit
     if [[ $1 != fast ]]; then
-        erlang_run ct
+        ERLANG_TESTS=$1 erlang_run ct
         erlang_run dialyzer
         erlang_run xref
     fi

@@ -1,0 +1,369 @@
+%% Connections between nodes with the client, through two real peers that come and go.
+%%
+%% net_ticktime is ten minutes here. So a nodedown that a test sees is not due to missing ticks.
+-module(epmesh_stream_SUITE).
+
+-include_lib("common_test/include/ct.hrl").
+-include_lib("stdlib/include/assert.hrl").
+
+-compile([export_all, nowarn_export_all]).
+
+-import(epmesh_world, [call/2, until/1]).
+
+%% bin/verify --long sets the variable.
+all() ->
+    quick() ++ [Case || os:getenv("ERLANG_TESTS") =:= "long", Case <- long()].
+
+long() ->
+    [network_resetOrSilent_isUnnoticed, ends_duringAnOutage_areSeenAfterIt].
+
+quick() ->
+    [
+        realEnds_areSeenAtBothEnds,
+        reset_fixedAtOnce_isFinal,
+        silentCut_staysSilent_andBounded,
+        ordinaryNode_getsAPlainCable,
+        stranger_cannotContinueAStream,
+        cookieAndAllowList_stillRefuse,
+        addressChecks_areNotBypassed,
+        carrier_survivesBusyNodeAndNewCode,
+        stop_onASlowLink_deliversAll,
+        streams_beyondTheLimit_arePlain,
+        peers_stoppedKilledAndReplaced_areUnnoticed
+    ].
+
+suite() ->
+    [{timetrap, {seconds, 240}}].
+
+init_per_suite(Config) ->
+    Ports = maps:from_list([{Key, epmesh_world:free_port()} || Key <- [h1, h2, gossip]]),
+    Keeper = spawn(fun() -> keep(#{}) end),
+    World = [{ports, Ports}, {keeper, Keeper} | Config],
+    [start_peer(Host, "127.0.0.1", World) || Host <- [h1, h2]],
+    World.
+
+end_per_suite(Config) ->
+    exit(?config(keeper, Config), kill).
+
+init_per_testcase(_Case, Config) ->
+    Config.
+
+end_per_testcase(_Case, _Config) ->
+    epmesh_world:stop_all().
+
+peers_stoppedKilledAndReplaced_areUnnoticed(Config) ->
+    Tls = #{args => ["-proto_dist", "inet_tls" | epmesh_world:tls(?config(priv_dir, Config))]},
+    [A, B, Neighbour] = [node(Host, Config) || Host <- [h1, h2, h1]],
+    Laptop = laptop(epmesh_proxy:start(port(h1, Config)), Config),
+    Pairs = [{A, B}, {Neighbour, A}, {Laptop, B}, {node(h2, Tls, Config), node(h1, Tls, Config)}],
+    lists:foreach(fun traffic/1, Pairs),
+    true = call(B, {erlang, exit, [call(B, {erlang, whereis, [epmesh_streams]}), kill]}),
+    until(fun() -> maps:get(streams, info(B)) =:= 2 end),
+    stop_peer(h1, "TERM", Config),
+    start_peer(h1, "127.0.0.1", Config),
+    lists:foreach(fun flows/1, Pairs),
+    [stop_peer(Host, "KILL", Config) || Host <- [h1, h2]],
+    Data = "peer-" ++ integer_to_list(port(h2, Config)),
+    ok = file:del_dir_r(filename:join(?config(priv_dir, Config), Data)),
+    start_peer(h1, "127.0.0.1", Config),
+    start_peer(h2, "127.0.0.2", Config),
+    lists:foreach(fun flows/1, Pairs),
+    [?assertMatch(#{streams := 2, resumptions := N} when N >= 4, info(It)) || It <- [A, B]],
+    Crashes = lists:flatmap(fun epmesh_world:crashes/1, [A, B, Neighbour, Laptop]),
+    ?assertMatch([<<"epmesh: epmesh_streams crashed", _/bits>>], Crashes).
+
+network_resetOrSilent_isUnnoticed(Config) ->
+    [One, Two] = [epmesh_proxy:start(port(Host, Config)) || Host <- [h1, h2]],
+    Pair = {node(h1, maps:with([port], One), Config), node(h2, maps:with([port], Two), Config)},
+    traffic(Pair),
+    ok = epmesh_proxy:tell(One, reset),
+    flows(Pair),
+    [epmesh_proxy:tell(Proxy, silence) || Proxy <- [One, Two]],
+    flows(Pair),
+    [epmesh_proxy:tell(Proxy, close) || Proxy <- [One, Two]].
+
+realEnds_areSeenAtBothEnds(Config) ->
+    A = node(h1, Config),
+    Disconnect = fun(B) -> true = call(B, {erlang, disconnect_node, [name(A)]}) end,
+    Try = fun(End, B, Order) ->
+        traffic(list_to_tuple(Order([A, B]))),
+        End(B),
+        alone(A)
+    end,
+    [
+        Try(End, node(h2, Config), Order)
+     || End <- [Disconnect, fun kill/1, fun stop/1], Order <- [fun(L) -> L end, fun lists:reverse/1]
+    ],
+    Try(fun kill/1, laptop(#{port => port(h1, Config)}, Config), fun lists:reverse/1).
+
+ends_duringAnOutage_areSeenAfterIt(Config) ->
+    A = node(h1, Config),
+    Callers = [node(h2, Config) || _ <- lists:seq(1, 4)],
+    Targets = [node(h2, Config) || _ <- lists:seq(1, 4)],
+    [await_name(A, Caller) || Caller <- Callers],
+    [connect(Caller, A) || Caller <- Callers],
+    [connect(A, Target) || Target <- Targets],
+    [X, Y] = [node(Host, #{ticktime => "4"}, Config) || Host <- [h1, h2]],
+    connect(X, Y),
+    stop_peer(h2, "KILL", Config),
+    lists:foreach(fun alone/1, [X, Y]),
+    End = fun([Killed, Replaced, Leaving, Cut]) ->
+        lists:foreach(fun kill/1, [Killed, Replaced]),
+        true = call(Leaving, {erlang, disconnect_node, [name(A)]}),
+        {ok, _} = call(A, {epmesh, cut_cables, [name(A), name(Cut), #{treatment => reset}]}),
+        {Replaced, [Leaving, Cut]}
+    end,
+    {Dead, Running} = lists:unzip([End(Callers), End(Targets)]),
+    start_peer(h2, "127.0.0.2", Config),
+    Successors = [node(h2, maps:with([short], Old), Config) || Old <- Dead],
+    lists:foreach(fun alone/1, [A | lists:append(Running)]),
+    [connect(A, Successor) || Successor <- Successors].
+
+reset_fixedAtOnce_isFinal(Config) ->
+    {A, B} = traffic({node(h1, Config), node(h2, Config)}),
+    {ok, _} = call(A, {epmesh, cut_cables, [name(A), name(B), #{treatment => reset}]}),
+    ok = call(A, {epmesh, fix_cables, []}),
+    lists:foreach(fun alone/1, [A, B]),
+    until(fun() -> connects(A, B) end).
+
+silentCut_staysSilent_andBounded(Config) ->
+    [A, B, Doomed] = [node(Host, Config) || Host <- [h1, h2, h2]],
+    [connect(A, Other) || Other <- [B, Doomed]],
+    true = call(B, {epmesh_traffic, sink, []}),
+    {ok, _} = call(A, {epmesh, cut_cables, [name(A), "*"]}),
+    kill(Doomed),
+    Before = call(A, {erlang, memory, [binary]}),
+    _ = call(A, {erlang, spawn, [epmesh_traffic, send, [name(B), 4000]]}),
+    %% Longer than the silence after which the caller tries another cable.
+    timer:sleep(3000),
+    ?assertEqual(0, call(B, {epmesh_traffic, count, []})),
+    ?assertMatch([_, _], connected(A)),
+    ?assert(call(A, {erlang, memory, [binary]}) - Before < 12 bsl 20),
+    ok = call(A, {epmesh, fix_cables, []}),
+    until(fun() -> call(B, {epmesh_traffic, count, []}) =:= 4000 end),
+    until(fun() -> connected(A) =:= [name(B)] end).
+
+ordinaryNode_getsAPlainCable(Config) ->
+    Ordinary = ordinary(Config),
+    Callers = [node(h1, Config), laptop(#{port => port(h1, Config)}, Config)],
+    [traffic({Caller, Ordinary}) || Caller <- Callers],
+    [?assertMatch(#{streams := 0}, info(Caller)) || Caller <- Callers],
+    kill(Ordinary),
+    lists:foreach(fun alone/1, Callers).
+
+%% This test plays the relay and the caller, to know what an observer would see.
+stranger_cannotContinueAStream(Config) ->
+    B = node(h2, #{args => ["-kernel", "net_setuptime", "120"]}, Config),
+    {Port, Ticket} = call(B, {epmesh_streams, listen, [{127, 0, 0, 1}]}),
+    Dial = fun(Mode, Bytes) ->
+        {ok, Socket} = gen_tcp:connect({127, 0, 0, 1}, Port, [binary, {active, false}]),
+        ok = gen_tcp:send(Socket, ["epmesh-stream?", Mode, Ticket, chunk(Bytes)]),
+        {ok, <<"epmesh-stream!", 1>>} = gen_tcp:recv(Socket, 15),
+        Socket
+    end,
+    {ok, {Id, _} = Key} = epmesh_opening:new_key(),
+    First = epmesh_opening:first(Key, #{node => <<"x@h1">>, creation => 1, forwarded => false}),
+    {ok, _Ack} = gen_tcp:recv(Dial(1, [First, 5]), 9),
+    Resume = fun(Prove) ->
+        Socket = Dial(2, [Id, <<7:128>>]),
+        {ok, <<1, Nonce:16/binary, _:128>>} = gen_tcp:recv(Socket, 33),
+        Proof = Prove(<<7:128, Nonce/binary>>),
+        ok = gen_tcp:send(Socket, chunk(Proof)),
+        {gen_tcp:recv(Socket, 9), Proof}
+    end,
+    With = fun(K, Number) -> Resume(fun(Nonces) -> epmesh_opening:prove(K, Nonces, Number) end) end,
+    {{ok, <<3, 0:64>>}, [_, Seen]} = With(Key, 2),
+    [?assertMatch({{error, closed}, _}, Resume(fun(_) -> [<<N:64>>, Seen] end)) || N <- [2, 3]],
+    ?assertMatch({{error, closed}, _}, With({Id, <<0:128>>}, 3)),
+    ?assertMatch({{error, closed}, _}, With(Key, 1)),
+    ?assertEqual({error, closed}, gen_tcp:recv(Dial(1, First), 9)),
+    ?assertEqual({ok, <<0:264>>}, gen_tcp:recv(Dial(2, <<0:256>>), 33)),
+    ?assertMatch({{ok, <<3, 0:64>>}, _}, With(Key, 3)),
+    ?assertEqual(closed, call(B, {epmesh_traffic, knock, [any, {127, 0, 0, 1}, <<0:256>>]})).
+
+chunk(Bytes) -> [<<(iolist_size(Bytes)):32>>, Bytes].
+
+cookieAndAllowList_stillRefuse(Config) ->
+    [A, B] = [node(Host, Config) || Host <- [h1, h2]],
+    await_name(A, B),
+    true = call(A, {erlang, set_cookie, [name(B), wrong]}),
+    ?assertNot(connects(A, B)),
+    ?assertMatch({pang, #{cause := cookie}}, call(A, {epmesh, diagnose, [name(B)]})),
+    true = call(A, {erlang, set_cookie, [name(B), epmesh]}),
+    ok = call(B, {net_kernel, allow, [[other@h1]]}),
+    ?assertNot(connects(A, B)),
+    ok = call(B, {net_kernel, allow, [[name(A)]]}),
+    connect(A, B).
+
+addressChecks_areNotBypassed(Config) ->
+    case os:cmd("unshare -n ip link set lo up") of
+        "" -> address_checks(Config);
+        _ -> {skip, "needs root, unshare and ip for a network namespace"}
+    end.
+
+address_checks(Config) ->
+    Dir = ?config(priv_dir, Config),
+    Script =
+        "ip link set lo up && ip addr add 192.0.2.2/24 dev lo label lo:1 && "
+        "ip route add local 198.51.100.0/24 dev lo && exec erl \"$@\"",
+    Exec = {os:find_executable("unshare"), ["-n", "sh", "-c", Script, "sh"]},
+    %% A client without a peer leaves its port for streams to the test.
+    Start = fun(Args) -> epmesh_world:node(Dir, b, #{port => 1, exec => Exec, args => Args}) end,
+    Knocks = fun(Node) ->
+        Relays = [{192, 0, 2, 1}, {198, 51, 100, 1}],
+        [call(Node, {epmesh_traffic, knock, [From, {192, 0, 2, 2}, own]}) || From <- Relays]
+    end,
+    ?assertEqual([stream, declined], Knocks(Start(["-kernel", "check_ip", "true"]))),
+    Loopback = Start(["-kernel", "inet_dist_use_interface", "{127,0,0,1}"]),
+    ?assertEqual([declined, declined], Knocks(Loopback)),
+    Tls = Start(["-proto_dist", "inet_tls" | epmesh_world:tls(Dir)]),
+    ?assertEqual([stream, stream], Knocks(Tls)),
+    ok = call(Tls, {net_kernel, allow, [[a@h1]]}),
+    ?assertEqual([declined, declined], Knocks(Tls)).
+
+carrier_survivesBusyNodeAndNewCode(Config) ->
+    Laptop = laptop(#{port => port(h1, Config)}, Config),
+    [B, _] = Targets = [node(h2, Config), ordinary(Config)],
+    Pairs = [traffic({Laptop, Target}) || Target <- Targets],
+    [?assert(call(X, {epmesh_traffic, hog, [name(Y)]})) || {X, Y} <- [{B, Laptop} | Pairs]],
+    [ok = call(Node, {epmesh_traffic, reload, []}) || Node <- [Laptop, B]],
+    lists:foreach(fun flows/1, Pairs),
+    connect(node(h1, Config), B).
+
+stop_onASlowLink_deliversAll(Config) ->
+    Proxy = epmesh_proxy:start(port(h1, Config)),
+    Laptop = laptop(Proxy, Config),
+    B = node(h2, Config),
+    connect(Laptop, B),
+    true = call(B, {epmesh_traffic, sink, []}),
+    ok = epmesh_proxy:tell(Proxy, {slow, 4}),
+    ok = call(Laptop, {epmesh_traffic, send, [name(B), 800]}),
+    stop(Laptop),
+    alone(B),
+    ?assertEqual(800, call(B, {epmesh_traffic, count, []})).
+
+streams_beyondTheLimit_arePlain(Config) ->
+    [A, Full, C] = [node(Host, Config) || Host <- [h1, h2, h1]],
+    ok = call(Full, {epmesh_traffic, fill, [1030]}),
+    until(fun() -> maps:get(streams, info(Full)) =:= 1024 end),
+    lists:foreach(fun traffic/1, [{A, Full}, {Full, C}]),
+    ?assertEqual([0, 1024, 0], [maps:get(streams, info(Node)) || Node <- [A, Full, C]]).
+
+%% Peers. They end with the process that has started them, so one process does that for all cases.
+
+keep(Peers) ->
+    receive
+        {change, From, Change} ->
+            Next = Change(Peers),
+            From ! changed,
+            keep(Next);
+        {_Process, {data, _Log}} ->
+            keep(Peers)
+    end.
+
+change_peers(Change, Config) ->
+    Monitor = monitor(process, ?config(keeper, Config)),
+    ?config(keeper, Config) ! {change, self(), Change},
+    receive
+        changed -> demonitor(Monitor);
+        {'DOWN', Monitor, process, _, Reason} -> error(Reason)
+    end.
+
+start_peer(Host, Address, Config) ->
+    Gossip = integer_to_list(port(gossip, Config)),
+    Place =
+        case Host of
+            h1 -> ["--gossip-port", Gossip];
+            h2 -> ["--gossip-port", "0", "--join", "127.0.0.1:" ++ Gossip, "--remote-access=false"]
+        end,
+    Flags =
+        ["--relay", "module", "--relay-port", "0", "--gossip-address", Address] ++
+            ["--host-name", atom_to_list(Host) | Place],
+    Dir = ?config(priv_dir, Config),
+    Start = fun() -> epmesh_world:peer(Dir, port(Host, Config), Flags, []) end,
+    change_peers(fun(Peers) -> Peers#{Host => Start()} end, Config).
+
+stop_peer(Host, Signal, Config) ->
+    Stop = fun(#{Host := Peer} = Peers) ->
+        ok = epmesh_world:signal(Peer, Signal),
+        ok = epmesh_world:gone(Peer),
+        Peers
+    end,
+    change_peers(Stop, Config).
+
+port(Key, Config) -> maps:get(Key, ?config(ports, Config)).
+
+%% Nodes.
+
+node(Host, Config) ->
+    node(Host, #{}, Config).
+
+node(Host, Options, Config) ->
+    Node = start_node(Host, Options, Config),
+    until(fun() -> maps:get(registered, maps:get(registration, info(Node))) =:= mesh end),
+    Node.
+
+laptop(#{port := Port}, Config) ->
+    Env = [{"EPMESH_VIA", "127.0.0.1:" ++ integer_to_list(Port)}],
+    start_node(h1, #{host => "laptop", env => Env, args => ["-dist_listen", "false"]}, Config).
+
+ordinary(Config) ->
+    start_node(h2, #{flags => epmesh_world:flags() -- ["-epmd_module", "epmesh_epmd"]}, Config).
+
+start_node(Host, Options, Config) ->
+    Unique = list_to_atom("n" ++ integer_to_list(erlang:unique_integer([positive]))),
+    Short = maps:get(short, Options, Unique),
+    Flags = "+S 1:1 +sbwt none -connect_all false -kernel dist_auto_connect never net_ticktime ",
+    Ticktime = maps:get(ticktime, Options, "600"),
+    Args = string:lexemes(Flags ++ Ticktime, " ") ++ maps:get(args, Options, []),
+    All = maps:merge(#{port => port(Host, Config), host => atom_to_list(Host)}, Options),
+    Node = epmesh_world:node(?config(priv_dir, Config), Short, All#{args => Args}),
+    Node#{short => Short}.
+
+kill(#{control := Control} = Node) ->
+    unlink(Control),
+    epmesh_world:kill(Node).
+
+stop(#{control := Control}) ->
+    unlink(Control),
+    peer:cast(Control, init, stop, []).
+
+name(#{node := Name}) -> Name.
+
+info(Node) -> call(Node, {epmesh, info, []}).
+
+connected(Node) -> call(Node, {erlang, nodes, [connected]}).
+
+connects(A, B) -> call(A, {net_kernel, connect_node, [name(B)]}).
+
+await_name(A, B) ->
+    Creation = call(B, {erlang, system_info, [creation]}),
+    until(fun() ->
+        case call(A, {epmesh, lookup, [name(B)]}) of
+            {ok, #{creation := Creation, state := up}} -> true;
+            Other -> Other
+        end
+    end).
+
+connect(A, B) ->
+    await_name(A, B),
+    ?assert(connects(A, B)),
+    ?assertEqual(pong, call(A, {net_adm, ping, [name(B)]})),
+    ?assertNotMatch(#{streams := 0}, info(B)).
+
+traffic({A, B} = Pair) ->
+    await_name(A, B),
+    ?assert(connects(A, B)),
+    ok = call(A, {epmesh_traffic, start, [name(B)]}),
+    flows(Pair),
+    Pair.
+
+flows({A, B}) ->
+    Rounds = fun() -> call(A, {epmesh_traffic, rounds, [name(B)]}) end,
+    Before = Rounds(),
+    epmesh_world:until(fun() -> Rounds() > Before + 2 end, 60000).
+
+%% Waits until a node has neither a connection nor a stream.
+alone(Node) ->
+    Left = fun() -> {connected(Node), maps:get(streams, info(Node))} end,
+    epmesh_world:until(fun() -> Left() =:= {[], 0} orelse {name(Node), Left()} end, 60000).

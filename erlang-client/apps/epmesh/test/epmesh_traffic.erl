@@ -1,0 +1,83 @@
+%% What epmesh_stream_SUITE runs on its nodes.
+-module(epmesh_traffic).
+
+-export([start/1, rounds/1, echo/1, sink/0, send/2, count/0, hog/1, reload/0, fill/1, knock/3]).
+
+%% Sends numbered messages to a node, and checks their echoes. Any other message ends it.
+start(Node) ->
+    Rounds = counters:new(1, []),
+    Pid = spawn(fun() ->
+        true = monitor_node(Node, true),
+        exchange(spawn_link(Node, ?MODULE, echo, [self()]), Rounds, 0)
+    end),
+    persistent_term:put({?MODULE, Node}, {Pid, Rounds}).
+
+rounds(Node) ->
+    {Pid, Rounds} = persistent_term:get({?MODULE, Node}),
+    is_process_alive(Pid) orelse error({traffic_ended, node(), Node}),
+    counters:get(Rounds, 1).
+
+exchange(Echo, Rounds, First) ->
+    Numbers = lists:seq(First, First + 9),
+    Sent = [Echo ! binary:copy(<<N:32>>, rand:uniform(10000)) || N <- Numbers],
+    lists:foreach(fun(Message) -> true = next() =:= Message end, Sent),
+    counters:add(Rounds, 1, 1),
+    timer:sleep(10),
+    exchange(Echo, Rounds, First + 10).
+
+echo(To) ->
+    To ! next(),
+    echo(To).
+
+next() ->
+    receive
+        Message -> Message
+    end.
+
+sink() ->
+    register(sink, spawn(timer, sleep, [infinity])).
+
+send(Node, Count) ->
+    lists:foreach(fun(_) -> {sink, Node} ! <<0:80000>> end, lists:seq(1, Count)).
+
+count() ->
+    element(2, process_info(whereis(sink), message_queue_len)).
+
+%% Keeps the only scheduler busy at high priority until a message of this node has come back.
+hog(Node) ->
+    Echo = spawn(Node, ?MODULE, echo, [self()]),
+    process_flag(priority, high),
+    Echo ! back,
+    spin(erlang:monotonic_time(second) + 15).
+
+spin(Deadline) ->
+    receive
+        back -> true
+    after 0 -> erlang:monotonic_time(second) < Deadline andalso spin(Deadline)
+    end.
+
+%% As a release upgrade does.
+reload() ->
+    _ = application:load(epmesh),
+    {ok, Modules} = application:get_key(epmesh, modules),
+    Load = fun(Module) ->
+        {module, _} = code:load_file(Module),
+        code:purge(Module)
+    end,
+    lists:foreach(Load, Modules -- [?MODULE]).
+
+%% Takes the places of this many streams.
+fill(Count) ->
+    Hold = fun() -> epmesh_streams:join() andalso next() end,
+    lists:foreach(fun(_) -> spawn(Hold) end, lists:seq(1, Count)).
+
+%% Asks for a new stream as a relay at From would, which has dialled To.
+knock(From, To, Ticket) ->
+    {Port, Own} = epmesh_streams:listen(To),
+    {ok, Socket} = gen_tcp:connect(To, Port, [binary, {active, false}, {ip, From}]),
+    ok = gen_tcp:send(Socket, ["epmesh-stream?", 1, maps:get(Ticket, #{own => Own}, Ticket)]),
+    case gen_tcp:recv(Socket, 15) of
+        {ok, <<"epmesh-stream!", 1>>} -> stream;
+        {ok, <<"epmesh-stream!", 0>>} -> declined;
+        {error, closed} -> closed
+    end.
