@@ -27,6 +27,9 @@ final class Direction {
     /// More than one read can still deliver after reading is switched off.
     private static final long MAX_HELD_BYTES = 2 << 20;
 
+    /// TLS delivers a read in records of 16 KiB. Up to this much of them goes into one write.
+    private static final long MAX_GATHERED_BYTES = 256 << 10;
+
     /// What a buffer costs besides its capacity: its objects here and in Netty's queue.
     private static final int BUFFER_OVERHEAD_BYTES = 256;
 
@@ -168,10 +171,12 @@ final class Direction {
                 && effect instanceof Effect.Open) {
             hold(cost(bytes));
             pass(receiver, bytes);
-            if (held.isFull() || !receiver.isWritable()) {
-                receiver.flush(); // if the kernel takes it all, reading need not be switched off
+            boolean mayGather =
+                    receiver.isWritable()
+                            || (heldBytes < MAX_GATHERED_BYTES && held.hasRoomForLargeReads());
+            if (held.isFull() || !mayGather) {
+                flush();
             }
-            updateReading();
         } else if (isEnded()) {
             bytes.release();
         } else if (isStalled() && queuedBytes > MAX_HELD_BYTES) {
@@ -193,10 +198,18 @@ final class Direction {
         held.add(change);
     }
 
-    /// Flushes to the receiver, at the end of a read.
+    /// Flushes to the receiver, at the latest at the end of a read. TLS reports changes of
+    /// writability while it encrypts, and to flush again then would split the write.
     void flush() {
-        if (to != null) {
+        if (to != null && !writing) {
+            writing = true;
             to.flush();
+            writing = false;
+            if (queue.isEmpty()) {
+                updateReading();
+            } else {
+                pump();
+            }
         }
     }
 

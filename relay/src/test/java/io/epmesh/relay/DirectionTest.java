@@ -45,6 +45,22 @@ class DirectionTest {
     }
 
     @Test
+    void received_recordsOfOneRead_leaveInOneWrite() {
+        Direction direction = new Direction(one, Effect.open(), new HeldBytes(64 << 20), () -> {});
+        direction.connect(receiver);
+        direction.allow();
+
+        for (int i = 0; i < 8; i++) {
+            direction.received(Unpooled.wrappedBuffer(new byte[16 << 10]));
+        }
+        assertThat(receiver.outboundMessages()).isEmpty();
+        direction.flush();
+
+        assertThat(receiver.outboundMessages()).hasSize(8);
+        assertThat(one.config().isAutoRead()).isTrue();
+    }
+
+    @Test
     void close_withHeldData_makesRoomForOthers() {
         Direction first = slow(one);
         first.received(Unpooled.buffer().writeZero(1_000));
