@@ -259,6 +259,17 @@ public final class PeerRelay implements AutoCloseable {
         return configuration.epmd().remoteAccess();
     }
 
+    /// The cable that a client asks for.
+    ///
+    /// @param node a full name, or a short name of this host
+    /// @param byLocalNode whether the client has proved to be a node of this host. It then gets
+    ///   what a route would give it
+    public record Wanted(String node, Purpose purpose, boolean byLocalNode) {
+        private Question question() {
+            return byLocalNode ? new Question.Connect(node) : new Question.Forward(node);
+        }
+    }
+
     /// What [#forward] did with a connection.
     public enum Forwarding {
         /// The relay has it. If the peer is stopping, it is closed.
@@ -272,16 +283,15 @@ public final class PeerRelay implements AutoCloseable {
     ///
     /// @param source full name of the client's node, if it has one
     /// @param detach run before the relay takes the connection
-    /// @throws IllegalArgumentException if `node` is not valid, or a name is too long for a cable
+    /// @throws IllegalArgumentException if a name is not valid, or too long for a cable
     public Forwarding forward(
             Channel channel,
             Optional<String> source,
-            Question node,
-            Purpose purpose,
+            Wanted wanted,
             Runnable detach,
             Function<Handover.Outcome, byte[]> reply) {
         InetAddress client = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-        return switch (resolver.resolve(node, table.get())) {
+        return switch (resolver.resolve(wanted.question(), table.get())) {
             case Resolution.ViaRelay target -> {
                 // Made first: after the detach, no session is left to report a bad name.
                 Handover handover =
@@ -290,14 +300,14 @@ public final class PeerRelay implements AutoCloseable {
                                 source.orElseGet(this::unknownSource),
                                 target.node().toString(),
                                 withStreamPort(target),
-                                purpose,
+                                wanted.purpose(),
                                 streamPorts.ofClient(source, client),
                                 reply);
                 detach.run();
                 adopt(handover);
                 if (client.isLoopbackAddress()
-                        && node instanceof Question.Forward
-                        && purpose != Purpose.RESUME_STREAM) {
+                        && !wanted.byLocalNode()
+                        && wanted.purpose() != Purpose.RESUME_STREAM) {
                     forwarded.log(
                             "remote-access: connecting %s to %s"
                                     .formatted(handover.source(), handover.target()));

@@ -4,7 +4,6 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.names.FullName;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.cables.PeerRelay;
-import io.epmesh.node.lookup.Question;
 import io.epmesh.node.mesh.Mesh;
 import io.epmesh.relay.Handover;
 import io.epmesh.relay.Purpose;
@@ -100,30 +99,20 @@ record NodeAccess(
         if (denial.isPresent()) {
             return refusal(ErrorCode.NOT_ALLOWED, denial.get());
         }
-        // A node of this host gets no more than a route would give it.
-        Question question =
-                isLocalNode
-                        ? new Question.Connect(request.node())
-                        : new Question.Forward(request.node());
         Purpose purpose =
                 switch (request.mode()) {
                     case PLAIN, ASK_RULES -> Purpose.PLAIN;
                     case OPEN_STREAM -> Purpose.OPEN_STREAM;
                     case RESUME_STREAM -> Purpose.RESUME_STREAM;
                 };
+        PeerRelay.Wanted wanted = new PeerRelay.Wanted(request.node(), purpose, isLocalNode);
         Runnable detach =
                 () -> {
                     leave.run();
                     release.run();
                 };
         return switch (relay.orElseThrow()
-                .forward(
-                        channel,
-                        source(),
-                        question,
-                        purpose,
-                        detach,
-                        it -> reply(frame, request, it))) {
+                .forward(channel, source(), wanted, detach, it -> reply(frame, request, it))) {
             case TAKEN -> Optional.empty();
             case NO_ADDRESS ->
                     refusal(
