@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Searches for inputs that break EPMD's codecs or the handling of a connection. Sourced by
-# bin/verify after jdk.sh; expects $root, the top of the source tree. An input that breaks one is a
+# bin/verify after build.sh; expects $root, the top of the source tree. An input that breaks one is a
 # failure, and Jazzer keeps it with the others in epmd-frontend/src/test/resources. The growing
 # corpus is in epmd-frontend/.cifuzz-corpus.
 
@@ -10,7 +10,7 @@
 fuzz_target() {
     local log=$root/target/fuzz-$1.log
     echo "fuzz: $1 for $2 s"
-    JAZZER_FUZZ=1 mvn -B -ntp -Dstyle.color=never -f "$root/pom.xml" -pl epmd-frontend -am \
+    JAZZER_FUZZ=1 build_maven -f "$root/pom.xml" -pl epmd-frontend -am \
         test-compile surefire:test@fuzz -Djazzer.hooks=true "-Djazzer.max_duration=${2}s" \
         "-Dtest=ProtocolFuzzTest#$1" -Dsurefire.failIfNoSpecifiedTests=false \
         -Dsurefire.reportNameSuffix="$1" 2>&1 |

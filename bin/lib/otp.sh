@@ -15,6 +15,16 @@ otp_apt() {
         -o Dir::State::status="$otp/apt/status" -o APT::Sandbox::User=root "$@"
 }
 
+# Prepares otp_apt for these suites.
+otp_apt_sources() {
+    local suite
+    mkdir -p "$otp"/apt/{state/lists/partial,cache/archives/partial}
+    : >"$otp/apt/status"
+    for suite; do
+        echo "deb [signed-by=$otp_keyring] $otp_mirror $suite main"
+    done >"$otp/apt/sources.list"
+}
+
 # Unpacks suite $1 into $otp/$1, with a script `erl`.
 otp_unpack() {
     local root=$otp/$1.new debs=$otp/apt/debs/$1 deb bin
@@ -48,11 +58,8 @@ otp_fetch() {
     [[ -r $otp_keyring ]] && command -v dpkg-deb >/dev/null || return 0
     # apt looks for a relative path under its own directories, such as /etc/apt.
     otp=$(mkdir -p "$1" && cd "$1" && pwd -P) || return
-    mkdir -p "$otp"/apt/{state/lists/partial,cache/archives/partial}
-    : >"$otp/apt/status"
-    for suite in $otp_suites; do
-        echo "deb [signed-by=$otp_keyring] $otp_mirror $suite main"
-    done >"$otp/apt/sources.list"
+    # shellcheck disable=SC2086 # split on purpose
+    otp_apt_sources $otp_suites
     local updated=
     for suite in $otp_suites; do
         [[ ! -d $otp/$suite ]] || continue
@@ -87,6 +94,33 @@ otp_fetch_promtool() {
     local otp=$1
     type -P promtool >/dev/null || [[ -d $otp/prometheus ]] ||
         otp_unpack_own prometheus prometheus
+}
+
+# BusyBox. Installing its package would rebuild the machine's initramfs.
+otp_fetch_busybox() {
+    local otp=$1
+    [[ -d $otp/busybox ]] || otp_unpack_own busybox busybox
+}
+
+# qemu, and Debian 13's Java for ARM64 with its libraries. Installing qemu would register it with the
+# kernel.
+otp_fetch_arm() {
+    local otp=$1 each arm=(-o APT::Architecture=arm64 -o APT::Architectures=arm64)
+    [[ -d $otp/qemu ]] || otp_unpack_own qemu-user-static qemu || return
+    [[ ! -d $otp/arm64 ]] || return 0
+    otp=$(cd "$1" && pwd -P)/arm64.new
+    rm -rf "$otp"
+    otp_apt_sources trixie
+    otp_apt "${arm[@]}" update && (cd "$otp/apt" && otp_apt "${arm[@]}" download \
+        openjdk-25-jre-headless libc6 libgcc-s1 libstdc++6 zlib1g) || return
+    for each in "$otp"/apt/*.deb; do
+        dpkg-deb -x "$each" "$otp" || return
+    done
+    # Java's configuration is linked to /etc.
+    find "$otp" -lname '/*' | while read -r each; do
+        ln -sfnr "$otp$(readlink "$each")" "$each"
+    done
+    ln -s usr/lib "$otp/lib" && rm -r "$otp/apt" && mv "$otp" "${otp%.new}"
 }
 
 # Installs the missing libraries of the packages $1... It names no others: apt would upgrade them.

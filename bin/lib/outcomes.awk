@@ -47,7 +47,7 @@ function attribute(name,   start, value) {
 # Common Test has the reason after the tag, as a term.
 function of_common_test(   text) {
     text = entities(substr($0, index($0, ">") + 1))
-    gsub(/^{tc_user_skip,"?|"?}$/, "", text)
+    gsub(/^[{]tc_user_skip,"?|"?[}]$/, "", text)
     return text
 }
 

@@ -11,8 +11,8 @@ scripts_all() {
 
 # Prints a line like those of outcomes.awk. The findings go to standard error.
 scripts_check() {
-    local scripts
-    mapfile -t scripts < <(scripts_all)
+    local script scripts=()
+    while read -r script; do scripts+=("$script"); done < <(scripts_all)
     if ! type -P shellcheck >/dev/null; then
         printf 'skipped\tscripts.shellcheck\tneeds shellcheck (Debian: apt-get install shellcheck)\n'
     else

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Builds the simulator if it was never built or a source is newer. Sourced by the scripts in bin
-# after jdk.sh; expects $root, the top of the source tree. Sets $simulator_app, the directory of the
+# after build.sh; expects $root, the top of the source tree. Sets $simulator_app, the directory of the
 # jars.
 
 : "${root:?}"
@@ -12,22 +12,15 @@ simulator_build_if_needed() {
     for module in base gossip names simulator; do
         sources+=("$root/$module/pom.xml" "$root/$module/src/main")
     done
-    if [[ -f $simulator_app/stamp && -z $(find "${sources[@]}" -newer "$simulator_app/stamp" -print -quit) ]]; then
+    if [[ -f $simulator_app/stamp && -z $(find "${sources[@]}" -newer "$simulator_app/stamp") ]]; then
         return
     fi
-    command -v mvn >/dev/null || {
-        echo "simulate needs Maven for its first build (Debian: apt-get install maven)." >&2
-        return 2
-    }
     echo "simulate: building (first run, or a source file has changed) ..." >&2
     rm -rf "$simulator_app"
     mkdir -p "$simulator_app"
     local began=$simulator_app.began
     : >"$began"
-    MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
-        mvn -B -q -ntp -f "$root/pom.xml" -pl simulator -am package \
-        -Dstyle.color=never -Dmaven.test.skip=true </dev/null >&2 &&
-        mv "$began" "$simulator_app/stamp"
+    build_module simulator && mv "$began" "$simulator_app/stamp"
 }
 
 # Runs the seeds from 1 to $1, and prints the outcome like that of a test.

@@ -45,7 +45,7 @@ step_log() {
     local log=target/$1.log
     {
         if grep -q '^\[ERROR\]' "$log"; then
-            grep -v $'^\tat \\(org\\|java\\)\\|^$' "$log" | grep -A 8 '^\[ERROR\]' |
+            grep -Ev $'^\tat (org|java)|^$' "$log" | grep -A 8 '^\[ERROR\]' |
                 head -n "$step_most_lines"
         else
             tail -n "$step_most_lines" "$log"

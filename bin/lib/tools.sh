@@ -3,7 +3,7 @@
 # Sourced by bin/verify after debian.sh, jdk.sh and otp.sh, at the top of the source tree.
 
 # command=package, for everything that the tests use besides a JDK
-tools="mvn=maven erl=erlang-base rebar3=rebar3 ip=iproute2 iptables=iptables kill=procps unshare=util-linux chromium=chromium"
+tools="erl=erlang-base rebar3=rebar3 ip=iproute2 iptables=iptables kill=procps unshare=util-linux chromium=chromium"
 tools+=" shellcheck=shellcheck zsh=zsh"
 tools+=" dig=bind9-dnsutils dnsmasq=dnsmasq-base"
 
@@ -15,7 +15,7 @@ tools_install() {
 tools_for_all() {
     local missing
     # shellcheck disable=SC2086 # split on purpose
-    mapfile -t missing < <(debian_missing $tools)
+    read -ra missing <<<"$(debian_missing $tools | xargs)"
     ((${#missing[@]})) && debian_may_install && tools_install "${missing[@]}"
     tools_jdk
     otp_fetch_conda target/otp actionlint actionlint=1.7
@@ -60,6 +60,8 @@ tools_for_long() {
     otp_fetch_conda target/otp rabbitmq4 rabbitmq-server=4
     otp_fetch_conda target/otp compose docker-compose=5
     otp_fetch_ejabberd target/otp
+    otp_fetch_busybox target/otp
+    otp_fetch_arm target/otp
     otp_fetch_conda target/otp couchdb couchdb=3.3
     type -P curl >/dev/null || tools_install curl
 }
