@@ -15,14 +15,17 @@ import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the rules of the server over real sockets.
@@ -52,6 +55,10 @@ class EpmdServerTest {
     @AfterEach
     void close() {
         server.close();
+    }
+
+    static EnumSet<Transport> transports() {
+        return OS.LINUX.isCurrentOs() ? EnumSet.allOf(Transport.class) : EnumSet.of(Transport.NIO);
     }
 
     private EpmdServer start(EpmdSettings settings, Transport transport) {
@@ -103,7 +110,7 @@ class EpmdServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
+    @MethodSource("transports")
     void registration_fromRequestToEndOfConnection_isServed(Transport transport) throws Exception {
         restart(ANY_PORT, transport);
         try (Wire node = wire()) {
@@ -327,7 +334,7 @@ class EpmdServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
+    @MethodSource("transports")
     void silence_longerThanThePacketTimeout_isClosed(Transport transport) throws Exception {
         EpmdLimits limits = EpmdLimits.DEFAULTS.withPacketTimeout(Duration.ofSeconds(1));
         restart(ANY_PORT.withLimits(limits), transport);
@@ -354,7 +361,7 @@ class EpmdServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
+    @MethodSource("transports")
     void extension_opcodeOfItsOwn_getsTheConnection(Transport transport) throws Exception {
         restart(
                 ANY_PORT.withLimits(
@@ -383,7 +390,7 @@ class EpmdServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
+    @MethodSource("transports")
     void start_portInUse_saysSo(Transport transport) {
         EpmdSettings same = ANY_PORT.withPort(server.port());
         assertThat(EpmdServer.start(same, directory, Map.of(), transport, ServiceManager.NONE))
@@ -393,7 +400,7 @@ class EpmdServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
+    @MethodSource("transports")
     void start_addressThatIsNotOurs_cannotListen(Transport transport) {
         EpmdSettings settings = ANY_PORT.withAddresses(List.of(literal("198.51.100.1")));
         assertThat(EpmdServer.start(settings, directory, Map.of(), transport, ServiceManager.NONE))
@@ -401,7 +408,8 @@ class EpmdServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
+    @MethodSource("transports")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void start_listOfAddresses_listensOnEachAndOnLoopback(Transport transport) throws Exception {
         InetAddress another = literal("127.0.0.2");
         restart(ANY_PORT.withAddresses(List.of(another, another)), transport);
@@ -418,7 +426,7 @@ class EpmdServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
+    @MethodSource("transports")
     void start_allOfIpv4_listensOnIpv4AndLoopback6(Transport transport) throws Exception {
         restart(ANY_PORT.withAddresses(List.of(literal("0.0.0.0"))), transport);
         assertThat(server.addresses().getFirst().getAddress()).isEqualTo(literal("0.0.0.0"));
@@ -426,7 +434,7 @@ class EpmdServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
+    @MethodSource("transports")
     void close_halfARequest_isAnsweredFirst(Transport transport) throws Exception {
         String answer = "";
         // The server waits half a second; on a busy machine the other half may come too late.

@@ -13,6 +13,8 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// Tests lookups that the directory answers, and local addresses with their own names or host.
 @Timeout(120)
@@ -98,6 +100,7 @@ class RedirectTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void address_withNamesOfItsOwn_listsThem() throws Exception {
         directory.namesAt.put(OTHER, List.of(new NamedPort(new NodeName("y"), 9)));
         assertThat(names(OTHER)).containsExactly(new NamedPort(new NodeName("y"), 9));
@@ -111,6 +114,7 @@ class RedirectTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void address_thatTellsTheHost_givesItToNodesThatRegisterThere() throws Exception {
         directory.hostAt.put(OTHER, "mesh");
         try (Wire node = new Wire(OTHER, server.port()).send(ALIVE_X)) {

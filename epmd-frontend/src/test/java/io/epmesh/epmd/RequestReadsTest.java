@@ -11,12 +11,12 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import java.net.InetAddress;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Connections that became cables once kept the small reads of the EPMD port.
 class RequestReadsTest {
     @ParameterizedTest
-    @EnumSource(Transport.class)
+    @MethodSource("io.epmesh.epmd.EpmdServerTest#transports")
     void extension_thatSetsAnAllocator_readsWithIt(Transport transport) throws Exception {
         StartResult result =
                 EpmdServer.start(

@@ -37,6 +37,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// Tests lookups through the relay. This host is h1, where the node `x` is registered and listens.
 /// The node `y` has the mesh host's name and runs elsewhere.
@@ -150,6 +152,7 @@ class RelayedLookupTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void lookupAtTheMeshAddress_findsNodesOfThatHostAlone() throws Exception {
         mesh.register(2, MeshState.verified("rabbit@h2", 9_003));
         start(Map.of(ConfigurationKey.MESH_HOST, "mesh"));
@@ -175,6 +178,7 @@ class RelayedLookupTest {
 
     /// A node that had just registered was once not found, because the table was a step behind.
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void nodeHere_isFoundAsSoonAsItIsRegistered() throws Exception {
         start(Map.of(ConfigurationKey.RELAY, "all", ConfigurationKey.MESH_HOST, "mesh"));
         assertThat(lookup("x@h1", Optional.empty(), LOOPBACK)).isPresent();

@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// Tests a thousand cables, of which a different hundred is cut and fixed in each round.
 class ChurnTest {
@@ -77,6 +79,7 @@ class ChurnTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
     void cablesThatAreCutAndFixed_areTheseAlone_andLeaveNothing() throws Exception {
         long sockets = openSockets();
         for (int round = 0; round < 20; round++) {

@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -157,6 +159,7 @@ class JGroupsNetworkTest {
 
     /// A host may start before its network has an address, or get another one later.
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void place_thatChanges_isWhereThePeerJoinsAgain() throws Exception {
         AtomicReference<InetAddress> address =
                 new AtomicReference<>(InetAddress.ofLiteral("127.0.0.2"));

@@ -47,6 +47,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests two peers with relays, h1 and h2, and the node `x` on h2. Both hosts are this one, so the
@@ -82,6 +84,7 @@ class PeerRelayTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void nodeOfTheMeshHost_isReachedBehindTheRelayOfItsHost() throws Exception {
         mesh.register(2, MeshState.verified("x@mesh", x.getLocalPort()));
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh"));
@@ -97,6 +100,7 @@ class PeerRelayTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void node_whoseHostPartIsAssumed_isOneOfTheMeshHost() throws Exception {
         mesh.register(2, MeshState.assumed("x@h2", x.getLocalPort()));
         PeerRelay h1 = start(1, Map.of(ConfigurationKey.MESH_HOST, "mesh,mesh.local"));
@@ -118,6 +122,7 @@ class PeerRelayTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void relays_ofOneKey_reachEachOther_othersDoNot() throws Exception {
         mesh.register(2, MeshState.verified("x@mesh", x.getLocalPort()));
         MeshKey theirs = newKey("key");
@@ -140,6 +145,7 @@ class PeerRelayTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
     void peerWithoutARelay_seesTheCablesOfTheOthers_withTheirKeyOnly() throws Exception {
         mesh.register(2, MeshState.verified("x@mesh", x.getLocalPort()));
         MeshKey theirs = newKey("key");
