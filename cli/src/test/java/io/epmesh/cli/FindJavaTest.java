@@ -88,8 +88,9 @@ final class FindJavaTest {
                 """
                 script path/id 'echo 501'; script path/uname 'echo other'; script path/%s '%s'
                 . bin/lib/jdk.sh; jdk_home no-jdk-has-this
-                """;
-        assertThat(shell(script.formatted(tool, body))).contains(advice).hasLineCount(2);
+                """
+                        .formatted(tool, body);
+        assertThat(shell(script)).contains(advice).hasLineCount(2);
     }
 
     private String shell(String script) throws IOException {

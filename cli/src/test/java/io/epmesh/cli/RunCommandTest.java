@@ -162,8 +162,9 @@ final class RunCommandTest {
                     setsid -w epmesh run --keep-guard -- sh -c '
                         trap "echo INT; exit 0" INT; trap "echo TERM; exit 0" TERM
                         kill -INT $PPID; for second in $0; do sleep 1; done' "$(seq 30)"
-                """;
-        assertThat(shell(script.formatted(tool))).endsWith(signal + "\n");
+                """
+                        .formatted(tool);
+        assertThat(shell(script)).endsWith(signal + "\n");
     }
 
     @Test
