@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The archive without a runtime. Modes are explicit, so that the umask does not change its bytes. -->
+<!-- The archive without a runtime. Modes are explicit, so that all users can run it, whatever the umask. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
   <id>archive</id>
   <formats>
