@@ -125,7 +125,7 @@ ask() { "$peer" "$@" --config /etc/epmesh.conf 2>/dev/null || :; }
 warn_of_cables() {
     host=$(ask config show | awk '$1 == "host-name" { sub(/,.*/, "", $2); print $2 }')
     [ "$host" ] || return 0
-    cables=$(ask cables | awk -v host="$host" '$1 == host { n++ } END { print n + 0 }')
+    cables=$(ask cables | awk -v host="$host" '$1 == host && $NF != "survives" { n++ } END { print n + 0 }')
     [ "$cables" = 0 ] ||
         echo "epmesh: connections between nodes that this restart of the relay ends: $cables." \
             "Check Mnesia, RabbitMQ and ejabberd for a partition." >&2
