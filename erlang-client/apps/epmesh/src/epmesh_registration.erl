@@ -26,6 +26,8 @@
     from :: gen_server:from() | undefined,
     mode = fail :: mode(),
     refusal :: term(),
+    %% Whether a peer has said that another node has the name.
+    is_second = false :: boolean(),
     retry :: reference() | undefined
 }).
 
@@ -101,7 +103,7 @@ handle_call({register, Own, Family, Mode}, From, #state{way = none, from = undef
     ok = epmesh_names:set(registration, {Own, Family}),
     _ = erlang:start_timer(boot_ms(Mode), self(), {boot, From}),
     _ = monitor_distribution(),
-    Wanted = State#state{own = Own, family = Family, from = From, mode = Mode},
+    Wanted = State#state{own = Own, family = Family, from = From, mode = Mode, is_second = false},
     {noreply, try_now(Wanted)};
 handle_call({register, _, _, _}, _From, State) ->
     {reply, {error, already_registered}, State};
@@ -123,6 +125,8 @@ handle_cast({link, Link}, #state{way = Way} = State) ->
     Now = monitor_session(State#state{link = Link}),
     case Link of
         {down, _} when Way =:= session -> {noreply, try_now(Now#state{way = none})};
+        %% A restarted peer may not know the name's holder, which must register first.
+        up when Way =:= none, Now#state.is_second -> {noreply, retry_later(duplicate_name, Now)};
         _ when Way =:= none -> {noreply, try_now(Now)};
         _ -> {noreply, Now}
     end.
@@ -181,7 +185,9 @@ try_now(#state{link = {down, starting}} = State) ->
 try_now(#state{link = {down, {lost, _}}} = State) ->
     %% There was a session. The next attempt shows whether there is another.
     State;
-try_now(#state{link = {down, hangs}, own = #{resume := Resume}} = State) when is_binary(Resume) ->
+try_now(#state{link = {down, hangs}, own = #{resume := Resume}} = State) when
+    is_binary(Resume); State#state.is_second
+->
     %% The peer is slow to restart. A plain registration would stay, without the full name.
     State;
 try_now(#state{link = {down, {unreachable, _} = Reason}} = State) ->
@@ -206,7 +212,7 @@ creation() ->
 asked({ok, {registered, Creation, Resume}}, #state{own = Own} = State) ->
     kept(Own#{resume := Resume}, session, Creation, State);
 asked({error, {taken, _}}, State) ->
-    taken(State);
+    taken(State#state{is_second = true});
 asked({error, {unknown_type, _}}, #state{family = Family} = State) ->
     {_, Mon} = epmesh_connector:start(Family),
     State#state{way = {connecting, Mon}};
@@ -245,7 +251,8 @@ epmd_says(Refusal, Socket, _, Timer, State) ->
 
 kept(Own, Way, Creation, #state{family = Family} = State) ->
     ok = epmesh_names:set(registration, {Own, Family}),
-    answer({ok, Creation}, State#state{own = Own, way = Way, refusal = undefined}).
+    Kept = State#state{own = Own, way = Way, refusal = undefined, is_second = false},
+    answer({ok, Creation}, Kept).
 
 %% While the node starts, a taken name ends it, as with erl_epmd. Later it is tried again.
 taken(#state{from = From, mode = fail} = State) when From =/= undefined ->

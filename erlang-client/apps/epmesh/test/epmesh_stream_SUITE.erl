@@ -15,7 +15,11 @@ all() ->
     quick() ++ [Case || os:getenv("ERLANG_TESTS") =:= "long", Case <- long()].
 
 long() ->
-    [network_resetOrSilent_isUnnoticed, ends_duringAnOutage_areSeenAfterIt].
+    [
+        network_resetOrSilent_isUnnoticed,
+        ends_duringAnOutage_areSeenAfterIt,
+        refusedNamesake_doesNotWinARestart
+    ].
 
 quick() ->
     [
@@ -63,8 +67,7 @@ peers_stoppedKilledAndReplaced_areUnnoticed(Config) ->
     start_peer(h1, "127.0.0.1", Config),
     lists:foreach(fun flows/1, Pairs),
     [stop_peer(Host, "KILL", Config) || Host <- [h1, h2]],
-    Data = "peer-" ++ integer_to_list(port(h2, Config)),
-    ok = file:del_dir_r(filename:join(?config(priv_dir, Config), Data)),
+    remove_data(h2, Config),
     start_peer(h1, "127.0.0.1", Config),
     start_peer(h2, "127.0.0.2", Config),
     lists:foreach(fun flows/1, Pairs),
@@ -118,6 +121,19 @@ ends_duringAnOutage_areSeenAfterIt(Config) ->
     Successors = [node(h2, maps:with([short], Old), Config) || Old <- Dead],
     lists:foreach(fun alone/1, [A | lists:append(Running)]),
     [connect(A, Successor) || Successor <- Successors].
+
+%% The namesake meets the new peer first, which has forgotten the holder.
+refusedNamesake_doesNotWinARestart(Config) ->
+    {_, Holder} = Pair = traffic({node(h1, Config), node(h2, Config)}),
+    Options = #{short => maps:get(short, Holder), args => ["-erl_epmd_port", "0"]},
+    Namesake = start_node(h2, Options, Config),
+    ok = epmesh_world:signal(Holder, "STOP"),
+    stop_peer(h2, "KILL", Config),
+    remove_data(h2, Config),
+    start_peer(h2, "127.0.0.2", Config),
+    until(fun() -> element(1, call(Namesake, {epmesh_session, request, [peers, 1000]})) =:= ok end),
+    ok = epmesh_world:signal(Holder, "CONT"),
+    flows(Pair).
 
 reset_fixedAtOnce_isFinal(Config) ->
     {A, B} = traffic({node(h1, Config), node(h2, Config)}),
@@ -290,6 +306,10 @@ stop_peer(Host, Signal, Config) ->
         Peers
     end,
     change_peers(Stop, Config).
+
+remove_data(Host, Config) ->
+    Data = "peer-" ++ integer_to_list(port(Host, Config)),
+    ok = file:del_dir_r(filename:join(?config(priv_dir, Config), Data)).
 
 port(Key, Config) -> maps:get(Key, ?config(ports, Config)).
 
