@@ -28,10 +28,10 @@ jdk_on_path() (
 # asdf, mise or jdk_install_command has installed.
 jdk_newest() (
     jdk_user=${HOME:-/nonexistent}
-    for jdk_place in /usr/lib/jvm/* /usr/lib64/jvm/* /usr/java/* \
+    for jdk_place in /usr/lib/jvm/* /usr/lib64/jvm/* /usr/java/* /usr/local/*jdk* \
         /Library/Java/JavaVirtualMachines/* "$jdk_user"/Library/Java/JavaVirtualMachines/* \
         "${HOMEBREW_PREFIX:-/opt/homebrew}"/opt/openjdk*/libexec /usr/local/opt/openjdk*/libexec \
-        /home/linuxbrew/.linuxbrew/opt/openjdk*/libexec \
+        /home/linuxbrew/.linuxbrew/opt/openjdk*/libexec "$jdk_user"/.linuxbrew/opt/openjdk*/libexec \
         "${SDKMAN_DIR:-$jdk_user/.sdkman}"/candidates/java/* \
         "${ASDF_DATA_DIR:-$jdk_user/.asdf}"/installs/java/* \
         "${MISE_DATA_DIR:-${XDG_DATA_HOME:-$jdk_user/.local/share}/mise}"/installs/java/* \

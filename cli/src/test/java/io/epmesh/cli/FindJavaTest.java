@@ -37,6 +37,7 @@ final class FindJavaTest {
             strings = {
                 "brew/opt/openjdk/libexec",
                 "brew/opt/openjdk@99/libexec/openjdk.jdk/Contents/Home",
+                ".linuxbrew/opt/openjdk/libexec",
                 ".sdkman/candidates/java/99-tem",
                 ".asdf/installs/java/temurin-99",
                 ".local/share/mise/installs/java/99",
