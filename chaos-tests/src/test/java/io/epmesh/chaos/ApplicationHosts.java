@@ -1,8 +1,10 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +83,7 @@ final class ApplicationHosts implements AutoCloseable {
             hosts.write(host, "hosts", names.toString());
         }
         for (Host host : servers()) {
-            Await.within(SETTLED, () -> assertThat(nodes(host)).isEmpty());
+            within(SETTLED).untilAsserted(() -> assertThat(nodes(host)).isEmpty());
             if (!resolving) {
                 awaitText(host, "data/hosts", "\\b" + (host.name().equals("h1") ? "h2" : "h1"));
             }
@@ -98,15 +100,15 @@ final class ApplicationHosts implements AutoCloseable {
     }
 
     /// The nodes of the mesh that a server lists.
-    static List<Json.Fields> nodes(Host host) {
-        return host.api("names?scope=mesh").having("node");
+    static List<JsonNode> nodes(Host host) {
+        return host.api("names?scope=mesh").findParents("node");
     }
 
     /// Runs `action` while the peer of a server is stopped.
-    void withoutPeer(Host host, Await.Assertion action) throws Exception {
+    void withoutPeer(Host host, Action action) throws Exception {
         follow(host + "$ ^C");
         try {
-            action.check();
+            action.run();
         } finally {
             follow(host + "$ " + PEER);
         }
@@ -144,7 +146,7 @@ final class ApplicationHosts implements AutoCloseable {
     /// Waits until a file has a match of this pattern.
     static void awaitText(Host host, String file, String pattern) {
         Path path = host.directory().resolve(file);
-        Await.within(BOOT, () -> assertThat(path).content().containsPattern(pattern));
+        within(BOOT).untilAsserted(() -> assertThat(path).content().containsPattern(pattern));
     }
 
     /// Puts the compiled client's directory into a line of the manual.

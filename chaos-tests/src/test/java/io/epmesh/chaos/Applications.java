@@ -8,6 +8,7 @@ import static io.epmesh.chaos.ApplicationHosts.selectOtp;
 import static io.epmesh.chaos.ApplicationHosts.withClient;
 import static io.epmesh.chaos.ApplicationHosts.withRepository;
 import static io.epmesh.chaos.ApplicationHosts.write;
+import static io.epmesh.chaos.Polling.within;
 import static io.epmesh.chaos.Recipe.quote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -162,7 +163,7 @@ final class Applications {
 
         @Override
         public void start(Host host) throws Exception {
-            Await.Assertion start =
+            Action start =
                     () -> {
                         run(host, script(host) + "daemon");
                         awaitText(host, "started", "@");
@@ -170,7 +171,7 @@ final class Applications {
             if (host.name().equals("h2")) {
                 hosts.withoutPeer(host, start);
             } else {
-                start.check();
+                start.run();
             }
             assertThat(host.directory().resolve("started")).hasContent(node(host));
             assertThat(run(host, "epmesh config show"))
@@ -181,7 +182,7 @@ final class Applications {
         public void checkCluster(Host host) throws IOException {
             String other = node(hosts.servers().getFirst());
             String list = script(host) + "rpc 'IO.inspect Node.list()'";
-            Await.within(BOOT, () -> assertThat(run(host, list)).contains(other));
+            within(BOOT).untilAsserted(() -> assertThat(run(host, list)).contains(other));
             if (way.isTls()) {
                 assertThat(host.epmesh("doctor").out()).doesNotContain("lacks", "clear text");
             }

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -177,7 +179,7 @@ final class ApplicationsTest {
             } else {
                 formCluster(hosts, application, cell.way());
             }
-        } catch (AssertionError failed) {
+        } catch (AssertionError | ConditionTimeoutException failed) {
             throw new AssertionError(cell + ": " + failed.getMessage(), failed);
         }
         System.out.printf("%s: works, %.0f s%n", cell, (System.nanoTime() - start) / 1e9);
@@ -217,12 +219,13 @@ final class ApplicationsTest {
         awaitVerified(first, one, other);
         for (Host host : hosts.servers()) {
             if (application.stop(host)) {
-                Await.within(
-                        SETTLED,
-                        () ->
+                within(SETTLED)
+                        .untilAsserted(() ->
                                 assertThat(ApplicationHosts.nodes(first))
                                         .noneMatch(it ->
-                                                it.text("node").equals(application.node(host))));
+                                                it.path("node")
+                                                        .asText()
+                                                        .equals(application.node(host))));
             }
         }
     }
@@ -270,12 +273,11 @@ final class ApplicationsTest {
     }
 
     private static void awaitVerified(Host host, String... nodes) {
-        Await.within(
-                SETTLED,
-                () ->
+        within(SETTLED)
+                .untilAsserted(() ->
                         assertThat(ApplicationHosts.nodes(host))
-                                .filteredOn(it -> it.text("hostIs").equals("verified"))
-                                .extracting(it -> it.text("node"))
+                                .filteredOn(it -> it.path("hostIs").asText().equals("verified"))
+                                .extracting(it -> it.path("node").asText())
                                 .contains(nodes));
     }
 }

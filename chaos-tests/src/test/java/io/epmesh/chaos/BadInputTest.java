@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class BadInputTest {
         try (Hosts hosts = Hosts.start(1)) {
             Host host = hosts.host(1);
             host.process("epmd").redirectErrorStream(true).start();
-            Await.within(SETTLED, () -> host.epmdOf("127.0.0.1").names());
+            within(SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
 
             Finished start = host.epmesh("start", "--data-dir", host.directory() + "/data");
 
@@ -74,9 +75,9 @@ final class BadInputTest {
                 }
             }
 
-            Await.within(SETTLED, mesh::checkAllPeersAreUp);
+            within(SETTLED).untilAsserted(mesh::checkAllPeersAreUp);
             mesh.checkLookup("rabbit@h1", OptionalInt.of(9101));
-            Await.within(SETTLED, mesh::checkAllAreConverged);
+            within(SETTLED).untilAsserted(mesh::checkAllAreConverged);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ final class BehindTest {
         Host h1 = mesh.host(1);
         Host h2 = mesh.host(2);
         h2.epmesh("add-node", "kept@h1", "1").orFail();
-        Await.within(Mesh.SETTLED, () -> h1.epmesh("lookup", "kept@h1").orFail());
+        within(Mesh.SETTLED).untilAsserted(() -> h1.epmesh("lookup", "kept@h1").orFail());
         mesh.hosts().cut(h1, h2);
         h1.epmesh("add-node", "kept@h1", "2").orFail();
         h1.epmesh("add-node", "db@h1", "3").orFail();
@@ -76,12 +77,13 @@ final class BehindTest {
         Host h1 = mesh.host(1);
         Host h2 = mesh.host(2);
         mesh.hosts().heal();
-        Await.within(
-                Mesh.SETTLED,
-                () -> assertThat(h2.epmesh("remove-node", "db@h1").orFail().err()).isEmpty());
+        within(Mesh.SETTLED)
+                .untilAsserted(() ->
+                        assertThat(h2.epmesh("remove-node", "db@h1").orFail().err()).isEmpty());
 
-        Await.within(
-                Mesh.SETTLED, () -> assertThat(h1.get("/api/v1/mappings")).doesNotContain("db@h1"));
+        within(Mesh.SETTLED)
+                .untilAsserted(
+                        () -> assertThat(h1.get("/api/v1/mappings")).doesNotContain("db@h1"));
         assertThat(h1.get("/api/v1/nodes/kept@h1")).contains("\"port\":1,");
     }
 }

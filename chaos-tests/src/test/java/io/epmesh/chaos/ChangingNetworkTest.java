@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -16,12 +17,11 @@ final class ChangingNetworkTest {
 
     private static void awaitMet(Hosts hosts) {
         for (Host host : hosts.all()) {
-            Await.within(
-                    SETTLED,
-                    () ->
-                            assertThat(host.api("peers").having("id"))
+            within(SETTLED)
+                    .untilAsserted(() ->
+                            assertThat(host.api("peers").findParents("id"))
                                     .as("peers on %s", host)
-                                    .filteredOn(peer -> peer.text("state").equals("up"))
+                                    .filteredOn(peer -> peer.path("state").asText().equals("up"))
                                     .hasSize(hosts.all().size()));
         }
     }
@@ -48,19 +48,18 @@ final class ChangingNetworkTest {
                 Peer.start(host, JOIN).awaitEpmd();
             }
             awaitMet(hosts);
-            assertThat(hosts.host(1).api("peers").having("id"))
-                    .extracting(peer -> peer.text("gossipAddress"))
+            assertThat(hosts.host(1).api("peers").findParents("id"))
+                    .extracting(peer -> peer.path("gossipAddress").asText())
                     .containsExactlyInAnyOrder("10.213.77.1:4370", "10.213.77.2:4370");
         }
     }
 
     private static void awaitAddress(Host observer, String address) {
-        Await.within(
-                SETTLED,
-                () ->
-                        assertThat(observer.api("peers").having("id"))
-                                .filteredOn(peer -> peer.text("state").equals("up"))
-                                .extracting(peer -> peer.text("gossipAddress"))
+        within(SETTLED)
+                .untilAsserted(() ->
+                        assertThat(observer.api("peers").findParents("id"))
+                                .filteredOn(peer -> peer.path("state").asText().equals("up"))
+                                .extracting(peer -> peer.path("gossipAddress").asText())
                                 .contains(address + ":4370"));
     }
 
@@ -128,9 +127,8 @@ final class ChangingNetworkTest {
             peer.restartWith(names, Path.of("/etc/hosts"));
             peer.awaitHttp();
             awaitAddress(seed, "192.0.2.7");
-            Await.within(
-                    SETTLED,
-                    () ->
+            within(SETTLED)
+                    .untilAsserted(() ->
                             assertThat(seed.run("ss", "-ltn").out())
                                     .as("without a key, only private addresses are added")
                                     .contains(seed.address())
@@ -167,9 +165,8 @@ final class ChangingNetworkTest {
 
             Peer.joining(hosts.host(3), seed).awaitHttp();
 
-            Await.within(
-                    SETTLED,
-                    () ->
+            within(SETTLED)
+                    .untilAsserted(() ->
                             assertThat(hosts.host(3).epmesh("peers").out())
                                     .contains(seed.address() + ",fd63::1"));
         }
@@ -189,8 +186,9 @@ final class ChangingNetworkTest {
                     Peer.start(moving, JOIN + "\ngossip-address = eth0\nadvertise = 10.9.0.0/16");
             Peer.start(other, JOIN + "\ngossip-address = 10.213.0.0/16").awaitHttp();
             peer.awaitHttp();
-            Await.within(
-                    SETTLED, () -> assertThat(peer.log()).containsOnlyOnce("no address in eth0"));
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> assertThat(peer.log()).containsOnlyOnce("no address in eth0"));
             assertThat(moving.epmesh("doctor").out()).contains("no address in 10.9.0.0/16");
 
             moving.run("ip", "address", "add", "10.9.0.5/32", "dev", "lo").orFail();
@@ -205,9 +203,9 @@ final class ChangingNetworkTest {
             assertThat(other.get("/api/v1/peers")).contains("[\"10.9.0.5\"]");
 
             moving.run("ip", "address", "del", "10.9.0.5/32", "dev", "lo").orFail();
-            Await.within(
-                    SETTLED,
-                    () -> assertThat(other.get("/api/v1/peers")).contains("[\"10.9.0.3\"]"));
+            within(SETTLED)
+                    .untilAsserted(() ->
+                            assertThat(other.get("/api/v1/peers")).contains("[\"10.9.0.3\"]"));
         }
     }
 
@@ -223,9 +221,8 @@ final class ChangingNetworkTest {
                             Peer.start(hosts.host(1), JOIN),
                             Peer.start(pinned, JOIN + "\ngossip-address = " + pinned.address()));
             peers.forEach(Peer::awaitEpmd);
-            Await.within(
-                    SETTLED,
-                    () ->
+            within(SETTLED)
+                    .untilAsserted(() ->
                             assertThat(peers.getLast().log())
                                     .containsOnlyOnce("does not have " + pinned.address()));
 
@@ -245,15 +242,14 @@ final class ChangingNetworkTest {
             try (ErlangNode node = ErlangNode.start(moving, "a", 9101)) {
                 move(moving, "10.213.77.101");
 
-                Await.within(
-                        SETTLED,
-                        () ->
-                                assertThat(hosts.host(2).api("names").having("node"))
+                within(SETTLED)
+                        .untilAsserted(() ->
+                                assertThat(hosts.host(2).api("names").findParents("node"))
                                         .singleElement()
                                         .satisfies(it -> {
-                                            assertThat(it.text("address"))
+                                            assertThat(it.path("address").asText())
                                                     .isEqualTo("10.213.77.101");
-                                            assertThat(it.text("state")).isEqualTo("up");
+                                            assertThat(it.path("state").asText()).isEqualTo("up");
                                         }));
                 assertThat(node.fullName()).isEqualTo("a@h1");
             }

@@ -11,15 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /// The program behind `bin/chaos`: makes a run, or judges the history of an old one again. Exits
 /// with 0 if the run is valid, 1 if it is invalid or broke off, 2 if it proves nothing.
@@ -49,11 +44,11 @@ final class Chaos {
         String name = words.get(0);
         Workload workload = Workloads.named(name);
         Set<Fault.Kind> kinds =
-                words.get(4).equals("all") ? workload.faults() : kinds(words.get(4));
+                words.get(4).equals("all") ? workload.faults() : Fault.Kind.parse(words.get(4));
         if (!workload.faults().containsAll(kinds)) {
             System.err.printf(
                     "chaos: --nemesis: %s (expected for %s: some of %s)%n",
-                    words.get(4), name, workload.faults().stream().map(Chaos::word).toList());
+                    words.get(4), name, workload.faults().stream().map(Fault.Kind::word).toList());
             return 2;
         }
         ChaosRun.Options options =
@@ -107,31 +102,6 @@ final class Chaos {
         Files.writeString(results.resolve("index.html"), summary.html());
         System.out.print(summary.text());
         return 0;
-    }
-
-    /// The kinds of faults in a comma-separated list, or `all`.
-    static Set<Fault.Kind> kinds(String list) {
-        if (list.equals("all")) {
-            return EnumSet.allOf(Fault.Kind.class);
-        }
-        Map<String, Fault.Kind> names =
-                Arrays.stream(Fault.Kind.values())
-                        .collect(Collectors.toMap(Chaos::word, kind -> kind));
-        Set<Fault.Kind> kinds = EnumSet.noneOf(Fault.Kind.class);
-        for (String name : list.split(",", -1)) {
-            Fault.Kind kind = names.get(name);
-            if (kind == null) {
-                throw new IllegalArgumentException(
-                        "--nemesis: %s (expected: all, or a comma-separated list from %s)"
-                                .formatted(name, new TreeMap<>(names).keySet()));
-            }
-            kinds.add(kind);
-        }
-        return kinds;
-    }
-
-    private static String word(Fault.Kind kind) {
-        return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /// The niceness of this process, which all its children inherit: field 19 of its `stat`.

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -16,9 +17,9 @@ final class ClosedRelayPortTest {
             Peer.start(h2, "join = h1\nrelay = module\nrelay-port = 5000").awaitEpmd();
             first.awaitHttp();
             try (ErlangNode node = ErlangNode.start(h2, "b", 9101)) {
-                Await.within(
-                        SETTLED,
-                        () -> assertThat(h1.get("/api/v1/names")).contains(node.fullName()));
+                within(SETTLED)
+                        .untilAsserted(() ->
+                                assertThat(h1.get("/api/v1/names")).contains(node.fullName()));
                 assertThat(h1.epmesh("doctor").out()).doesNotContain("relay-port of");
 
                 h2.dropPort(5000);

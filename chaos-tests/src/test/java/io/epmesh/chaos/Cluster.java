@@ -1,5 +1,7 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
+
 import io.epmesh.chaos.history.History;
 import io.epmesh.chaos.history.Outcome;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Hosts that each have a peer, raw nodes and, some of them, a real Erlang node, and what can be
@@ -258,10 +261,11 @@ final class Cluster {
                         host.name() + "-await",
                         () -> {
                             try {
-                                Await.within(START, () -> EpmdClient.lookup("127.0.0.1", "x"));
+                                within(START)
+                                        .untilAsserted(() -> EpmdClient.lookup("127.0.0.1", "x"));
                                 ended(host, "down", downSince.remove(host));
-                            } catch (AssertionError e) {
-                                error(host, "the peer does not start: " + e.getMessage());
+                            } catch (ConditionTimeoutException e) {
+                                error(host, "the peer does not start: " + e.getCause());
                             } finally {
                                 up.complete(null);
                             }

@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ final class ClusterMoveTest {
     private static void startEpmds(Hosts hosts) throws Exception {
         for (Host host : hosts.all()) {
             host.process("epmd").redirectError(ProcessBuilder.Redirect.DISCARD).start();
-            Await.within(Mesh.SETTLED, () -> host.epmdOf("127.0.0.1").names());
+            within(Mesh.SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
         }
     }
 
@@ -143,13 +144,13 @@ final class ClusterMoveTest {
         Peer peer = Peer.start(host, mesh + "\ntakeover = true");
         peer.awaitHttp();
         assertThat(peer.log()).contains("adopted 2 of 2");
-        Await.within(
-                Mesh.SETTLED,
-                () ->
-                        assertThat(host.api("names?scope=local").having("node"))
+        within(Mesh.SETTLED)
+                .untilAsserted(() ->
+                        assertThat(host.api("names?scope=local").findParents("node"))
                                 .hasSize(2)
-                                .allSatisfy(
-                                        name -> assertThat(name.text("source")).isEqualTo("live")));
+                                .allSatisfy(name ->
+                                        assertThat(name.path("source").asText())
+                                                .isEqualTo("live")));
     }
 
     private static void checkNewNodeReachesAll(Host host, List<ErlangNode> nodes) throws Exception {

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -66,7 +67,9 @@ final class ContainerRoutesTest {
         ebin = ErlangClient.install(files.resolve("lib"));
         peers.forEach(Peer::awaitHttp);
         for (Host host : mesh) {
-            Await.within(SETTLED, () -> assertThat(host.api("peers").having("state")).hasSize(4));
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> assertThat(host.api("peers").findParents("state")).hasSize(4));
         }
     }
 
@@ -100,7 +103,7 @@ final class ContainerRoutesTest {
         } finally {
             host(2).epmesh("fix", "--all").orFail();
         }
-        Await.within(SETTLED, () -> assertThat(far.reaches("app@decade")).isTrue());
+        within(SETTLED).untilAsserted(() -> assertThat(far.reaches("app@decade")).isTrue());
 
         first.kill();
         second.kill();
@@ -131,8 +134,9 @@ final class ContainerRoutesTest {
     void ordinaryNode_andContainersBehindARelay_reachEachOther() throws Exception {
         inContainer(container(2), "web@facade", PORT);
         inContainer(container(1), "named@h1", PORT);
-        Await.within(
-                SETTLED, () -> assertThat(Path.of(data(3, "hosts"))).content().contains("facade"));
+        within(SETTLED)
+                .untilAsserted(
+                        () -> assertThat(Path.of(data(3, "hosts"))).content().contains("facade"));
         ErlangNode plain =
                 node(
                         List.of("env", "ERL_INETRC=" + data(3, "inetrc"), "erl"),
@@ -251,8 +255,9 @@ final class ContainerRoutesTest {
     }
 
     private static void awaitCluster(ErlangNode node, String others) {
-        Await.within(
-                SETTLED, () -> assertThat(node.eval("lists:sort(nodes()).")).isEqualTo(others));
+        within(SETTLED)
+                .untilAsserted(
+                        () -> assertThat(node.eval("lists:sort(nodes()).")).isEqualTo(others));
     }
 
     private ErlangNode replica(Host container, String name) throws Exception {
@@ -291,7 +296,8 @@ final class ContainerRoutesTest {
             return node; // only its own peer lists it
         }
         for (Host each : hosts.all().subList(0, 4)) {
-            Await.within(SETTLED, () -> assertThat(each.get("/api/v1/names")).contains(name));
+            within(SETTLED)
+                    .untilAsserted(() -> assertThat(each.get("/api/v1/names")).contains(name));
         }
         return node;
     }

@@ -1,8 +1,10 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -45,10 +47,10 @@ final class ContainerTest {
     }
 
     private static void checkAddress(Host asked, String node, String address, String source) {
-        Json found = asked.api("nodes/" + node);
-        assertThat(found.text("address")).isEqualTo(address);
-        assertThat(found.text("source")).isEqualTo(source);
-        assertThat(found.text("hostIs")).isEqualTo("verified");
+        JsonNode found = asked.api("nodes/" + node);
+        assertThat(found.path("address").asText()).isEqualTo(address);
+        assertThat(found.path("source").asText()).isEqualTo(source);
+        assertThat(found.path("hostIs").asText()).isEqualTo("verified");
     }
 
     @Test
@@ -68,7 +70,8 @@ final class ContainerTest {
             try (ErlangNode node = ErlangNode.start(container, "c", PORT)) {
                 assertThat(node.fullName()).isEqualTo("c@h2");
                 for (Host each : List.of(h1, h3)) {
-                    Await.within(SETTLED, () -> checkAddress(each, "c@h2", "10.213.77.2", "live"));
+                    within(SETTLED)
+                            .untilAsserted(() -> checkAddress(each, "c@h2", "10.213.77.2", "live"));
                 }
                 // Hosts that may register may also ask, and so may hosts with a peer; nobody else.
                 assertThat(container.epmdOf("10.213.77.1").lookup("c@h2")).hasValue(PORT);
@@ -80,9 +83,10 @@ final class ContainerTest {
                 peer.restart();
                 peer.awaitEpmd();
                 assertThat(peer.log()).contains("of 1 registrations").contains("dropped: []");
-                Await.within(SETTLED, () -> checkAddress(h3, "c@h2", "10.213.77.2", "live"));
+                within(SETTLED)
+                        .untilAsserted(() -> checkAddress(h3, "c@h2", "10.213.77.2", "live"));
             }
-            Await.within(SETTLED, () -> Mesh.checkLookup(h3, "c@h2", OptionalInt.empty()));
+            within(SETTLED).untilAsserted(() -> Mesh.checkLookup(h3, "c@h2", OptionalInt.empty()));
         }
     }
 
@@ -94,8 +98,9 @@ final class ContainerTest {
             Host container = hosts.host(2);
             Peer peer = startPeer(h1, container, "register-allow = 10.213.77.2/32");
             try (ErlangNode node = ErlangNode.start(container, "c", PORT)) {
-                Await.within(SETTLED, () -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
-                String since = h1.api("nodes/c@h2").text("since");
+                within(SETTLED)
+                        .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
+                String since = h1.api("nodes/c@h2").path("since").asText();
                 container.signal("STOP", node.process());
                 refuseEpmd("-I", container, h1);
                 // A second time too, because the peer remembers which nodes it still asks.
@@ -109,12 +114,14 @@ final class ContainerTest {
 
                 container.signal("CONT", node.process());
 
-                Await.within(LATE, () -> checkAddress(h1, "c@h2", "10.213.77.2", "adopted"));
+                within(LATE)
+                        .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "adopted"));
                 assertThat(h1.epmdOf("127.0.0.1").lookup("c")).hasValue(PORT);
-                assertThat(h1.api("nodes/c@h2").text("since")).isEqualTo(since);
+                assertThat(h1.api("nodes/c@h2").path("since").asText()).isEqualTo(since);
                 assertThat(peer.log()).contains("adopted late");
                 refuseEpmd("-D", container, h1);
-                Await.within(SETTLED, () -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
+                within(SETTLED)
+                        .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
             }
         }
     }
@@ -139,9 +146,8 @@ final class ContainerTest {
                 source.getOutputStream().write(hello);
                 node.setSoTimeout(RawCable.TIMEOUT_MILLIS);
                 // The peer connects too, to ask for the node's name.
-                Await.within(
-                        LATE,
-                        () ->
+                within(LATE)
+                        .untilAsserted(() ->
                                 assertThat(
                                                 container.call(() -> {
                                                     try (Socket accepted = node.accept()) {
@@ -176,12 +182,12 @@ final class ContainerTest {
             try (ErlangNode _ = ErlangNode.start(container, "c", PORT);
                     ErlangNode _ = ErlangNode.start(container, "d", PORT + 1, client)) {
                 assertThat(h1.epmdOf("127.0.0.1").lookup("c")).hasValue(PORT);
-                Await.within(SETTLED, () -> checkAddress(h1, "d@h2", "10.213.77.2", "live"));
+                within(SETTLED)
+                        .untilAsserted(() -> checkAddress(h1, "d@h2", "10.213.77.2", "live"));
                 h1.dropFrom(container);
                 try (ErlangNode _ = ErlangNode.start(h1, "news", PORT)) {
-                    Await.within(
-                            Duration.ofSeconds(40),
-                            () -> {
+                    within(Duration.ofSeconds(40))
+                            .untilAsserted(() -> {
                                 assertThat(h1.epmdOf("127.0.0.1").lookup("c")).isEmpty();
                                 assertThat(h1.epmdOf("127.0.0.1").lookup("d")).isEmpty();
                             });

@@ -1,5 +1,7 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.throughout;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -62,7 +64,7 @@ final class ContainersTest {
 
         hosts.container(host).kill();
         hosts.disk(host).losePower();
-        Await.within(SOON, () -> assertThat(sleeper.isAlive()).isFalse());
+        within(SOON).untilAsserted(() -> assertThat(sleeper.isAlive()).isFalse());
         hosts.container(host).start();
 
         assertThat(out(host, "cat %s/a".formatted(data))).isEqualTo("kept");
@@ -77,15 +79,14 @@ final class ContainersTest {
         Process ticker =
                 host.process("sh", "-c", "while :; do echo >>%s; sleep 0.01; done".formatted(ticks))
                         .start();
-        Await.within(SOON, () -> assertThat(Files.size(ticks)).isPositive());
+        within(SOON).untilAsserted(() -> assertThat(Files.size(ticks)).isPositive());
 
         hosts.container(host).pause();
         long size = Files.size(ticks);
-        Await.throughout(
-                Duration.ofMillis(300), () -> assertThat(Files.size(ticks)).isEqualTo(size));
+        throughout(Duration.ofMillis(300), () -> assertThat(Files.size(ticks)).isEqualTo(size));
         hosts.container(host).unpause();
 
-        Await.within(SOON, () -> assertThat(Files.size(ticks)).isGreaterThan(size));
+        within(SOON).untilAsserted(() -> assertThat(Files.size(ticks)).isGreaterThan(size));
         host.kill(ticker);
     }
 

@@ -1,8 +1,11 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.throughout;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +84,7 @@ final class CutsTest {
         p1 = WATCHERS.get(5);
         p2 = WATCHERS.get(6);
         for (Host host : hosts.all()) {
-            Await.within(SETTLED, () -> checkAllAreKnownAt(host));
+            within(SETTLED).untilAsserted(() -> checkAllAreKnownAt(host));
         }
     }
 
@@ -101,10 +104,10 @@ final class CutsTest {
     }
 
     private static void checkAllAreKnownAt(Host host) {
-        assertThat(host.api("names?match=*@mesh").having("hostIs"))
+        assertThat(host.api("names?match=*@mesh").findParents("hostIs"))
                 .as("nodes as %s knows them", host)
                 .hasSize(NODES.size())
-                .allSatisfy(name -> assertThat(name.text("hostIs")).isEqualTo("verified"));
+                .allSatisfy(name -> assertThat(name.path("hostIs").asText()).isEqualTo("verified"));
     }
 
     @AfterAll
@@ -120,13 +123,14 @@ final class CutsTest {
     void openAndPart() throws Exception {
         hosts.host(1).epmesh("fix", "--all").orFail();
         for (Host host : hosts.all()) {
-            Await.within(SETTLED, () -> checkNothingIsCutAt(host));
+            within(SETTLED).untilAsserted(() -> checkNothingIsCutAt(host));
         }
         for (ErlangNode node : NODES) {
             node.eval("[erlang:disconnect_node(N) || N <- nodes(connected)].");
         }
-        Await.within(
-                SETTLED, () -> assertThat(hosts.host(1).api("cables").having("source")).isEmpty());
+        within(SETTLED)
+                .untilAsserted(() ->
+                        assertThat(hosts.host(1).api("cables").findParents("source")).isEmpty());
         for (Watcher watcher : WATCHERS) {
             watcher.forget();
         }
@@ -137,11 +141,11 @@ final class CutsTest {
         for (ErlangNode node : NODES.subList(1, 5)) {
             assertThat(NODES.getFirst().reaches(node.fullName())).isTrue();
         }
-        Await.within(SETTLED, () -> checkSeeEachOther(NODES.subList(0, 5)));
+        within(SETTLED).untilAsserted(() -> checkSeeEachOther(NODES.subList(0, 5)));
 
         order(elsewhere, "cut", LEFT, RIGHT).orFail();
 
-        Await.within(TICKED_OUT, CutsTest::checkIslands);
+        within(TICKED_OUT).untilAsserted(CutsTest::checkIslands);
         assertThat(NODES.get(0).reaches("n3@mesh")).isFalse();
         assertThat(NODES.get(4).reaches("n2@mesh")).isFalse();
         assertThat(NODES.get(3).reaches("n5@mesh")).isTrue();
@@ -149,8 +153,8 @@ final class CutsTest {
 
         order(hosts.host(2), "fix", LEFT, RIGHT).orFail();
 
-        Await.within(SETTLED, () -> assertThat(NODES.get(0).reaches("n3@mesh")).isTrue());
-        Await.within(TICKED_OUT, () -> checkSeeEachOther(NODES.subList(0, 5)));
+        within(SETTLED).untilAsserted(() -> assertThat(NODES.get(0).reaches("n3@mesh")).isTrue());
+        within(TICKED_OUT).untilAsserted(() -> checkSeeEachOther(NODES.subList(0, 5)));
     }
 
     @Test
@@ -159,18 +163,18 @@ final class CutsTest {
 
         elsewhere.epmesh("cut", "p1@mesh", "p2@mesh").orFail();
         for (Host host : List.of(hosts.host(1), hosts.host(2))) {
-            Await.within(SETTLED, () -> checkCable(host, "joined", "stall"));
+            within(SETTLED).untilAsserted(() -> checkCable(host, "joined", "stall"));
         }
-        assertThat(elsewhere.api("cables").having("source"))
-                .extracting(cable -> cable.text("relay"))
+        assertThat(elsewhere.api("cables").findParents("source"))
+                .extracting(cable -> cable.path("relay").asText())
                 .containsExactlyInAnyOrder("h1", "h2");
         p1.send(p2, "there");
         p2.send(p1, "back");
-        Await.throughout(WITHHELD, CutsTest::checkNothingIsSeen);
+        throughout(WITHHELD, CutsTest::checkNothingIsSeen);
 
         elsewhere.epmesh("fix", "p1@mesh", "p2@mesh").orFail();
-        Await.within(BEFORE_A_TICK, () -> assertThat(p2.seen()).isEqualTo("[there]"));
-        Await.within(BEFORE_A_TICK, () -> assertThat(p1.seen()).isEqualTo("[back]"));
+        within(BEFORE_A_TICK).untilAsserted(() -> assertThat(p2.seen()).isEqualTo("[there]"));
+        within(BEFORE_A_TICK).untilAsserted(() -> assertThat(p1.seen()).isEqualTo("[back]"));
     }
 
     @Test
@@ -181,12 +185,13 @@ final class CutsTest {
         awaitCutAtAllHosts();
 
         p1.node().eval("spawn(fun() -> {watch, 'p2@mesh'} ! first end).");
-        Await.within(SETTLED, () -> checkCable(hosts.host(1), "waiting", "stall"));
-        Await.throughout(WITHHELD, CutsTest::checkNothingIsSeen);
+        within(SETTLED).untilAsserted(() -> checkCable(hosts.host(1), "waiting", "stall"));
+        throughout(WITHHELD, CutsTest::checkNothingIsSeen);
         assertThat(cables(hosts.host(2))).isEmpty();
 
         elsewhere.epmesh("fix", "p1@mesh", "p2@mesh").orFail();
-        Await.within(BEFORE_A_TICK, () -> assertThat(p2.seen()).isEqualTo("[{up,p1@mesh},first]"));
+        within(BEFORE_A_TICK)
+                .untilAsserted(() -> assertThat(p2.seen()).isEqualTo("[{up,p1@mesh},first]"));
     }
 
     @Test
@@ -196,9 +201,8 @@ final class CutsTest {
         elsewhere.epmesh("cut", "p1@mesh", "p2@mesh", "--reset").orFail();
         for (Watcher watcher : List.of(p1, p2)) {
             String other = watcher.equals(p1) ? "p2@mesh" : "p1@mesh";
-            Await.within(
-                    BEFORE_A_TICK,
-                    () ->
+            within(BEFORE_A_TICK)
+                    .untilAsserted(() ->
                             assertThat(watcher.seen())
                                     .isEqualTo("[{down,%s,connection_closed}]".formatted(other)));
         }
@@ -209,7 +213,7 @@ final class CutsTest {
         assertThat(cables(hosts.host(1))).isEmpty();
 
         elsewhere.epmesh("fix", "p1@mesh", "p2@mesh").orFail();
-        Await.within(SETTLED, () -> assertThat(p1.node().reaches("p2@mesh")).isTrue());
+        within(SETTLED).untilAsserted(() -> assertThat(p1.node().reaches("p2@mesh")).isTrue());
     }
 
     @Test
@@ -221,17 +225,18 @@ final class CutsTest {
         receiver.forget();
 
         elsewhere.epmesh("cut", "n1@mesh", "n2@mesh", "--one-way").orFail();
-        Await.within(
-                TICKED_OUT,
-                () -> assertThat(receiver.seen()).isEqualTo("[{down,n1@mesh,net_tick_timeout}]"));
-        Await.within(
-                TICKED_OUT,
-                () -> assertThat(sender.seen()).isEqualTo("[{down,n2@mesh,connection_closed}]"));
+        within(TICKED_OUT)
+                .untilAsserted(() ->
+                        assertThat(receiver.seen()).isEqualTo("[{down,n1@mesh,net_tick_timeout}]"));
+        within(TICKED_OUT)
+                .untilAsserted(() ->
+                        assertThat(sender.seen()).isEqualTo("[{down,n2@mesh,connection_closed}]"));
         assertThat(sender.node().reaches("n2@mesh")).isFalse();
         assertThat(receiver.node().reaches("n1@mesh")).isFalse();
 
         elsewhere.epmesh("fix", "n1@mesh", "n2@mesh").orFail();
-        Await.within(SETTLED, () -> assertThat(receiver.node().reaches("n1@mesh")).isTrue());
+        within(SETTLED)
+                .untilAsserted(() -> assertThat(receiver.node().reaches("n1@mesh")).isTrue());
     }
 
     @Test
@@ -241,12 +246,12 @@ final class CutsTest {
         elsewhere.epmesh("cut", "p1@mesh", "p2@mesh", "--for", "8s").orFail();
         awaitCutAtAllHosts();
         p1.send(p2, "late");
-        Await.throughout(WITHHELD, CutsTest::checkNothingIsSeen);
+        throughout(WITHHELD, CutsTest::checkNothingIsSeen);
 
         for (Host host : hosts.all()) {
-            Await.within(SETTLED, () -> checkNothingIsCutAt(host));
+            within(SETTLED).untilAsserted(() -> checkNothingIsCutAt(host));
         }
-        Await.within(BEFORE_A_TICK, () -> assertThat(p2.seen()).isEqualTo("[late]"));
+        within(BEFORE_A_TICK).untilAsserted(() -> assertThat(p2.seen()).isEqualTo("[late]"));
     }
 
     /// A node keeps trying to send, over any connection that it can get.
@@ -258,7 +263,7 @@ final class CutsTest {
                 .eval(
                         "register(traffic, spawn(fun() -> (fun Next() -> receive stop -> ok after 100 ->"
                                 + " catch {watch, 'p2@mesh'} ! passed, Next() end end)() end)).");
-        Await.within(SETTLED, () -> checkCable(hosts.host(1), "waiting", "stall"));
+        within(SETTLED).untilAsserted(() -> checkCable(hosts.host(1), "waiting", "stall"));
 
         for (int number = 1; number <= 2; number++) {
             Host host = hosts.host(number);
@@ -266,14 +271,15 @@ final class CutsTest {
             peer.kill();
             peer.restart();
             peer.awaitEpmd();
-            Await.within(SETTLED, () -> checkAllAreKnownAt(host));
-            assertThat(host.api("cables").having("low")).hasSize(1);
-            Await.within(SETTLED, () -> checkCable(hosts.host(1), "waiting", "stall"));
+            within(SETTLED).untilAsserted(() -> checkAllAreKnownAt(host));
+            assertThat(host.api("cables").findParents("low")).hasSize(1);
+            within(SETTLED).untilAsserted(() -> checkCable(hosts.host(1), "waiting", "stall"));
         }
         checkNothingIsSeen();
 
         hosts.host(2).epmesh("fix", "--all").orFail();
-        Await.within(SETTLED, () -> assertThat(p2.seen()).startsWith("[{up,p1@mesh},passed"));
+        within(SETTLED)
+                .untilAsserted(() -> assertThat(p2.seen()).startsWith("[{up,p1@mesh},passed"));
         p1.node().eval("traffic ! stop.");
     }
 
@@ -281,20 +287,19 @@ final class CutsTest {
     void cableWhoseEndClosedWhileCut_isResetAtTheFix_neverReplayed() throws Exception {
         connectPatientNodes();
         elsewhere.epmesh("cut", "p1@mesh", "p2@mesh").orFail();
-        Await.within(SETTLED, () -> checkCable(hosts.host(1), "joined", "stall"));
+        within(SETTLED).untilAsserted(() -> checkCable(hosts.host(1), "joined", "stall"));
         p1.send(p2, "stale");
         p1.node().eval("erlang:disconnect_node('p2@mesh').");
-        Await.within(SETTLED, () -> checkCable(hosts.host(1), "broken", "stall"));
-        Await.throughout(WITHHELD, () -> assertThat(p2.seen()).isEqualTo("[]"));
+        within(SETTLED).untilAsserted(() -> checkCable(hosts.host(1), "broken", "stall"));
+        throughout(WITHHELD, () -> assertThat(p2.seen()).isEqualTo("[]"));
 
         elsewhere.epmesh("fix", "--all").orFail();
-        Await.within(
-                BEFORE_A_TICK,
-                () -> assertThat(p2.seen()).isEqualTo("[{down,p1@mesh,connection_closed}]"));
+        within(BEFORE_A_TICK)
+                .untilAsserted(() ->
+                        assertThat(p2.seen()).isEqualTo("[{down,p1@mesh,connection_closed}]"));
         p1.send(p2, "fresh");
-        Await.within(
-                BEFORE_A_TICK,
-                () ->
+        within(BEFORE_A_TICK)
+                .untilAsserted(() ->
                         assertThat(p2.seen())
                                 .isEqualTo(
                                         "[{down,p1@mesh,connection_closed},{up,p1@mesh},fresh]"));
@@ -303,7 +308,7 @@ final class CutsTest {
     private static void connectPatientNodes() throws Exception {
         assertThat(p1.node().reaches("p2@mesh")).isTrue();
         for (Watcher watcher : List.of(p1, p2)) {
-            Await.within(SETTLED, () -> assertThat(watcher.seen()).startsWith("[{up,p"));
+            within(SETTLED).untilAsserted(() -> assertThat(watcher.seen()).startsWith("[{up,p"));
             watcher.forget();
         }
     }
@@ -314,12 +319,16 @@ final class CutsTest {
 
     private static void awaitCutAtAllHosts() {
         for (Host host : hosts.all()) {
-            Await.within(SETTLED, () -> assertThat(host.api("cables").having("low")).hasSize(1));
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> assertThat(host.api("cables").findParents("low")).hasSize(1));
         }
     }
 
     private static void checkNothingIsCutAt(Host host) {
-        assertThat(host.api("cables").having("low")).as("cuts as %s knows them", host).isEmpty();
+        assertThat(host.api("cables").findParents("low"))
+                .as("cuts as %s knows them", host)
+                .isEmpty();
     }
 
     private static void checkNothingIsSeen() throws Exception {
@@ -348,17 +357,18 @@ final class CutsTest {
                 .as("cables of %s", host)
                 .singleElement()
                 .satisfies(cable -> {
-                    assertThat(cable.text("state")).isEqualTo(state);
-                    assertThat(cable.having("effect").getFirst().text("effect")).isEqualTo(effect);
+                    assertThat(cable.path("state").asText()).isEqualTo(state);
+                    assertThat(cable.findParents("effect").getFirst().path("effect").asText())
+                            .isEqualTo(effect);
                 });
     }
 
-    private static List<Json.Fields> cables(Host host) {
-        Predicate<Json.Fields> ofPatientNodes =
+    private static List<JsonNode> cables(Host host) {
+        Predicate<JsonNode> ofPatientNodes =
                 cable ->
-                        cable.text("source").equals("p1@mesh")
-                                && cable.text("target").equals("p2@mesh")
-                                && cable.text("relay").equals(host.name());
-        return host.api("cables").having("source").stream().filter(ofPatientNodes).toList();
+                        cable.path("source").asText().equals("p1@mesh")
+                                && cable.path("target").asText().equals("p2@mesh")
+                                && cable.path("relay").asText().equals(host.name());
+        return host.api("cables").findParents("source").stream().filter(ofPatientNodes).toList();
     }
 }

@@ -1,6 +1,6 @@
 package io.epmesh.chaos;
 
-import io.epmesh.chaos.Json.Fields;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.check.Checker;
 import io.epmesh.chaos.check.CutAgreementChecker;
 import io.epmesh.chaos.check.CutChecker;
@@ -82,7 +82,7 @@ final class CutsWorkload implements Workload {
     private static void cuts(Clients clients, Host host, int cycle) {
         long start = clients.history().now();
         String lines =
-                host.api("cables").having("lowToHigh").stream()
+                host.api("cables").findParents("lowToHigh").stream()
                         .map(CutsWorkload::line)
                         .sorted()
                         .collect(Collectors.joining("\n"));
@@ -95,18 +95,14 @@ final class CutsWorkload implements Workload {
                         Map.of("cycle", "" + cycle, "cuts", lines));
     }
 
-    private static String line(Fields cut) {
+    private static String line(JsonNode cut) {
         return "%s %s %s %s %s"
                 .formatted(
-                        cut.text("low"),
-                        cut.text("high"),
-                        cut.values().get("lowToHigh") instanceof Fields way
-                                ? way.text("effect")
-                                : "",
-                        cut.values().get("highToLow") instanceof Fields way
-                                ? way.text("effect")
-                                : "",
-                        cut.text("remainingMs"));
+                        cut.path("low").asText(),
+                        cut.path("high").asText(),
+                        cut.path("lowToHigh").path("effect").asText(),
+                        cut.path("highToLow").path("effect").asText(),
+                        cut.path("remainingMs").asText());
     }
 
     @Override

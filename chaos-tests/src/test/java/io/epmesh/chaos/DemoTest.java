@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -84,7 +85,7 @@ final class DemoTest {
                     demo(host, directory, "PATH=$PWD/path", "")
                             .redirectOutput(out.toFile())
                             .start();
-            Await.within(PATIENCE, () -> assertThat(out).content().contains("commands  "));
+            within(PATIENCE).untilAsserted(() -> assertThat(out).content().contains("commands  "));
             String asStranger =
                     """
                     port=$(sed -n 's/.*ERL_EPMD_PORT=\\([0-9]*\\) .*/\\1/p' tmp/*/h1)
@@ -103,7 +104,7 @@ final class DemoTest {
                     .containsPattern("remote-access\\W+false");
 
             host.signal("TERM", demo);
-            Await.within(PATIENCE, () -> checkNothingLeft(directory));
+            within(PATIENCE).untilAsserted(() -> checkNothingLeft(directory));
         }
     }
 
@@ -120,11 +121,11 @@ final class DemoTest {
                                 .redirectErrorStream(true)
                                 .redirectOutput(out.toFile())
                                 .start();
-                Await.within(PATIENCE, () -> assertThat(out).content().contains("h3$"));
+                within(PATIENCE).untilAsserted(() -> assertThat(out).content().contains("h3$"));
 
                 host.signal(signal, demo);
 
-                Await.within(PATIENCE, () -> checkNothingLeft(own));
+                within(PATIENCE).untilAsserted(() -> checkNothingLeft(own));
                 assertThat(out).content().doesNotContain("failed");
             }
         }

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -12,12 +13,11 @@ final class DiscoveryTest {
     private static final String PREFIX = "fd00:213:77::";
 
     private static void awaitUp(Host host, int count) {
-        Await.within(
-                SETTLED,
-                () ->
-                        assertThat(host.api("peers").having("id"))
+        within(SETTLED)
+                .untilAsserted(() ->
+                        assertThat(host.api("peers").findParents("id"))
                                 .as("peers on %s", host)
-                                .filteredOn(peer -> peer.text("state").equals("up"))
+                                .filteredOn(peer -> peer.path("state").asText().equals("up"))
                                 .hasSize(count));
     }
 
@@ -55,9 +55,8 @@ final class DiscoveryTest {
             peers.add(Peer.joining(hosts.host(3), hosts.host(1)));
             hosts.all().forEach(host -> awaitUp(host, 3));
             // Its file is written within seconds, and on shutdown.
-            Await.within(
-                    SETTLED,
-                    () ->
+            within(SETTLED)
+                    .untilAsserted(() ->
                             assertThat(
                                             hosts.host(2)
                                                     .run(

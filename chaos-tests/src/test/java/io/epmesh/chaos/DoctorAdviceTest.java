@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -54,7 +55,7 @@ final class DoctorAdviceTest {
         ErlangNode node =
                 ErlangNode.shell(Workplace.of(host), "exec erl %s %s".formatted(flag, name), name);
         node.awaitStart();
-        Await.within(SETTLED, () -> Mesh.checkState(host, name, "up"));
+        within(SETTLED).untilAsserted(() -> Mesh.checkState(host, name, "up"));
         return node;
     }
 }

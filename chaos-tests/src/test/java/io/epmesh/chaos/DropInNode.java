@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -129,8 +130,8 @@ record DropInNode(Kind kind, Host host, Process process, Path output) {
     }
 
     void awaitStart() {
-        Await.within(
-                Mesh.SETTLED.multipliedBy(4), () -> assertThat(output).content().contains(READY));
+        within(Mesh.SETTLED.multipliedBy(4))
+                .untilAsserted(() -> assertThat(output).content().contains(READY));
     }
 
     /// Connects to it as its users do, by its host's epmd.

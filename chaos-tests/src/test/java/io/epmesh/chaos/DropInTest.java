@@ -1,7 +1,9 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.DropInNode.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,7 +93,7 @@ final class DropInTest {
     /// A paused node cannot register again. When it ends, only the peer's periodic check of all
     /// adopted nodes can drop it.
     private static void awaitCheckOfAdopted(Host host, ErlangNode paused) {
-        assertThat(entry(host, paused.fullName()).text("source")).isEqualTo("adopted");
+        assertThat(entry(host, paused.fullName()).path("source").asText()).isEqualTo("adopted");
         paused.kill();
         awaitGone(host, paused);
     }
@@ -106,7 +108,7 @@ final class DropInTest {
         PEERS.values().forEach(Peer::awaitHttp);
         for (Host host : List.of(Column.TAKEOVER.host(), withEpmd())) {
             host.run("epmd", "-daemon").orFail();
-            Await.within(Mesh.SETTLED, () -> host.epmdOf("127.0.0.1").names());
+            within(Mesh.SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
         }
     }
 
@@ -140,10 +142,9 @@ final class DropInTest {
     private static void awaitAsked(Column column) {
         String expected = column == Column.NEVER_ASKED ? "assumed" : "verified";
         DropInNode last = node(Kind.EMBEDDED_RELEASE, column);
-        Await.within(
-                Mesh.SETTLED,
-                () ->
-                        assertThat(entry(column.host(), last.fullName()).text("hostIs"))
+        within(Mesh.SETTLED)
+                .untilAsserted(() ->
+                        assertThat(entry(column.host(), last.fullName()).path("hostIs").asText())
                                 .isEqualTo(expected));
     }
 
@@ -161,7 +162,11 @@ final class DropInTest {
     private static void runChecksOnMappedOrphan() throws Exception {
         String node = node(Kind.C_ONCE, Column.PEER_STAYS_DEAD).fullName();
         verifier()
-                .epmesh("add-node", node, entry(verifier(), node).text("port"), "--override")
+                .epmesh(
+                        "add-node",
+                        node,
+                        entry(verifier(), node).path("port").asText(),
+                        "--override")
                 .orFail();
         assertThat(verifier().epmesh("doctor", node).out()).contains("was not checked, since");
         Workplace workplace = Workplace.of(verifier());
@@ -184,7 +189,8 @@ final class DropInTest {
                 List.of(
                         ErlangNode.start(column.host(), "first", 9300),
                         ErlangNode.start(column.host(), "second", 9301));
-        Await.within(Mesh.SETTLED, () -> doomed.forEach(it -> entry(verifier(), it.fullName())));
+        within(Mesh.SETTLED)
+                .untilAsserted(() -> doomed.forEach(it -> entry(verifier(), it.fullName())));
         peer(column).kill();
         for (ErlangNode node : doomed) {
             node.kill();
@@ -193,9 +199,10 @@ final class DropInTest {
     }
 
     private static void awaitGone(Host at, ErlangNode node) {
-        Await.within(
-                Mesh.SETTLED.multipliedBy(2),
-                () -> assertThat(names(at)).noneMatch(it -> it.text("name").equals(node.name())));
+        within(Mesh.SETTLED.multipliedBy(2))
+                .untilAsserted(() ->
+                        assertThat(names(at))
+                                .noneMatch(it -> it.path("name").asText().equals(node.name())));
     }
 
     @AfterAll
@@ -218,9 +225,9 @@ final class DropInTest {
         assertThat(node.process().isAlive()).as("alive, after %s", node.logged()).isTrue();
 
         if (column.isOrphaned()) {
-            Json entry = entry(verifier(), node.fullName());
-            assertThat(entry.text("state")).isEqualTo("orphaned");
-            node.callAt(Integer.parseInt(entry.text("port"))).orFail();
+            JsonNode entry = entry(verifier(), node.fullName());
+            assertThat(entry.path("state").asText()).isEqualTo("orphaned");
+            node.callAt(Integer.parseInt(entry.path("port").asText())).orFail();
         } else {
             node.call().orFail();
         }
@@ -244,13 +251,13 @@ final class DropInTest {
         return Objects.requireNonNull(NODES.get(new Cell(kind, column)));
     }
 
-    private static List<Json.Fields> names(Host at) {
-        return at.api("names?scope=mesh").having("node");
+    private static List<JsonNode> names(Host at) {
+        return at.api("names?scope=mesh").findParents("node");
     }
 
-    private static Json entry(Host at, String node) {
+    private static JsonNode entry(Host at, String node) {
         return names(at).stream()
-                .filter(it -> it.text("node").equals(node))
+                .filter(it -> it.path("node").asText().equals(node))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(at + " does not list " + node));
     }

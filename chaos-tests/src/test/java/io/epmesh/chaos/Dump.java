@@ -1,11 +1,10 @@
 package io.epmesh.chaos;
 
-import io.epmesh.chaos.Json.Fields;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -30,38 +29,38 @@ record Dump(
         Set<String> names = new TreeSet<>();
         Set<String> mappings = new TreeSet<>();
         List<String> states = new ArrayList<>();
-        for (Fields peer : host.api("peers").having("id")) {
+        for (JsonNode peer : host.api("peers").findParents("id")) {
             whole.add(line("peer", peer));
-            states.add(peer.text("state"));
+            states.add(peer.path("state").asText());
         }
         states.removeIf("left"::equals);
-        for (Fields name : host.api("names?scope=mesh").having("node")) {
-            if (!name.text("source").equals("mapping")) {
+        for (JsonNode name : host.api("names?scope=mesh").findParents("node")) {
+            if (!name.path("source").asText().equals("mapping")) {
                 whole.add(line("name", name));
                 names.add(
                         "%s %s %s"
                                 .formatted(
-                                        name.text("node"), name.text("port"), name.text("state")));
+                                        name.path("node").asText(),
+                                        name.path("port").asText(),
+                                        name.path("state").asText()));
             }
         }
-        for (Fields mapping : host.api("mappings").having("node")) {
+        for (JsonNode mapping : host.api("mappings").findParents("node")) {
             whole.add(line("mapping", mapping));
-            for (Fields candidate : mapping.having("address")) {
+            for (JsonNode candidate : mapping.findParents("address")) {
                 mappings.add(
                         "%s %s:%s"
                                 .formatted(
-                                        mapping.text("node"),
-                                        candidate.text("address"),
-                                        candidate.text("port")));
+                                        mapping.path("node").asText(),
+                                        candidate.path("address").asText(),
+                                        candidate.path("port").asText()));
             }
         }
         return new Dump(host, whole, names, mappings, states);
     }
 
-    private static String line(String kind, Fields object) {
-        Map<String, Json> fields = new LinkedHashMap<>(object.values());
-        fields.keySet().removeAll(OWN);
-        return kind + " " + fields;
+    private static String line(String kind, JsonNode object) {
+        return kind + " " + object.<ObjectNode>deepCopy().remove(OWN);
     }
 
     /// How dumps differ from the first one, and their names from the living nodes, one line each.

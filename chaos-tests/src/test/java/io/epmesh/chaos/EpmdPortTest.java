@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,7 +61,7 @@ final class EpmdPortTest {
                     "epmd-address = 127.0.0.1\n",
                     StandardOpenOption.APPEND);
             unit.startPeer();
-            Await.within(SETTLED, () -> host.epmdOf("127.0.0.1").names());
+            within(SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
 
             assertThatThrownBy(() -> hosts.host(2).epmdOf("h1").names())
                     .isInstanceOf(AssertionError.class);
@@ -71,7 +72,7 @@ final class EpmdPortTest {
 
     private static void startEpmd(Host host, String flags) {
         host.run("sh", "-c", "epmd -daemon " + flags).orFail();
-        Await.within(SETTLED, () -> host.epmdOf("127.0.0.1").names());
+        within(SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
     }
 
     private static Peer up(Host host, String setting) throws IOException {

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -17,7 +18,9 @@ final class ExposureTest {
             Peer peer = Peer.first(host);
             peer.awaitEpmd();
             Peer.joining(hosts.host(2), host).awaitEpmd();
-            Await.within(SETTLED, () -> assertThat(host.api("peers").having("id")).hasSize(2));
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> assertThat(host.api("peers").findParents("id")).hasSize(2));
 
             // JGroups' diagnostics would be a UDP socket that answers anybody.
             assertThat(host.run("cat", "/proc/net/udp", "/proc/net/udp6").orFail().out().lines())

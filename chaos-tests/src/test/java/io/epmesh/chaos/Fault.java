@@ -1,7 +1,14 @@
 package io.epmesh.chaos;
 
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// One fault of a schedule.
 ///
@@ -43,6 +50,32 @@ record Fault(Kind kind, List<Integer> hosts, Duration delay, int amount) {
 
         Kind(Group group) {
             this.group = group;
+        }
+
+        /// The kinds of faults in a comma-separated list, or `all`.
+        static Set<Kind> parse(String list) {
+            if (list.equals("all")) {
+                return EnumSet.allOf(Kind.class);
+            }
+            Map<String, Kind> names =
+                    Arrays.stream(Kind.values())
+                            .collect(Collectors.toMap(Kind::word, kind -> kind));
+            Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+            for (String name : list.split(",", -1)) {
+                Kind kind = names.get(name);
+                if (kind == null) {
+                    throw new IllegalArgumentException(
+                            "--nemesis: %s (expected: all, or a comma-separated list from %s)"
+                                    .formatted(name, new TreeMap<>(names).keySet()));
+                }
+                kinds.add(kind);
+            }
+            return kinds;
+        }
+
+        /// The name on the command line.
+        String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
         Group group() {

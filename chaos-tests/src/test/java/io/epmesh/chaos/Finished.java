@@ -1,5 +1,10 @@
 package io.epmesh.chaos;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 /// How a command ended.
 ///
 /// @param command what ran, for messages
@@ -7,6 +12,9 @@ package io.epmesh.chaos;
 /// @param out its standard output
 /// @param err its standard error
 record Finished(String command, int exit, String out, String err) {
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
     /// Returns this if the command succeeded.
     ///
     /// @throws AssertionError with all its output if it failed
@@ -20,5 +28,18 @@ record Finished(String command, int exit, String out, String err) {
     @Override
     public String toString() {
         return "%s: exit %d%nout: %s%nerr: %s".formatted(command, exit, out, err);
+    }
+
+    /// Standard output, which must be one JSON value.
+    JsonNode json() {
+        return json(out);
+    }
+
+    static JsonNode json(String text) {
+        try {
+            return JSON.readValue(text, JsonNode.class);
+        } catch (JsonProcessingException e) {
+            throw new AssertionError("not one JSON value: " + text, e);
+        }
     }
 }

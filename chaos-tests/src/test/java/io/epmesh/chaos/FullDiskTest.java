@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -120,20 +121,19 @@ final class FullDiskTest {
                 .contains("make room on that disk");
         assertThat(host.epmesh("status").orFail().out())
                 .contains("cannot write %s/registrations.journal (%s)".formatted(data, FULL));
-        assertThat(Json.parse(host.epmesh("status", "--format", "json").out()).having("path"))
-                .isEqualTo(host.api("status").having("path"));
+        assertThat(host.epmesh("status", "--format", "json").json().findParents("path"))
+                .isEqualTo(host.api("status").findParents("path"));
         Finished waited = host.epmesh("wait", "--timeout", "2s");
         assertThat(waited.exit()).isOne();
         assertThat(waited.err()).contains("cannot write %s/hosts (%s)".formatted(data, FULL));
     }
 
     private void awaitUnwritten(String... kinds) {
-        Await.within(
-                SETTLED,
-                () ->
-                        assertThat(host.api("status").having("path"))
-                                .allMatch(it -> it.text("reason").equals(FULL))
-                                .extracting(it -> it.text("kind"))
+        within(SETTLED)
+                .untilAsserted(() ->
+                        assertThat(host.api("status").findParents("path"))
+                                .allMatch(it -> it.path("reason").asText().equals(FULL))
+                                .extracting(it -> it.path("kind").asText())
                                 .containsExactlyInAnyOrder(kinds));
     }
 

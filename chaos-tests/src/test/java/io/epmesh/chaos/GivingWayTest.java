@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -38,8 +39,8 @@ final class GivingWayTest {
             Peer.joining(h2, h1).awaitEpmd();
 
             h2.epmesh("wait", "--timeout", "60s").orFail();
-            assertThat(h2.api("peers").having("id"))
-                    .extracting(peer -> peer.text("gossipAddress"))
+            assertThat(h2.api("peers").findParents("id"))
+                    .extracting(peer -> peer.path("gossipAddress").asText())
                     .containsExactlyInAnyOrder(h1.address() + ":14370", h2.address() + ":4370");
             assertThat(h2.epmesh("doctor").out()).containsPattern("ok +join h1");
         }
@@ -65,8 +66,9 @@ final class GivingWayTest {
 
                 Files.delete(filler);
 
-                Await.within(
-                        SETTLED, () -> assertThat(data.resolve("port-base")).hasContent("14370"));
+                within(SETTLED)
+                        .untilAsserted(
+                                () -> assertThat(data.resolve("port-base")).hasContent("14370"));
             } finally {
                 Commands.run("umount", "--lazy", "" + data).orFail();
             }
@@ -88,9 +90,8 @@ final class GivingWayTest {
                             + " inet_dist_listen_min 4370 inet_dist_listen_max 4372";
             Process node = host.process("sh", "-c", erl + " -setcookie chaos").start();
             try {
-                Await.within(
-                        SETTLED,
-                        () ->
+                within(SETTLED)
+                        .untilAsserted(() ->
                                 assertThat(peer.log())
                                         .contains(
                                                 "node a uses the ports 4370 to 4372",
@@ -100,8 +101,8 @@ final class GivingWayTest {
                 peer.stop();
                 peer.restart();
                 peer.awaitHttp();
-                assertThat(host.api("peers").having("id"))
-                        .extracting(it -> it.text("gossipAddress"))
+                assertThat(host.api("peers").findParents("id"))
+                        .extracting(it -> it.path("gossipAddress").asText())
                         .containsExactly(host.address() + ":4370");
             } finally {
                 host.kill(node);

@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
@@ -40,7 +41,7 @@ final class HeldPortTest {
         for (int i = 1; i <= 3; i++) {
             nodes.add(ErlangNode.start(host, "n" + i, 9100 + i));
         }
-        Await.within(Mesh.SETTLED, () -> checkAllAreLive(host, nodes));
+        within(Mesh.SETTLED).untilAsserted(() -> checkAllAreLive(host, nodes));
         int before = otherDescriptors(unit.peerPid());
         Outcome outcome;
         try (ConstantLookups lookups = ConstantLookups.start(host, targets(nodes))) {
@@ -49,7 +50,7 @@ final class HeldPortTest {
                 // Started the usual way: it would start an epmd if that could have the port.
                 ErlangNode fresh =
                         ErlangNode.launch(host, "f" + cycle, 9200 + cycle, "-start_epmd", "true");
-                Await.within(Mesh.SETTLED, () -> assertThat(toEpmd(fresh)).isEqualTo(1));
+                within(Mesh.SETTLED).untilAsserted(() -> assertThat(toEpmd(fresh)).isEqualTo(1));
                 unit.startPeer();
                 fresh.awaitStart();
                 nodes.add(fresh);
@@ -73,11 +74,11 @@ final class HeldPortTest {
         // What a program has accepted dies with it, and there is one look-up at a time.
         assertThat(outcome.cutOff()).isLessThanOrEqualTo(CYCLES);
 
-        Await.within(Mesh.SETTLED, () -> checkAllAreLive(host, nodes));
+        within(Mesh.SETTLED).untilAsserted(() -> checkAllAreLive(host, nodes));
         assertThat(toEpmdOfAll(nodes)).isEqualTo(nodes.size());
-        Await.within(
-                Mesh.SETTLED,
-                () -> assertThat(otherDescriptors(unit.peerPid())).isLessThanOrEqualTo(before));
+        within(Mesh.SETTLED)
+                .untilAsserted(() ->
+                        assertThat(otherDescriptors(unit.peerPid())).isLessThanOrEqualTo(before));
         assertThat(atEpmdPort(unit.peerPid())).isEqualTo(nodes.size() + 1);
         for (String pid :
                 Commands.run("ip", "netns", "pids", "" + host.entry().network().getFileName())
@@ -96,9 +97,9 @@ final class HeldPortTest {
     }
 
     private static void checkAllAreLive(Host host, List<ErlangNode> nodes) {
-        assertThat(host.api("names?scope=local").having("node"))
+        assertThat(host.api("names?scope=local").findParents("node"))
                 .hasSize(nodes.size())
-                .allSatisfy(name -> assertThat(name.text("source")).isEqualTo("live"));
+                .allSatisfy(name -> assertThat(name.path("source").asText()).isEqualTo("live"));
     }
 
     private static int toEpmdOfAll(List<ErlangNode> nodes) throws IOException {

@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.testkit.Launcher;
 import io.epmesh.testkit.PeerHandle;
 import java.io.IOException;
@@ -73,8 +74,8 @@ record Host(Entry entry, String name, String address, Path directory) {
     }
 
     /// The JSON with which the peer of this host answers GET `/api/v1/` + `path`.
-    Json api(String path) {
-        return Json.parse(get("/api/v1/" + path));
+    JsonNode api(String path) {
+        return Finished.json(get("/api/v1/" + path));
     }
 
     /// The body with which the peer of this host answers a GET, which must succeed.

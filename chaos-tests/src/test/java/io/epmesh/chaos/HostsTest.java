@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -22,7 +23,7 @@ final class HostsTest {
         hosts = Hosts.start(2);
         for (Host host : hosts.all()) {
             host.process("epmd").redirectErrorStream(true).start();
-            Await.within(SOON, () -> host.epmdOf("127.0.0.1").names());
+            within(SOON).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
         }
     }
 
@@ -61,6 +62,6 @@ final class HostsTest {
 
         node.kill();
 
-        Await.within(SOON, () -> assertThat(h1.epmdOf("h1").lookup("a")).isEmpty());
+        within(SOON).untilAsserted(() -> assertThat(h1.epmdOf("h1").lookup("a")).isEmpty());
     }
 }

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.OptionalInt;
@@ -27,16 +28,16 @@ final class Ipv6Test {
                     ErlangNode.start(hosts.host(2), "rabbit", 9102, "-proto_dist", "inet6_tcp")) {
                 assertThat(node.fullName()).isEqualTo("rabbit@h2");
                 Host h1 = hosts.host(1);
-                Await.within(
-                        SETTLED,
-                        () -> Mesh.checkLookup(h1, "rabbit@h2", OptionalInt.of(node.port())));
+                within(SETTLED)
+                        .untilAsserted(() ->
+                                Mesh.checkLookup(h1, "rabbit@h2", OptionalInt.of(node.port())));
                 assertThat(h1.epmdOf(PREFIX + 2).lookup("rabbit")).hasValue(node.port());
                 Finished lookup = h1.epmesh("lookup", "rabbit@h2", "--format", "json").orFail();
-                assertThat(Json.parse(lookup.out()).having("address"))
+                assertThat(lookup.json().findParents("address"))
                         .as("%s", lookup)
                         .singleElement()
                         .satisfies(answer ->
-                                assertThat(answer.text("address"))
+                                assertThat(answer.path("address").asText())
                                         .isEqualTo("fd00:213:77:0:0:0:0:2"));
             }
         }

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -92,11 +93,11 @@ final class JoinDatabaseTest {
     }
 
     private void awaitRows(String query, String... rows) {
-        Await.within(SETTLED, () -> assertThat(database.sql(query)).containsExactly(rows));
+        within(SETTLED).untilAsserted(() -> assertThat(database.sql(query)).containsExactly(rows));
     }
 
     private static void awaitLog(Peer peer, String... texts) {
-        Await.within(SETTLED, () -> assertThat(peer.log()).contains(texts));
+        within(SETTLED).untilAsserted(() -> assertThat(peer.log()).contains(texts));
     }
 
     /// PostgreSQL does not notice that a client has gone while its statement waits for a lock.

@@ -1,12 +1,15 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.throughout;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,13 +25,13 @@ final class JoinSourcesTest {
     }
 
     private static void awaitMet(List<Host> hosts, Duration bound) {
-        Await.within(bound, () -> hosts.forEach(host -> checkAreUp(host, hosts.size())));
+        within(bound).untilAsserted(() -> hosts.forEach(host -> checkAreUp(host, hosts.size())));
     }
 
     private static void checkAreUp(Host host, int peers) {
-        assertThat(host.api("peers").having("id"))
+        assertThat(host.api("peers").findParents("id"))
                 .as("peers on %s", host)
-                .filteredOn(peer -> peer.text("state").equals("up"))
+                .filteredOn(peer -> peer.path("state").asText().equals("up"))
                 .hasSize(peers);
     }
 
@@ -77,7 +80,8 @@ final class JoinSourcesTest {
             NameServer.resolvConf(early, "");
             Peer.start(hosts.host(1), "gossip-port = 20001\njoin = h1:20001").awaitEpmd();
             Peer peer = start(early, "srv:" + NameServer.SERVICE);
-            Await.within(SETTLED, () -> assertThat(peer.log()).contains("no name server answers"));
+            within(SETTLED)
+                    .untilAsserted(() -> assertThat(peer.log()).contains("no name server answers"));
             NameServer.resolvConf(early, "nameserver " + hosts.host(1).address() + "\n");
             awaitMet(hosts.all(), SETTLED);
         }
@@ -91,7 +95,7 @@ final class JoinSourcesTest {
             Peer.first(hosts.host(2)).awaitEpmd();
             long before = dns.queries();
             Peer.start(hosts.host(1), "join = dns:" + NameServer.SEED).awaitHttp();
-            Await.within(SETTLED, () -> assertThat(dns.queries()).isGreaterThan(before));
+            within(SETTLED).untilAsserted(() -> assertThat(dns.queries()).isGreaterThan(before));
             dns.point(hosts.host(2));
             awaitMet(hosts.all(), SETTLED);
         }
@@ -115,7 +119,7 @@ final class JoinSourcesTest {
             Host late = hosts.host(6);
             Peer peer = start(late, join(database));
             peer.awaitEpmd();
-            Await.within(SETTLED, () -> assertThat(peer.log()).contains("refused"));
+            within(SETTLED).untilAsserted(() -> assertThat(peer.log()).contains("refused"));
             String doctor = late.epmesh("doctor").out();
             assertThat(doctor).contains("WRONG join jdbc:postgresql://h1/postgres: Connection");
             awaitMet(five);
@@ -152,9 +156,8 @@ final class JoinSourcesTest {
             List<Host> fresh = hosts.all().subList(5, 10);
             List<String> rows =
                     fresh.stream().map(it -> it.address() + ":" + NameServer.port(it)).toList();
-            Await.within(
-                    PATIENCE,
-                    () ->
+            within(PATIENCE)
+                    .untilAsserted(() ->
                             assertThat(database.sql("SELECT ip FROM epmesh_peers LIMIT 9"))
                                     .hasSameElementsAs(rows));
             fresh.forEach(host ->
@@ -182,13 +185,13 @@ final class JoinSourcesTest {
                 start(host, join).awaitHttp();
             }
             // The mesh is at rest when it has been whole for some time.
-            Await.Assertion whole = () -> checkAreUp(fleet.getFirst(), size);
-            Await.within(PATIENCE, () -> Await.throughout(Duration.ofSeconds(30), whole));
+            ThrowingRunnable whole = () -> checkAreUp(fleet.getFirst(), size);
+            within(PATIENCE).untilAsserted(() -> throughout(Duration.ofSeconds(30), whole));
             awaitMet(fleet);
             long packets = -packets(fleet);
             long queries = -dns.queries();
             long statements = -database.statements();
-            Await.throughout(Duration.ofMinutes(1), whole);
+            throughout(Duration.ofMinutes(1), whole);
             queries += dns.queries();
             statements += database.statements();
             packets += packets(fleet);

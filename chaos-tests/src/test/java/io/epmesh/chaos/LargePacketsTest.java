@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -45,14 +46,16 @@ final class LargePacketsTest {
             sender.epmesh("mappings", "import", mappings.toString()).orFail();
 
             String warning = receiver.address() + ": connections open, but " + CAUSE;
-            Await.within(FOUND, () -> assertThat(peers.getFirst().log()).containsOnlyOnce(warning));
+            within(FOUND)
+                    .untilAsserted(
+                            () -> assertThat(peers.getFirst().log()).containsOnlyOnce(warning));
             assertThat(sender.epmesh("doctor").out()).contains(CAUSE, "MTU");
 
             receiver.dropNothing();
 
-            Await.within(
-                    Mesh.SETTLED,
-                    () -> assertThat(sender.get("/api/v1/status")).doesNotContain(CAUSE));
+            within(Mesh.SETTLED)
+                    .untilAsserted(
+                            () -> assertThat(sender.get("/api/v1/status")).doesNotContain(CAUSE));
         }
     }
 }

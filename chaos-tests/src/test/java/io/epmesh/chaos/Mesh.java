@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -69,7 +70,7 @@ final class Mesh implements AutoCloseable {
 
     private void awaitPeers() {
         peers.forEach(Peer::awaitEpmd);
-        Await.within(SETTLED, this::checkAllPeersAreUp);
+        within(SETTLED).untilAsserted(this::checkAllPeersAreUp);
     }
 
     /// Ends all nodes and faults, and waits until no trace of them is left, for the next test.
@@ -77,15 +78,15 @@ final class Mesh implements AutoCloseable {
         hosts.heal();
         nodes.forEach(ErlangNode::kill);
         nodes.clear();
-        Await.within(SETTLED, this::checkAllPeersAreUp);
-        Await.within(SETTLED, this::checkNoNodes);
+        within(SETTLED).untilAsserted(this::checkAllPeersAreUp);
+        within(SETTLED).untilAsserted(this::checkNoNodes);
     }
 
     private void checkNoNodes() {
         onAllHosts(host ->
-                assertThat(host.api("names?scope=mesh").having("node"))
+                assertThat(host.api("names?scope=mesh").findParents("node"))
                         .as("names on %s", host)
-                        .noneMatch(name -> name.text("source").equals("live")));
+                        .noneMatch(name -> name.path("source").asText().equals("live")));
     }
 
     Hosts hosts() {
@@ -105,10 +106,11 @@ final class Mesh implements AutoCloseable {
     /// Fails unless every peer sees every peer up.
     void checkAllPeersAreUp() {
         onAllHosts(host ->
-                assertThat(host.api("peers").having("id"))
+                assertThat(host.api("peers").findParents("id"))
                         .as("peers on %s", host)
                         .hasSize(hosts.all().size())
-                        .allSatisfy(peer -> assertThat(peer.text("state")).isEqualTo("up")));
+                        .allSatisfy(
+                                peer -> assertThat(peer.path("state").asText()).isEqualTo("up")));
     }
 
     /// Fails unless `epmesh status` on every host says that all peers are equal.
@@ -116,10 +118,11 @@ final class Mesh implements AutoCloseable {
         onAllHosts(host -> {
             Finished status = host.epmesh("status", "--format", "json");
             assertThat(status.exit()).as("%s on %s", status, host).isZero();
-            assertThat(Json.parse(status.out()).having("converged"))
+            assertThat(status.json().findParents("converged"))
                     .as("%s on %s", status, host)
                     .singleElement()
-                    .satisfies(answer -> assertThat(answer.text("converged")).isEqualTo("true"));
+                    .satisfies(answer ->
+                            assertThat(answer.path("converged").asText()).isEqualTo("true"));
         });
     }
 
@@ -141,11 +144,11 @@ final class Mesh implements AutoCloseable {
 
     /// Fails unless a name of the mesh is in this state on a host.
     static void checkState(Host host, String fullName, String state) {
-        assertThat(host.api("names?scope=mesh").having("node"))
+        assertThat(host.api("names?scope=mesh").findParents("node"))
                 .as("names on %s", host)
-                .filteredOn(name -> name.text("node").equals(fullName))
+                .filteredOn(name -> name.path("node").asText().equals(fullName))
                 .singleElement()
-                .satisfies(name -> assertThat(name.text("state")).isEqualTo(state));
+                .satisfies(name -> assertThat(name.path("state").asText()).isEqualTo(state));
     }
 
     @Override

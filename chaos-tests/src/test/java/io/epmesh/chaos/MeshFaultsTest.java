@@ -2,6 +2,7 @@ package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.PROMPT;
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.OptionalInt;
@@ -21,13 +22,13 @@ final class MeshFaultsTest {
     void kill_ofAPeer_keepsItsLivingNodesAndWithdrawsItsDeadOnes() throws Exception {
         mesh().startNode(2, "rabbit", 9102);
         ErlangNode mortal = mesh().startNode(2, "mortal", 9103);
-        Await.within(SETTLED, () -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
-        Await.within(SETTLED, () -> mesh().checkLookup("mortal@h2", OptionalInt.of(9103)));
+        within(SETTLED).untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
+        within(SETTLED).untilAsserted(() -> mesh().checkLookup("mortal@h2", OptionalInt.of(9103)));
 
         mesh().peer(2).kill();
         for (int number : new int[] {1, 3}) {
             Host host = mesh().host(number);
-            Await.within(PROMPT, () -> checkPeerOfH2(host, "orphaned"));
+            within(PROMPT).untilAsserted(() -> checkPeerOfH2(host, "orphaned"));
             Mesh.checkLookup(host, "rabbit@h2", OptionalInt.of(9102));
             Mesh.checkState(host, "rabbit@h2", "orphaned");
         }
@@ -35,16 +36,18 @@ final class MeshFaultsTest {
         mortal.kill();
         for (int number : new int[] {1, 3}) {
             Host host = mesh().host(number);
-            Await.within(SETTLED, () -> Mesh.checkLookup(host, "mortal@h2", OptionalInt.empty()));
+            within(SETTLED)
+                    .untilAsserted(() -> Mesh.checkLookup(host, "mortal@h2", OptionalInt.empty()));
             Mesh.checkLookup(host, "rabbit@h2", OptionalInt.of(9102));
         }
 
         mesh().restartPeers();
         for (Host host : mesh().hosts().all()) {
-            Await.within(SETTLED, () -> Mesh.checkState(host, "rabbit@h2", "up"));
-            Await.within(PROMPT, () -> Mesh.checkLookup(host, "mortal@h2", OptionalInt.empty()));
+            within(SETTLED).untilAsserted(() -> Mesh.checkState(host, "rabbit@h2", "up"));
+            within(PROMPT)
+                    .untilAsserted(() -> Mesh.checkLookup(host, "mortal@h2", OptionalInt.empty()));
         }
-        Await.within(SETTLED, mesh()::checkAllAreConverged);
+        within(SETTLED).untilAsserted(mesh()::checkAllAreConverged);
     }
 
     /// Either host may be the verifier, so each cannot reach one node. The withdrawal of a node
@@ -54,7 +57,7 @@ final class MeshFaultsTest {
         mesh().startNode(2, "first", 9111);
         mesh().startNode(2, "third", 9113);
         mesh().startNode(2, "neither", 9110);
-        Await.within(SETTLED, () -> mesh().checkLookup("neither@h2", OptionalInt.of(9110)));
+        within(SETTLED).untilAsserted(() -> mesh().checkLookup("neither@h2", OptionalInt.of(9110)));
         Host lost = mesh().host(2);
         lost.dropPort(9110);
         lost.dropPortFrom(mesh().host(3), 9111);
@@ -64,9 +67,8 @@ final class MeshFaultsTest {
 
         for (int number : new int[] {1, 3}) {
             Host host = mesh().host(number);
-            Await.within(
-                    SETTLED,
-                    () -> {
+            within(SETTLED)
+                    .untilAsserted(() -> {
                         Mesh.checkLookup(host, "neither@h2", OptionalInt.empty());
                         Mesh.checkLookup(host, "first@h2", OptionalInt.of(9111));
                         Mesh.checkLookup(host, "third@h2", OptionalInt.of(9113));
@@ -79,29 +81,29 @@ final class MeshFaultsTest {
     @Test
     void freeze_ofAPeer_orphansItsNodesUntilItGoesOn() throws Exception {
         mesh().startNode(2, "rabbit", 9102);
-        Await.within(SETTLED, () -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
+        within(SETTLED).untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
 
         mesh().peer(2).freeze();
         for (int number : new int[] {1, 3}) {
             Host host = mesh().host(number);
-            Await.within(SETTLED, () -> checkPeerOfH2(host, "orphaned"));
+            within(SETTLED).untilAsserted(() -> checkPeerOfH2(host, "orphaned"));
             Mesh.checkLookup(host, "rabbit@h2", OptionalInt.of(9102));
         }
 
         mesh().peer(2).thaw();
-        Await.within(SETTLED, mesh()::checkAllPeersAreUp);
-        Await.within(SETTLED, mesh()::checkAllAreConverged);
+        within(SETTLED).untilAsserted(mesh()::checkAllPeersAreUp);
+        within(SETTLED).untilAsserted(mesh()::checkAllAreConverged);
         mesh().hosts().all().forEach(host -> Mesh.checkState(host, "rabbit@h2", "up"));
     }
 
     private static void checkPeerOfH2(Host host, String state) {
-        assertThat(host.api("peers").having("id"))
+        assertThat(host.api("peers").findParents("id"))
                 .as("peers on %s", host)
-                .filteredOn(peer -> !peer.text("state").equals("up"))
+                .filteredOn(peer -> !peer.path("state").asText().equals("up"))
                 .singleElement()
                 .satisfies(peer -> {
                     assertThat(peer.toString()).contains("h2");
-                    assertThat(peer.text("state")).isEqualTo(state);
+                    assertThat(peer.path("state").asText()).isEqualTo(state);
                 });
     }
 }

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -35,7 +36,7 @@ final class MeshHostTest {
             PEERS.add(Peer.withKey(host, key, hosts.all(), "mesh-host = mesh,mesh.local"));
         }
         PEERS.forEach(Peer::awaitEpmd);
-        Await.within(SETTLED, MeshHostTest::checkAllPeersAreUp);
+        within(SETTLED).untilAsserted(MeshHostTest::checkAllPeersAreUp);
     }
 
     @AfterAll
@@ -51,7 +52,9 @@ final class MeshHostTest {
         hosts.heal();
         nodes.forEach(ErlangNode::kill);
         for (Host host : hosts.all()) {
-            Await.within(SETTLED, () -> assertThat(host.api("names").having("hostIs")).isEmpty());
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> assertThat(host.api("names").findParents("hostIs")).isEmpty());
         }
     }
 
@@ -70,7 +73,8 @@ final class MeshHostTest {
         assertThat(first.reaches("nobody@mesh")).isFalse();
         assertThat(rabbit1.reaches(rabbit2.fullName())).isTrue();
         for (ErlangNode node : nodes.subList(0, 3)) {
-            Await.within(SETTLED, () -> assertThat(node.eval("length(nodes()).")).isEqualTo("2"));
+            within(SETTLED)
+                    .untilAsserted(() -> assertThat(node.eval("length(nodes()).")).isEqualTo("2"));
         }
         assertThat(first.eval("lists:sort([N || {N, _} <- element(2, net_adm:names(mesh))])."))
                 .isEqualTo("[\"n1\",\"n2\",\"n3\"]");
@@ -129,14 +133,14 @@ final class MeshHostTest {
         for (ErlangNode twin : twins) {
             pids.add(twin.eval("os:getpid()."));
         }
-        Await.within(SETTLED, () -> checkAsked(askers.get(0), pids.get(0)));
-        Await.within(SETTLED, () -> checkAsked(askers.get(1), pids.get(1)));
-        Await.within(SETTLED, () -> checkAsked(askers.get(2), pids.get(1)));
+        within(SETTLED).untilAsserted(() -> checkAsked(askers.get(0), pids.get(0)));
+        within(SETTLED).untilAsserted(() -> checkAsked(askers.get(1), pids.get(1)));
+        within(SETTLED).untilAsserted(() -> checkAsked(askers.get(2), pids.get(1)));
 
         hosts.heal();
 
         for (Host host : hosts.all()) {
-            Await.within(SETTLED, () -> checkConflictAt(host, winnerAt(hosts.host(1))));
+            within(SETTLED).untilAsserted(() -> checkConflictAt(host, winnerAt(hosts.host(1))));
         }
         for (Host host : hosts.all()) {
             assertThat(host.epmesh("events").orFail().out().lines())
@@ -145,7 +149,7 @@ final class MeshHostTest {
         }
         int winner = winnerAt(hosts.host(1)).equals(hosts.host(1).address()) ? 0 : 1;
         for (ErlangNode asker : askers) {
-            Await.within(SETTLED, () -> checkAsked(asker, pids.get(winner)));
+            within(SETTLED).untilAsserted(() -> checkAsked(asker, pids.get(winner)));
         }
         for (ErlangNode twin : twins) {
             assertThat(twin.process().isAlive()).isTrue();
@@ -163,16 +167,16 @@ final class MeshHostTest {
         ErlangNode t1 = start(h1, "t1@mesh", 9101, certified);
         start(hosts.host(2), "t2@mesh", 9101, certified);
         start(hosts.host(3), "t3@mesh", 9101, tls("elsewhere"));
-        Await.within(SETTLED, () -> assertThat(t1.reaches("t2@mesh")).isTrue());
+        within(SETTLED).untilAsserted(() -> assertThat(t1.reaches("t2@mesh")).isTrue());
         assertThat(t1.reaches("t3@mesh")).as("whose certificate names another host").isFalse();
-        Await.within(SETTLED, () -> checkCables(h1, "h1: t1@mesh t2@mesh", "h2: t1@mesh t2@mesh"));
+        within(SETTLED)
+                .untilAsserted(() -> checkCables(h1, "h1: t1@mesh t2@mesh", "h2: t1@mesh t2@mesh"));
 
         int port = h1.epmdOf("mesh").lookup("t2").orElseThrow();
         Process stranger = tlsClient(h1, port);
         try {
-            Await.within(
-                    SETTLED,
-                    () ->
+            within(SETTLED)
+                    .untilAsserted(() ->
                             checkCables(
                                     h1,
                                     "h1: t1@mesh t2@mesh",
@@ -192,10 +196,10 @@ final class MeshHostTest {
         } finally {
             stranger.destroyForcibly();
         }
-        Await.within(SETTLED, () -> assertThat(t1.eval("nodes().")).isEqualTo("[]"));
+        within(SETTLED).untilAsserted(() -> assertThat(t1.eval("nodes().")).isEqualTo("[]"));
         assertThat(t1.reaches("t2@mesh")).isFalse();
         h1.epmesh("fix", "t1@mesh", "t2@mesh").orFail();
-        Await.within(SETTLED, () -> assertThat(t1.reaches("t2@mesh")).isTrue());
+        within(SETTLED).untilAsserted(() -> assertThat(t1.reaches("t2@mesh")).isTrue());
     }
 
     /// Starts a TLS handshake, and waits.
@@ -254,13 +258,13 @@ final class MeshHostTest {
     }
 
     private static void checkCables(Host host, String... cables) {
-        assertThat(host.api("cables").having("source"))
+        assertThat(host.api("cables").findParents("source"))
                 .extracting(cable ->
                         "%s: %s %s"
                                 .formatted(
-                                        cable.text("relay"),
-                                        cable.text("source"),
-                                        cable.text("target")))
+                                        cable.path("relay").asText(),
+                                        cable.path("source").asText(),
+                                        cable.path("target").asText()))
                 .containsExactlyInAnyOrder(cables);
     }
 
@@ -272,18 +276,19 @@ final class MeshHostTest {
 
     /// The address of the host whose node wins.
     private static String winnerAt(Host host) {
-        return host.api("names?match=y@mesh").having("winner").stream()
-                .filter(name -> name.text("winner").equals("true"))
-                .map(name -> name.text("address"))
+        return host.api("names?match=y@mesh").findParents("winner").stream()
+                .filter(name -> name.path("winner").asText().equals("true"))
+                .map(name -> name.path("address").asText())
                 .findFirst()
                 .orElse("");
     }
 
     private static void checkConflictAt(Host host, String winner) {
-        assertThat(host.api("names?match=y@mesh").having("winner"))
+        assertThat(host.api("names?match=y@mesh").findParents("winner"))
                 .as("y@mesh as %s knows it", host)
                 .hasSize(2)
-                .allSatisfy(name -> assertThat(name.text("conflicting")).isEqualTo("true"));
+                .allSatisfy(
+                        name -> assertThat(name.path("conflicting").asText()).isEqualTo("true"));
         assertThat(winnerAt(host)).as("winner at %s", host).isEqualTo(winner);
     }
 
@@ -297,22 +302,22 @@ final class MeshHostTest {
 
     private static void awaitVerified(String names, int count) {
         for (Host host : hosts.all()) {
-            Await.within(
-                    SETTLED,
-                    () ->
-                            assertThat(host.api("names?match=" + names).having("hostIs"))
+            within(SETTLED)
+                    .untilAsserted(() ->
+                            assertThat(host.api("names?match=" + names).findParents("hostIs"))
                                     .as("nodes of the mesh host, as %s knows them", host)
                                     .hasSize(count)
                                     .allSatisfy(name ->
-                                            assertThat(name.text("hostIs")).isEqualTo("verified")));
+                                            assertThat(name.path("hostIs").asText())
+                                                    .isEqualTo("verified")));
         }
     }
 
     private static void checkAllPeersAreUp() {
         for (Host host : hosts.all()) {
-            assertThat(host.api("peers").having("id"))
+            assertThat(host.api("peers").findParents("id"))
                     .hasSize(hosts.all().size())
-                    .allSatisfy(peer -> assertThat(peer.text("state")).isEqualTo("up"));
+                    .allSatisfy(peer -> assertThat(peer.path("state").asText()).isEqualTo("up"));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.PROMPT;
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -19,12 +20,14 @@ final class MeshMembershipTest {
     void leave_takesTheHostsNamesOffTheOthersAtOnce() throws Exception {
         try (Mesh mesh = Mesh.start(2, "leave")) {
             mesh.startNode(2, "rabbit", 9102);
-            Await.within(SETTLED, () -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
+            within(SETTLED)
+                    .untilAsserted(() -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
 
             mesh.host(2).epmesh("leave").orFail();
-            Await.within(
-                    PROMPT, () -> Mesh.checkLookup(mesh.host(1), "rabbit@h2", OptionalInt.empty()));
-            Await.within(SETTLED, () -> assertThat(mesh.peer(2).isRunning()).isFalse());
+            within(PROMPT)
+                    .untilAsserted(
+                            () -> Mesh.checkLookup(mesh.host(1), "rabbit@h2", OptionalInt.empty()));
+            within(SETTLED).untilAsserted(() -> assertThat(mesh.peer(2).isRunning()).isFalse());
             checkStates(mesh.host(1), "up", "left");
             assertThat(mesh.host(1).epmesh("status").exit()).isZero();
         }
@@ -35,15 +38,15 @@ final class MeshMembershipTest {
         try (Hosts hosts = Hosts.start(2);
                 Peer _ = Peer.first(hosts.host(1));
                 Peer second = Peer.start(hosts.host(2), "join = h1\nleave-on-stop = true")) {
-            Await.within(START, () -> checkStates(hosts.host(1), "up", "up"));
+            within(START).untilAsserted(() -> checkStates(hosts.host(1), "up", "up"));
             second.stop();
-            Await.within(PROMPT, () -> checkStates(hosts.host(1), "up", "left"));
+            within(PROMPT).untilAsserted(() -> checkStates(hosts.host(1), "up", "left"));
         }
     }
 
     private static void checkStates(Host host, String... states) {
-        assertThat(host.api("peers").having("id"))
-                .extracting(peer -> peer.text("state"))
+        assertThat(host.api("peers").findParents("id"))
+                .extracting(peer -> peer.path("state").asText())
                 .containsExactlyInAnyOrder(states);
     }
 
@@ -52,16 +55,19 @@ final class MeshMembershipTest {
         try (Mesh mesh = Mesh.start(2, "forget")) {
             Host h1 = mesh.host(1);
             mesh.startNode(2, "rabbit", 9102);
-            Await.within(SETTLED, () -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
+            within(SETTLED)
+                    .untilAsserted(() -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
             assertThat(h1.epmesh("forget", "h2").exit()).as("a living peer").isEqualTo(1);
 
             mesh.peer(2).kill();
-            Await.within(SETTLED, () -> h1.epmesh("forget", "h2").orFail());
-            Await.within(PROMPT, () -> Mesh.checkLookup(h1, "rabbit@h2", OptionalInt.empty()));
+            within(SETTLED).untilAsserted(() -> h1.epmesh("forget", "h2").orFail());
+            within(PROMPT)
+                    .untilAsserted(() -> Mesh.checkLookup(h1, "rabbit@h2", OptionalInt.empty()));
             assertThat(h1.epmesh("forget", "h2").exit()).as("a forgotten peer").isEqualTo(1);
 
             mesh.peer(2).restart();
-            Await.within(SETTLED, () -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
+            within(SETTLED)
+                    .untilAsserted(() -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
         }
     }
 
@@ -82,7 +88,7 @@ final class MeshMembershipTest {
             peer.awaitEpmd();
 
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(START);
-            Await.within(START, () -> assertThat(peer.log()).contains(" is up: "));
+            within(START).untilAsserted(() -> assertThat(peer.log()).contains(" is up: "));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.PROMPT;
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -29,14 +30,15 @@ final class MeshNodesTest {
             }
         }
         for (ErlangNode node : nodes) {
-            Await.within(
-                    PROMPT, () -> mesh().checkLookup(node.fullName(), OptionalInt.of(node.port())));
+            within(PROMPT)
+                    .untilAsserted(
+                            () -> mesh().checkLookup(node.fullName(), OptionalInt.of(node.port())));
         }
         for (Host host : mesh().hosts().all()) {
             Finished names = host.epmesh("names", "--format", "json").orFail();
-            assertThat(Json.parse(names.out()).having("node"))
+            assertThat(names.json().findParents("node"))
                     .as("names on %s", host)
-                    .extracting(name -> name.text("node"))
+                    .extracting(name -> name.path("node").asText())
                     .containsExactlyInAnyOrder("rabbit@h1", "rabbit@h2", "rabbit@h3", "a@h1");
         }
         assertThat(mesh().host(1).epmdOf("h2").names()).containsExactly("name rabbit at port 9102");
@@ -51,11 +53,12 @@ final class MeshNodesTest {
             for (ErlangNode node : nodes) {
                 Finished lookup =
                         host.epmesh("lookup", node.fullName(), "--format", "json").orFail();
-                assertThat(Json.parse(lookup.out()).having("port"))
+                assertThat(lookup.json().findParents("port"))
                         .as("%s on %s", lookup, host)
                         .singleElement()
                         .satisfies(answer ->
-                                assertThat(answer.text("port")).isEqualTo("" + node.port()));
+                                assertThat(answer.path("port").asText())
+                                        .isEqualTo("" + node.port()));
             }
         }
     }
@@ -64,11 +67,11 @@ final class MeshNodesTest {
     void kill_ofANode_takesItsNameOffAllHosts() throws Exception {
         List<ErlangNode> nodes = startNodes();
         ErlangNode victim = nodes.get(1);
-        Await.within(SETTLED, () -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
+        within(SETTLED).untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
 
         victim.kill();
 
-        Await.within(PROMPT, () -> mesh().checkLookup("rabbit@h2", OptionalInt.empty()));
+        within(PROMPT).untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.empty()));
         mesh().checkLookup("rabbit@h1", OptionalInt.of(9101));
         mesh().checkLookup("rabbit@h3", OptionalInt.of(9103));
     }
@@ -78,18 +81,19 @@ final class MeshNodesTest {
         String node = "mapped@elsewhere";
         mesh().host(1).epmesh("add-node", node, "10.0.0.9:8001").orFail();
 
-        Await.within(PROMPT, () -> mesh().checkLookup(node, OptionalInt.of(8001)));
+        within(PROMPT).untilAsserted(() -> mesh().checkLookup(node, OptionalInt.of(8001)));
         for (Host host : mesh().hosts().all()) {
             Finished lookup = host.epmesh("lookup", node, "--format", "json").orFail();
-            assertThat(Json.parse(lookup.out()).having("address"))
+            assertThat(lookup.json().findParents("address"))
                     .as("%s on %s", lookup, host)
                     .singleElement()
-                    .satisfies(answer -> assertThat(answer.text("address")).isEqualTo("10.0.0.9"));
+                    .satisfies(answer ->
+                            assertThat(answer.path("address").asText()).isEqualTo("10.0.0.9"));
         }
 
         mesh().host(3).epmesh("remove-node", node).orFail();
 
-        Await.within(PROMPT, () -> mesh().checkLookup(node, OptionalInt.empty()));
+        within(PROMPT).untilAsserted(() -> mesh().checkLookup(node, OptionalInt.empty()));
     }
 
     private List<ErlangNode> startNodes() throws Exception {

@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class NameServer {
             resolvConf(each, "nameserver " + host.address() + "\n");
         }
         process = host.process(command.toArray(String[]::new)).start();
-        Await.within(Mesh.SETTLED, () -> host.run("getent", "hosts", SEED).orFail());
+        within(Mesh.SETTLED).untilAsserted(() -> host.run("getent", "hosts", SEED).orFail());
     }
 
     /// Rewrites the `/etc/resolv.conf` of a host, also for its running processes.

@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.NodeKind.Running;
@@ -52,7 +53,7 @@ final class NodeKindsTest {
         String name = "as" + kind.name().toLowerCase(Locale.ROOT);
         try (Running node = kind.start(host, name, other)) {
             assertThat(node.fullName()).isEqualTo(name + "@h1");
-            Await.within(Mesh.SETTLED, () -> checkSource(node.fullName(), "live"));
+            within(Mesh.SETTLED).untilAsserted(() -> checkSource(node.fullName(), "live"));
             checkAnswered(name, node);
             assertThat(other.eval("net_kernel:hidden_connect_node('" + name + "@h1')."))
                     .isEqualTo("true");
@@ -62,9 +63,9 @@ final class NodeKindsTest {
             peer.awaitEpmd();
 
             checkAnswered(name, node);
-            Await.within(Mesh.SETTLED, () -> checkSource(other.fullName(), "live"));
+            within(Mesh.SETTLED).untilAsserted(() -> checkSource(other.fullName(), "live"));
             if (kind.registersAgain()) {
-                Await.within(Mesh.SETTLED, () -> checkSource(node.fullName(), "live"));
+                within(Mesh.SETTLED).untilAsserted(() -> checkSource(node.fullName(), "live"));
             } else {
                 checkSource(node.fullName(), "adopted");
             }
@@ -72,9 +73,8 @@ final class NodeKindsTest {
 
             node.kill();
 
-            Await.within(
-                    kind.registersAgain() ? Mesh.PROMPT : NOTICED,
-                    () -> Mesh.checkLookup(host, name, OptionalInt.empty()));
+            within(kind.registersAgain() ? Mesh.PROMPT : NOTICED)
+                    .untilAsserted(() -> Mesh.checkLookup(host, name, OptionalInt.empty()));
         }
     }
 
@@ -86,9 +86,9 @@ final class NodeKindsTest {
     }
 
     private static void checkSource(String fullName, String source) {
-        assertThat(host.api("names?scope=local").having("node"))
-                .filteredOn(name -> name.text("node").equals(fullName))
+        assertThat(host.api("names?scope=local").findParents("node"))
+                .filteredOn(name -> name.path("node").asText().equals(fullName))
                 .singleElement()
-                .satisfies(name -> assertThat(name.text("source")).isEqualTo(source));
+                .satisfies(name -> assertThat(name.path("source").asText()).isEqualTo(source));
     }
 }

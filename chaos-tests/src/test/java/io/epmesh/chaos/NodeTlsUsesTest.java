@@ -1,6 +1,8 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.throughout;
+import static io.epmesh.chaos.Polling.within;
 import static io.epmesh.chaos.TlsMesh.ENV;
 import static io.epmesh.chaos.TlsMesh.Otp.INSTALLED;
 import static io.epmesh.chaos.TlsMesh.Otp.NEWEST;
@@ -72,7 +74,7 @@ final class NodeTlsUsesTest {
             mesh.awaitVerified(one, two);
             assertThat(a.reaches(two)).as("%s", a.logged()).isTrue();
             assertThat(b.eval("disconnect_node('%s').".formatted(one))).isEqualTo("true");
-            Await.within(SETTLED, () -> assertThat(b.reaches(one)).isTrue());
+            within(SETTLED).untilAsserted(() -> assertThat(b.reaches(one)).isTrue());
             assertThat(a.logged()).isEmpty();
             assertThat(b.logged()).isEmpty();
         }
@@ -88,16 +90,17 @@ final class NodeTlsUsesTest {
             TlsMesh.awaitStart(a, b, c);
             mesh.awaitVerified("a@10.213.77.1", "b@10.213.77.2", "c@10.213.77.2");
             assertThat(a.reaches("b@10.213.77.2")).isTrue();
-            Await.within(
-                    SETTLED,
-                    () ->
+            within(SETTLED)
+                    .untilAsserted(() ->
                             assertThat(mesh.host(1).epmesh("cables").orFail().out())
                                     .containsPattern("a@10.213.77.1 .*b@10.213.77.2"));
             a.kill();
 
             mesh.peers().get(1).kill();
-            Await.within(SETTLED, () -> Mesh.checkState(mesh.host(1), "b@10.213.77.2", "orphaned"));
-            Await.throughout(
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> Mesh.checkState(mesh.host(1), "b@10.213.77.2", "orphaned"));
+            throughout(
                     Duration.ofSeconds(8),
                     () -> Mesh.checkState(mesh.host(1), "b@10.213.77.2", "orphaned"));
             assertThat(b.logged()).isEmpty();
@@ -107,12 +110,12 @@ final class NodeTlsUsesTest {
             mesh.peers().getFirst().freeze();
             c.kill();
             Process _ = mesh.host(2).process("epmd").start();
-            Await.within(SETTLED, () -> mesh.host(2).epmdOf("127.0.0.1").names());
+            within(SETTLED).untilAsserted(() -> mesh.host(2).epmdOf("127.0.0.1").names());
             mesh.launch(2, NEWEST, "-name d@10.213.77.2 -erl_epmd_port 9103").awaitStart();
             mesh.peers().getFirst().thaw();
-            Await.within(
-                    SETTLED,
-                    () -> Mesh.checkLookup(mesh.host(1), "c@10.213.77.2", OptionalInt.empty()));
+            within(SETTLED)
+                    .untilAsserted(() ->
+                            Mesh.checkLookup(mesh.host(1), "c@10.213.77.2", OptionalInt.empty()));
             Mesh.checkState(mesh.host(1), "b@10.213.77.2", "orphaned");
         }
     }
@@ -131,9 +134,10 @@ final class NodeTlsUsesTest {
                                 "erl -sname to_%1$s -setcookie chaos -remsh %1$s@h2"
                                         .formatted(otp));
                 type(shell, "register(visitor, self()).");
-                Await.within(
-                        START,
-                        () -> assertThat(node.eval("is_pid(whereis(visitor)).")).isEqualTo("true"));
+                within(START)
+                        .untilAsserted(() ->
+                                assertThat(node.eval("is_pid(whereis(visitor))."))
+                                        .isEqualTo("true"));
                 mesh.host(1).kill(shell);
             }
         }
@@ -150,7 +154,8 @@ final class NodeTlsUsesTest {
                         .redirectErrorStream(true)
                         .redirectOutput(screen.toFile())
                         .start();
-        Await.within(START, () -> assertThat(Files.readString(screen)).containsPattern("1>"));
+        within(START)
+                .untilAsserted(() -> assertThat(Files.readString(screen)).containsPattern("1>"));
         return process;
     }
 
@@ -174,8 +179,9 @@ final class NodeTlsUsesTest {
             assertThat(mesh.host(1).epmesh("doctor").out())
                     .contains("the release of shop@h1 lacks the application ssl");
             mesh.run(1, shop + "stop").orFail();
-            Await.within(
-                    SETTLED, () -> Mesh.checkLookup(mesh.host(1), "shop@h1", OptionalInt.empty()));
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> Mesh.checkLookup(mesh.host(1), "shop@h1", OptionalInt.empty()));
         }
     }
 
@@ -200,12 +206,12 @@ final class NodeTlsUsesTest {
             for (Path[] step : new Path[][] {{old, fresh}, {fresh, old}, {fresh}}) {
                 String before = files(mesh);
                 mesh.useKeys(step);
-                Await.within(SETTLED, () -> assertThat(files(mesh)).isNotEqualTo(before));
+                within(SETTLED).untilAsserted(() -> assertThat(files(mesh)).isNotEqualTo(before));
                 String name = "new" + all.size();
                 ErlangNode added = mesh.launch(3, NEWEST, "-hidden -sname " + name);
                 added.awaitStart();
                 all.add(added);
-                Await.throughout(
+                throughout(
                         KEY_STEP,
                         () ->
                                 assertThat(added.eval(reconnect("a@h1", "b@h2")))
@@ -225,9 +231,8 @@ final class NodeTlsUsesTest {
                             "-sname thief -proto_dist inet_tls -ssl_dist_optfile stolen/ssl_dist.conf");
             thief.awaitStart();
             assertThat(thief.eval(reconnect("a@h1", "b@h2"))).isEqualTo("[pang,pang]");
-            Await.within(
-                    SETTLED,
-                    () ->
+            within(SETTLED)
+                    .untilAsserted(() ->
                             assertThat(a.logged())
                                     .anyMatch(it -> it.contains("generated SERVER ALERT")));
         }

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -73,14 +74,14 @@ final class OrdinaryNodesCutTest {
             assertThat(a1.reaches(other)).isTrue();
             assertThat(b1.reaches(other)).isTrue();
         }
-        Await.within(SETTLED, () -> checkCables("a@h1 a@h2", "b@h1 a@h2"));
+        within(SETTLED).untilAsserted(() -> checkCables("a@h1 a@h2", "b@h1 a@h2"));
 
         hosts.host(2).epmesh("cut", "a@h1", "a@h2", "--for", "20s").orFail();
 
-        Await.within(TICKED_OUT, () -> assertThat(connected(a1)).doesNotContain("a@h2"));
+        within(TICKED_OUT).untilAsserted(() -> assertThat(connected(a1)).doesNotContain("a@h2"));
         assertThat(connected(a1)).contains("b@h2");
         assertThat(connected(b1)).contains("a@h2");
-        Await.within(TICKED_OUT, () -> assertThat(a1.reaches("a@h2")).isTrue());
+        within(TICKED_OUT).untilAsserted(() -> assertThat(a1.reaches("a@h2")).isTrue());
     }
 
     /// The cables end with their peer, but the nodes keep running.
@@ -90,11 +91,11 @@ final class OrdinaryNodesCutTest {
         assertThat(b1.reaches("b@h2")).isTrue();
         Peer peer = PEERS.get(1);
         peer.kill();
-        Await.within(SETTLED, () -> assertThat(connected(b1)).doesNotContain("b@h2"));
+        within(SETTLED).untilAsserted(() -> assertThat(connected(b1)).doesNotContain("b@h2"));
         peer.restart();
         peer.awaitEpmd();
-        Await.within(SETTLED, () -> assertThat(b1.reaches("b@h2")).isTrue());
-        Await.within(SETTLED, () -> checkCables("b@h1 b@h2"));
+        within(SETTLED).untilAsserted(() -> assertThat(b1.reaches("b@h2")).isTrue());
+        within(SETTLED).untilAsserted(() -> checkCables("b@h1 b@h2"));
     }
 
     @Test
@@ -151,13 +152,14 @@ final class OrdinaryNodesCutTest {
                 assertThat(cut.remarks()).isEmpty();
                 assertThat(node.eval(call)).isEqualTo("{badrpc,timeout}");
             }
-            Await.within(SETTLED, () -> assertThat(node.eval(call)).isEqualTo("undefined"));
+            within(SETTLED).untilAsserted(() -> assertThat(node.eval(call)).isEqualTo("undefined"));
         }
     }
 
     private static void checkCables(String... expected) {
-        assertThat(hosts.host(1).api("cables").having("source"))
-                .extracting(cable -> cable.text("source") + " " + cable.text("target"))
+        assertThat(hosts.host(1).api("cables").findParents("source"))
+                .extracting(cable ->
+                        cable.path("source").asText() + " " + cable.path("target").asText())
                 .contains(expected);
     }
 

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.NodePair.Route;
@@ -46,7 +47,7 @@ final class PairRun {
         try (ErlangNode target = launchTarget();
                 ErlangNode caller = launchCaller()) {
             TlsMesh.awaitStart(target, caller);
-            Await.within(SETTLED, () -> Mesh.checkState(from, target.name(), "up"));
+            within(SETTLED).untilAsserted(() -> Mesh.checkState(from, target.name(), "up"));
             for (Twist twist : pair.twists()) {
                 apply(twist, caller, target);
             }
@@ -150,9 +151,8 @@ final class PairRun {
         String caller = "a%d@*".formatted(number);
         // The relay may not find out who calls with TLS. The exit code says that there is no cable.
         Finished cut = from.epmesh("cut", caller + ",unknown@*", target.name());
-        Await.within(
-                SETTLED,
-                () ->
+        within(SETTLED)
+                .untilAsserted(() ->
                         assertThat(to.api("cables").toString())
                                 .as("%s", cut)
                                 .contains(caller, "unknown@*"));

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.NodePair.Name;
@@ -191,8 +192,9 @@ final class PangTest {
             plain.eval("net_kernel:monitor_nodes(true).");
             assertThat(doctor("b@h2", "chaos").orFail().out())
                     .contains("ok    cookie: b@h2 has the same cookie");
-            Await.within(
-                    SETTLED, () -> assertThat(plain.eval("nodes(connected).")).isEqualTo("[]"));
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> assertThat(plain.eval("nodes(connected).")).isEqualTo("[]"));
             assertThat(plain.eval("process_info(self(), messages).")).isEqualTo("{messages,[]}");
         }
 
@@ -244,7 +246,7 @@ final class PangTest {
             String name = "a@" + hosts.here().address();
             try (ErlangNode local = ErlangNode.start(hosts.here(), name, 9300)) {
                 assertThat(local.reaches("b@h2")).isFalse();
-                Await.within(SETTLED, () -> Mesh.checkState(hosts.there(), name, "up"));
+                within(SETTLED).untilAsserted(() -> Mesh.checkState(hosts.there(), name, "up"));
                 assertThat(doctor("b@h2", "chaos").out())
                         .contains(
                                 "b@h2 has a short name, so %s on this host cannot".formatted(name));

@@ -1,5 +1,7 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
+import org.awaitility.core.ConditionTimeoutException;
 
 /// The peer of a host, started as its operator would: `bin/epmesh start --config FILE`.
 final class Peer implements AutoCloseable {
@@ -158,16 +161,15 @@ final class Peer implements AutoCloseable {
         await(() -> host.api("peers"));
     }
 
-    private void await(Await.Assertion answer) {
+    private void await(Action answer) {
         try {
-            Await.within(
-                    START,
-                    () -> {
+            within(START)
+                    .untilAsserted(() -> {
                         if (process.isAlive()) {
-                            answer.check();
+                            answer.run();
                         }
                     });
-        } catch (AssertionError silent) {
+        } catch (ConditionTimeoutException silent) {
             throw new AssertionError(silent.getMessage() + ", its log: " + logged(), silent);
         }
         if (!process.isAlive()) {

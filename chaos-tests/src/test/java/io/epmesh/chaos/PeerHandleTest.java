@@ -72,6 +72,8 @@ final class PeerHandleTest {
     }
 
     private static List<String> effects(Host host) {
-        return host.api("cables").having("effect").stream().map(it -> it.text("effect")).toList();
+        return host.api("cables").findParents("effect").stream()
+                .map(it -> it.path("effect").asText())
+                .toList();
     }
 }

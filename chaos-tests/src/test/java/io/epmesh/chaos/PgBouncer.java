@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class PgBouncer {
         List<String> command = new ArrayList<>(Postgres.NOT_AS_ROOT);
         command.addAll(List.of("" + program(), "" + settings));
         host.process(command.toArray(String[]::new)).redirectError(logFile().toFile()).start();
-        Await.within(Mesh.SETTLED, () -> assertThat(log()).contains("process up"));
+        within(Mesh.SETTLED).untilAsserted(() -> assertThat(log()).contains("process up"));
     }
 
     private static Path program() {

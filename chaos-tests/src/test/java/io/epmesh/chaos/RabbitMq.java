@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -81,7 +82,7 @@ record RabbitMq(Host host, Process process) {
     /// Waits until it has started.
     void awaitStart() {
         // This fails at once while the node is not registered.
-        Await.within(START, () -> ctl("await_startup", "--timeout", "30"));
+        within(START).untilAsserted(() -> ctl("await_startup", "--timeout", "30"));
     }
 
     /// Runs `rabbitmqctl` with these arguments, which must succeed.

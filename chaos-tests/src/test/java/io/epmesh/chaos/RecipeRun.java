@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -66,7 +67,7 @@ final class RecipeRun {
                     if (step.shown().isEmpty()) {
                         var _ = perform(step);
                     } else {
-                        Await.within(SHOWN, () -> check(step));
+                        within(SHOWN).untilAsserted(() -> check(step));
                     }
                 }
             }
@@ -189,9 +190,8 @@ final class RecipeRun {
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                         .start();
         peers.put(host, process);
-        Await.within(
-                START,
-                () -> {
+        within(START)
+                .untilAsserted(() -> {
                     String said = Files.readString(log).substring((int) before);
                     assertThat(process.isAlive()).as("%s: %s", command, said).isTrue();
                     assertThat(said).contains(" is up: ");

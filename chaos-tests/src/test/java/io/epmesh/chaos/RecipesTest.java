@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -25,7 +26,9 @@ final class RecipesTest {
         run = new RecipeRun(hosts);
         run.follow(Recipe.read(PAGE, "Three hosts to try it on"));
         for (Host host : hosts.all()) {
-            Await.within(SETTLED, () -> assertThat(host.api("peers").having("id")).hasSize(3));
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> assertThat(host.api("peers").findParents("id")).hasSize(3));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -102,8 +103,9 @@ final class RemoteAccessTest {
                     .containsPattern("h1 +%s +a@h2 ".formatted(me.fullName()))
                     .containsPattern("h1 +%s +b@h3 ".formatted(me.fullName()));
         }
-        Await.within(
-                SETTLED, () -> assertThat(gateway.epmesh("cables").out()).doesNotContain("a@h2"));
+        within(SETTLED)
+                .untilAsserted(
+                        () -> assertThat(gateway.epmesh("cables").out()).doesNotContain("a@h2"));
     }
 
     @ParameterizedTest
@@ -126,14 +128,15 @@ final class RemoteAccessTest {
                         .redirectOutput(screen.toFile())
                         .start();
         try {
-            Await.within(SETTLED, () -> assertThat(screen).content().contains(")1>"));
+            within(SETTLED).untilAsserted(() -> assertThat(screen).content().contains(")1>"));
             String line =
                     shell.equals("erl")
                             ? "io:format(\"on ~s~n\", [node()]).\n"
                             : "IO.puts(\"on #{node()}\")\n";
             terminal.outputWriter().append(line).flush();
             String node = shell.equals("erl") ? byAddress : "ex@h2";
-            Await.within(SETTLED, () -> assertThat(screen).content().contains("on " + node));
+            within(SETTLED)
+                    .untilAsserted(() -> assertThat(screen).content().contains("on " + node));
         } finally {
             terminal.descendants().forEach(ProcessHandle::destroyForcibly);
             laptop.kill(terminal);
@@ -164,14 +167,15 @@ final class RemoteAccessTest {
         try (ErlangNode me = onLaptop(otp, "laptop")) {
             for (int port : List.of(5010, 5011)) {
                 try (ErlangNode _ = ErlangNode.start(hosts.host(2), "app", port)) {
-                    Await.within(SETTLED, () -> assertThat(me.reaches("app@h2")).isTrue());
+                    within(SETTLED).untilAsserted(() -> assertThat(me.reaches("app@h2")).isTrue());
                 }
             }
             assertThat(me.reaches("a@h2")).isTrue();
 
             laptop.kill(ssh);
             try {
-                Await.within(SETTLED, () -> assertThat(me.eval("nodes(hidden).")).isEqualTo("[]"));
+                within(SETTLED)
+                        .untilAsserted(() -> assertThat(me.eval("nodes(hidden).")).isEqualTo("[]"));
                 assertThat(ping("a@h2").err())
                         .contains(CANNOT_REACH.formatted("a@h2", "nothing answers there."));
             } finally {
@@ -193,7 +197,7 @@ final class RemoteAccessTest {
 
         try (ErlangNode _ = ErlangNode.start(hosts.host(2), node, 5020, tls);
                 ErlangNode me = onLaptop(otp, "127.0.0.1", tls)) {
-            Await.within(SETTLED, () -> assertThat(me.reaches(node)).isTrue());
+            within(SETTLED).untilAsserted(() -> assertThat(me.reaches(node)).isTrue());
         }
     }
 
@@ -264,11 +268,10 @@ final class RemoteAccessTest {
     }
 
     private static void awaitKnown(String... nodes) {
-        Await.within(
-                SETTLED,
-                () ->
-                        assertThat(gateway.api("names?scope=mesh").having("node"))
-                                .extracting(it -> it.text("node"))
+        within(SETTLED)
+                .untilAsserted(() ->
+                        assertThat(gateway.api("names?scope=mesh").findParents("node"))
+                                .extracting(it -> it.path("node").asText())
                                 .contains(nodes));
     }
 

@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -27,9 +28,8 @@ final class RenamedHostTest {
             String peer = Long.toString(mesh.peers().getFirst().process().pid());
             Commands.run("nsenter", "--uts", "--target", peer, "hostname", "leased").orFail();
 
-            Await.within(
-                    Mesh.SETTLED,
-                    () -> {
+            within(Mesh.SETTLED)
+                    .untilAsserted(() -> {
                         assertThat(hostsFile).content().contains(renamed.address() + " leased");
                         assertThat(mesh.peers().getFirst().log())
                                 .contains("certificate for leased");
@@ -41,7 +41,8 @@ final class RenamedHostTest {
             assertThat(caller.reaches("before@h1")).isTrue();
 
             before.kill();
-            Await.within(Mesh.SETTLED, () -> assertThat(hostsFile).content().doesNotContain(" h1"));
+            within(Mesh.SETTLED)
+                    .untilAsserted(() -> assertThat(hostsFile).content().doesNotContain(" h1"));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static io.epmesh.chaos.ScriptedNameServer.Behaviour.DEAD;
 import static io.epmesh.chaos.ScriptedNameServer.Behaviour.EMPTY;
 import static io.epmesh.chaos.ScriptedNameServer.Behaviour.HEALTHY;
@@ -147,9 +148,8 @@ final class ResolverPromiseTest {
                         + " io:format(\"~p ~p\", [node(), element(1, inet:getaddr(mapped, inet))]),"
                         + " halt().'";
         assertThat(run("erl" + program)).isEqualTo("'late@h1.corp.test' error");
-        Await.within(
-                Mesh.SETTLED,
-                () ->
+        within(Mesh.SETTLED)
+                .untilAsserted(() ->
                         assertThat(run(run("epmesh env") + "erl" + program))
                                 .isEqualTo("'late@h1.corp.test' ok"));
     }

@@ -1,6 +1,8 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.throughout;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -77,15 +79,15 @@ final class RestartTest {
             Mesh.checkLookup(host, node.fullName(), OptionalInt.of(node.port()));
         }
         checkSource(nodes, "adopted");
-        Await.throughout(NOTICED, () -> checkAnswered(nodes));
+        throughout(NOTICED, () -> checkAnswered(nodes));
         checkSource(nodes, "adopted");
 
         signal("CONT", nodes);
 
-        Await.within(HAND_OVER, () -> checkSource(nodes, "live"));
+        within(HAND_OVER).untilAsserted(() -> checkSource(nodes, "live"));
         checkAnswered(nodes);
         nodes.getFirst().kill();
-        Await.within(Mesh.PROMPT, () -> Mesh.checkLookup(host, "n1", OptionalInt.empty()));
+        within(Mesh.PROMPT).untilAsserted(() -> Mesh.checkLookup(host, "n1", OptionalInt.empty()));
     }
 
     @Test
@@ -103,7 +105,7 @@ final class RestartTest {
         assertThat(host.epmdOf("127.0.0.1").lookup("n1")).isEmpty();
         assertThat(peer.log()).doesNotContain("adopted");
         signal("CONT", nodes);
-        Await.within(HAND_OVER, () -> checkSource(nodes, "live"));
+        within(HAND_OVER).untilAsserted(() -> checkSource(nodes, "live"));
     }
 
     @Test
@@ -154,7 +156,7 @@ final class RestartTest {
 
         nodes.getFirst().kill();
 
-        Await.within(NOTICED, () -> Mesh.checkLookup(host, "n1", OptionalInt.empty()));
+        within(NOTICED).untilAsserted(() -> Mesh.checkLookup(host, "n1", OptionalInt.empty()));
         Mesh.checkLookup(host, "n1@h1", OptionalInt.empty());
         checkAnswered(nodes.subList(1, 2));
     }
@@ -162,7 +164,7 @@ final class RestartTest {
     @Test
     void takeover_ofAnEpmdWithNodes_noNodeRestarts() throws Exception {
         Process epmd = host.process("epmd").redirectErrorStream(true).start();
-        Await.within(SETTLED, () -> host.epmdOf("127.0.0.1").names());
+        within(SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
         List<ErlangNode> nodes = startNodes(20);
         assertThat(nodes.get(0).reaches("n5@h1")).isTrue();
         String creation = nodes.get(0).eval("erlang:system_info(creation).");
@@ -171,7 +173,7 @@ final class RestartTest {
         ConstantLookups.Outcome outcome;
         try (ConstantLookups lookups = ConstantLookups.start(host, targets(nodes))) {
             takeOver();
-            Await.within(SETTLED, () -> host.api("peers"));
+            within(SETTLED).untilAsserted(() -> host.api("peers"));
             outcome = lookups.stop();
         }
         System.out.printf("takeover of an epmd with %d nodes: %s%n", nodes.size(), outcome);
@@ -181,7 +183,7 @@ final class RestartTest {
         assertThat(epmd.isAlive()).isFalse();
         checkSource(nodes.subList(1, 2), "adopted");
         signal("CONT", nodes.subList(1, 2));
-        Await.within(HAND_OVER, () -> checkSource(nodes, "live"));
+        within(HAND_OVER).untilAsserted(() -> checkSource(nodes, "live"));
         checkAnswered(nodes);
         assertThat(nodes.get(0).eval("erlang:system_info(creation).")).isEqualTo(creation);
         assertThat(nodes.get(0).eval("length(nodes()).")).isEqualTo("1");
@@ -196,17 +198,18 @@ final class RestartTest {
 
         peer.kill();
         host.process("erl", "-noinput", "-sname", "fresh").start();
-        Await.within(SETTLED, () -> assertThat(host.epmdOf("127.0.0.1").names()).hasSize(3));
+        within(SETTLED)
+                .untilAsserted(() -> assertThat(host.epmdOf("127.0.0.1").names()).hasSize(3));
         Finished refused =
                 host.epmesh("start", "--takeover=false", "--data-dir", host.directory() + "/data");
         assertThat(refused.exit()).isEqualTo(1);
         assertThat(refused.err()).contains("epmesh takeover");
         takeOver();
 
-        Await.within(SETTLED, () -> host.api("peers"));
+        within(SETTLED).untilAsserted(() -> host.api("peers"));
         checkAnswered(nodes);
         assertThat(host.epmdOf("127.0.0.1").lookup("fresh")).isPresent();
-        Await.within(HAND_OVER, () -> checkSource(nodes, "live"));
+        within(HAND_OVER).untilAsserted(() -> checkSource(nodes, "live"));
     }
 
     @Test
@@ -255,7 +258,7 @@ final class RestartTest {
                         "" + port)
                 .start();
         String connect = "exec 3<>/dev/tcp/127.0.0.1/" + port;
-        Await.within(SETTLED, () -> host.run("bash", "-c", connect).orFail());
+        within(SETTLED).untilAsserted(() -> host.run("bash", "-c", connect).orFail());
     }
 
     private void takeOver() throws Exception {
@@ -283,15 +286,15 @@ final class RestartTest {
     }
 
     private void awaitSource(List<ErlangNode> nodes, String source) {
-        Await.within(SETTLED, () -> checkSource(nodes, source));
+        within(SETTLED).untilAsserted(() -> checkSource(nodes, source));
     }
 
     private void checkSource(List<ErlangNode> nodes, String source) {
         for (ErlangNode node : nodes) {
-            assertThat(host.api("names?scope=local").having("node"))
-                    .filteredOn(name -> name.text("node").equals(node.fullName()))
+            assertThat(host.api("names?scope=local").findParents("node"))
+                    .filteredOn(name -> name.path("node").asText().equals(node.fullName()))
                     .singleElement()
-                    .satisfies(name -> assertThat(name.text("source")).isEqualTo(source));
+                    .satisfies(name -> assertThat(name.path("source").asText()).isEqualTo(source));
         }
     }
 }

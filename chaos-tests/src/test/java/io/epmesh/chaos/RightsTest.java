@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -106,9 +107,9 @@ final class RightsTest {
     private static String h1;
     private static String h2;
 
-    private record Attempt(int host, Await.Assertion check) {}
+    private record Attempt(int host, Action check) {}
 
-    private static Map.Entry<String, Attempt> on(int host, String what, Await.Assertion check) {
+    private static Map.Entry<String, Attempt> on(int host, String what, Action check) {
         return entry(what, new Attempt(host, check));
     }
 
@@ -142,7 +143,9 @@ final class RightsTest {
                                 hosts.host(4), newKey("other.pem"), mesh, "register-allow = " + h1))
                 .forEach(Peer::awaitHttp);
         for (Host host : mesh) {
-            Await.within(SETTLED, () -> assertThat(host.api("peers").having("state")).hasSize(3));
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> assertThat(host.api("peers").findParents("state")).hasSize(3));
         }
     }
 
@@ -180,7 +183,7 @@ final class RightsTest {
         Attempt attempt = Objects.requireNonNull(ATTEMPTS.get(what), what);
         hosts.host(attempt.host())
                 .call(() -> {
-                    attempt.check().check();
+                    attempt.check().run();
                     return what;
                 });
     }
@@ -344,13 +347,12 @@ final class RightsTest {
     }
 
     private static void joinMesh() {
-        Await.within(
-                SETTLED,
-                () ->
+        within(SETTLED)
+                .untilAsserted(() ->
                         assertThat(hosts.host(4).directory().resolve("log"))
                                 .content()
                                 .containsPattern("(?i)warn.*key"));
-        assertThat(hosts.host(4).api("peers").having("state")).hasSize(1);
+        assertThat(hosts.host(4).api("peers").findParents("state")).hasSize(1);
         assertThat(hosts.host(1).epmesh("peers").orFail().out()).doesNotContain("h4");
     }
 
@@ -371,15 +373,14 @@ final class RightsTest {
         }
         ServerSocket node = onH1(() -> keep(new ServerSocket(5006)));
         onH1(() -> registered("node", 5006));
-        Await.within(
-                SETTLED,
-                () -> assertThat(EpmdClient.lookup(LOOPBACK, "node@h1").port()).isPositive());
+        within(SETTLED)
+                .untilAsserted(() ->
+                        assertThat(EpmdClient.lookup(LOOPBACK, "node@h1").port()).isPositive());
         RawCable cable = keep(RawCable.join(forward(LOOPBACK, "node@h1"), node));
 
         Files.move(newKey("new.pem"), files.resolve("mesh.pem"), StandardCopyOption.ATOMIC_MOVE);
-        Await.within(
-                Duration.ofMinutes(1),
-                () ->
+        within(Duration.ofMinutes(1))
+                .untilAsserted(() ->
                         hosts.host(1)
                                 .epmesh("forget", "h3", "--operator-file", files + "/token")
                                 .orFail());

@@ -65,12 +65,12 @@ class ScheduleTest {
 
     @Test
     void kinds_notAskedFor_doNotHappen() {
-        Set<Fault.Kind> few = Chaos.kinds("pause,one-way");
+        Set<Fault.Kind> few = Fault.Kind.parse("pause,one-way");
         assertThat(few).containsExactlyInAnyOrder(Fault.Kind.PAUSE, Fault.Kind.ONE_WAY);
         assertThat(cycles(1, few))
                 .allSatisfy(cycle ->
                         assertThat(cycle.faults()).allMatch(it -> few.contains(it.kind())));
-        assertThatThrownBy(() -> Chaos.kinds("pause,earthquake"))
+        assertThatThrownBy(() -> Fault.Kind.parse("pause,earthquake"))
                 .hasMessageContaining("earthquake")
                 .hasMessageContaining("one-way");
     }

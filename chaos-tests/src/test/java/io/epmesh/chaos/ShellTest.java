@@ -1,6 +1,8 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.throughout;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -121,9 +123,9 @@ final class ShellTest {
     void unknownTerminal_isOnTheNodeOrEndsWithAReason(String type) throws Exception {
         String command = "TERM=" + type + " " + SHELL + "b@h2" + WITH_COOKIE;
         Terminal terminal = open(command, Map.of(), "");
-        Await.within(
-                SETTLED,
-                () -> assertThat(terminal.screen).content().containsAnyOf("1>", "TERM=xterm"));
+        within(SETTLED)
+                .untilAsserted(() ->
+                        assertThat(terminal.screen).content().containsAnyOf("1>", "TERM=xterm"));
         assertThat(terminal.screen).content().containsAnyOf("(b@h2)1>", "TERM=xterm");
         terminal.process.destroyForcibly();
     }
@@ -133,7 +135,7 @@ final class ShellTest {
         ErlangNode node = hosts.node("hasty@h2", "-kernel", "net_ticktime", "2");
         withCookie(node);
         Terminal terminal = open(SHELL + "hasty@h2" + WITH_COOKIE, Map.of(), "(hasty@h2)1>");
-        Await.throughout(
+        throughout(
                 Duration.ofSeconds(6),
                 () -> assertThat(node.eval("nodes(hidden).")).contains("epmesh-shell"));
         terminal.checkAndLeave();
@@ -185,7 +187,7 @@ final class ShellTest {
     private record Terminal(Process process, Path screen, Path home) {
         void type(String keys, String expected) throws IOException {
             process.outputWriter().append(keys).flush();
-            Await.within(SETTLED, () -> assertThat(screen).content().contains(expected));
+            within(SETTLED).untilAsserted(() -> assertThat(screen).content().contains(expected));
         }
 
         void checkAndLeave() throws Exception {

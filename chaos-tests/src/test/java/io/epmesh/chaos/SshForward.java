@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -112,9 +113,8 @@ final class SshForward {
     }
 
     private void awaitListener(Host host, String port, String program) {
-        Await.within(
-                Mesh.SETTLED,
-                () ->
+        within(Mesh.SETTLED)
+                .untilAsserted(() ->
                         assertThat(host.run("ss", "-Hltn", "sport = :" + port).out())
                                 .as(
                                         "%s; its log: %s; sshd's: %s",

@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -53,14 +54,14 @@ final class StalledCablesTest {
         ProcessBuilder builder = Peer.withApp(host.process(start)).redirectErrorStream(true);
         builder.environment().put("EPMESH_JAVA_OPTIONS", "-Xmx" + HEAP);
         peer = builder.redirectOutput(host.directory().resolve("log").toFile()).start();
-        Await.within(Duration.ofSeconds(30), () -> host.api("peers"));
+        within(Duration.ofSeconds(30)).untilAsserted(() -> host.api("peers"));
         node = host.call(StalledCablesTest::listening);
         open.add(node);
         open.add(host.call(() -> EpmdClient.register("b", PORT)).socket());
         other.awaitEpmd();
-        Await.within(
-                Mesh.SETTLED,
-                () -> assertThat(hosts.host(2).epmdOf("127.0.0.1").lookup("b@h1")).isPresent());
+        within(Mesh.SETTLED)
+                .untilAsserted(() ->
+                        assertThat(hosts.host(2).epmdOf("127.0.0.1").lookup("b@h1")).isPresent());
         for (int i = 0; i < CABLES; i++) {
             stalled.add(i % 2 == 0 ? fromListener() : forwardedTo(hosts.host(i % 10 == 9 ? 2 : 1)));
         }

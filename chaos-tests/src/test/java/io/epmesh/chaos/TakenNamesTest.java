@@ -1,5 +1,6 @@
 package io.epmesh.chaos;
 
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ final class TakenNamesTest {
                 .start();
         Peer.first(host).awaitEpmd();
         String connect = "exec 3<>/dev/tcp/127.0.0.1/" + C_EPMD;
-        Await.within(Mesh.SETTLED, () -> host.run("bash", "-c", connect).orFail());
+        within(Mesh.SETTLED).untilAsserted(() -> host.run("bash", "-c", connect).orFail());
     }
 
     @AfterEach

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -52,7 +53,7 @@ final class TlsMesh implements AutoCloseable {
         hosts = Hosts.start(count);
         try {
             useKeys(newKey("first.pem"));
-        } catch (IOException | AssertionError failed) {
+        } catch (IOException | RuntimeException | AssertionError failed) {
             hosts.close();
             throw failed;
         }
@@ -132,12 +133,11 @@ final class TlsMesh implements AutoCloseable {
 
     /// Waits until the peer of `h1` lists these nodes under the names that they gave themselves.
     void awaitVerified(String... nodes) {
-        Await.within(
-                SETTLED,
-                () ->
-                        assertThat(host(1).api("names?scope=mesh").having("hostIs"))
-                                .filteredOn(it -> it.text("hostIs").equals("verified"))
-                                .extracting(it -> it.text("node"))
+        within(SETTLED)
+                .untilAsserted(() ->
+                        assertThat(host(1).api("names?scope=mesh").findParents("hostIs"))
+                                .filteredOn(it -> it.path("hostIs").asText().equals("verified"))
+                                .extracting(it -> it.path("node").asText())
                                 .contains(nodes));
     }
 

@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -78,7 +79,7 @@ final class TwoHosts implements AutoCloseable {
     /// it.
     ErlangNode node(String fullName, String... flags) throws Exception {
         ErlangNode node = ErlangNode.start(there(), fullName, nextPort++, flags);
-        Await.within(SETTLED, () -> Mesh.checkState(here(), fullName, "up"));
+        within(SETTLED).untilAsserted(() -> Mesh.checkState(here(), fullName, "up"));
         return node;
     }
 
@@ -90,7 +91,7 @@ final class TwoHosts implements AutoCloseable {
     /// Waits for a host's file for `-ssl_dist_optfile`.
     static String tlsOptions(Host host) {
         Path options = host.directory().resolve("data/tls/ssl_dist.conf");
-        Await.within(SETTLED, () -> assertThat(options).exists());
+        within(SETTLED).untilAsserted(() -> assertThat(options).exists());
         return options.toString();
     }
 

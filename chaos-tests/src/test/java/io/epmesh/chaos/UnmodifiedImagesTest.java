@@ -6,6 +6,7 @@ import static io.epmesh.chaos.ApplicationHosts.launch;
 import static io.epmesh.chaos.ApplicationHosts.selectOtp;
 import static io.epmesh.chaos.ApplicationHosts.write;
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -90,7 +91,7 @@ final class UnmodifiedImagesTest {
                     .forEach(ProcessHandle::destroyForcibly);
         }
         for (Host host : List.of(host(4), host(5))) {
-            Await.within(BOOT, () -> assertThat(ApplicationHosts.nodes(host)).isEmpty());
+            within(BOOT).untilAsserted(() -> assertThat(ApplicationHosts.nodes(host)).isEmpty());
         }
         for (Host container : hosts.all().subList(0, 3)) {
             run(container, "ls -A | grep -vx bin | xargs rm -rf");
@@ -132,9 +133,8 @@ final class UnmodifiedImagesTest {
         assertThat(node(host(3), "other@h3").eval(ask)).isIn("noport", "closed");
 
         first.kill();
-        Await.within(
-                SETTLED,
-                () ->
+        within(SETTLED)
+                .untilAsserted(() ->
                         assertThat(run(host(1), "epmd -names"))
                                 .contains("second")
                                 .doesNotContain("first"));
@@ -153,13 +153,15 @@ final class UnmodifiedImagesTest {
         ErlangNode namesake = node(host(container), "my_app@web");
         assertThat(run(host(container), RPC)).isEqualTo("\"h%d\"[]", container);
         String warning = "is taken by " + holder;
-        Await.within(SETTLED, () -> assertThat(namesake.logged().toString()).contains(warning));
+        within(SETTLED)
+                .untilAsserted(() -> assertThat(namesake.logged().toString()).contains(warning));
         assertThat(namesake.eval("nodes().")).isEqualTo("[]");
         assertThat(other.eval("rpc:call(my_app@web, net_adm, localhost, []).")).isEqualTo("\"h1\"");
 
         old.kill();
-        Await.within(
-                SETTLED, () -> assertThat(namesake.eval("nodes().")).isEqualTo("[my_app@other]"));
+        within(SETTLED)
+                .untilAsserted(
+                        () -> assertThat(namesake.eval("nodes().")).isEqualTo("[my_app@other]"));
         assertThat(namesake.logged().toString()).containsOnlyOnce(warning);
     }
 
@@ -179,7 +181,9 @@ final class UnmodifiedImagesTest {
         try {
             String erl = "erl -sname my_app -setcookie chaos -noinput -eval 'io:write({nodes()})'";
             launch(host(1), variables() + erl);
-            Await.within(SETTLED, () -> assertThat(run(host(1), "epmd -names")).contains("my_app"));
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> assertThat(run(host(1), "epmd -names")).contains("my_app"));
         } finally {
             peers.getFirst().restart();
         }
@@ -244,7 +248,8 @@ final class UnmodifiedImagesTest {
         for (String tool : List.of(script, "USE_NODETOOL=1 " + script)) {
             assertThat(run(host(2), tool + "ping")).isEqualTo("pong\n");
             String nodes = tool + "eval 'lists:member(my_app@h1, nodes()).'";
-            Await.within(SETTLED, () -> assertThat(run(host(2), nodes)).isEqualTo("true\n"));
+            within(SETTLED)
+                    .untilAsserted(() -> assertThat(run(host(2), nodes)).isEqualTo("true\n"));
         }
         run(host(2), script + "stop");
     }
@@ -309,7 +314,8 @@ final class UnmodifiedImagesTest {
 
     private static void awaitListed(String... nodes) {
         for (Host host : List.of(host(4), host(5))) {
-            Await.within(SETTLED, () -> assertThat(host.get("/api/v1/names")).contains(nodes));
+            within(SETTLED)
+                    .untilAsserted(() -> assertThat(host.get("/api/v1/names")).contains(nodes));
         }
     }
 

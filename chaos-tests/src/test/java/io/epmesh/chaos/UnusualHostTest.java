@@ -1,6 +1,7 @@
 package io.epmesh.chaos;
 
 import static io.epmesh.chaos.Mesh.SETTLED;
+import static io.epmesh.chaos.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -32,9 +33,9 @@ final class UnusualHostTest {
                 Peer.start(host, "join = 10.78.0.1,10.78.0.2").awaitEpmd();
             }
             ErlangNode node = ErlangNode.start(hosts.host(1), "a", 9100);
-            Await.within(
-                    SETTLED,
-                    () -> Mesh.checkLookup(hosts.host(2), "a@h1", OptionalInt.of(node.port())));
+            within(SETTLED)
+                    .untilAsserted(() ->
+                            Mesh.checkLookup(hosts.host(2), "a@h1", OptionalInt.of(node.port())));
         }
     }
 
@@ -92,11 +93,10 @@ final class UnusualHostTest {
                             + " {ok, S} = gen_tcp:connect(h1, P, []),"
                             + " gen_tcp:send(S, <<22,3,1,9,9>>).");
 
-            Await.within(
-                    SETTLED,
-                    () ->
-                            assertThat(host.api("cables").having("source"))
-                                    .extracting(cable -> cable.text("source"))
+            within(SETTLED)
+                    .untilAsserted(() ->
+                            assertThat(host.api("cables").findParents("source"))
+                                    .extracting(cable -> cable.path("source").asText())
                                     .containsExactly("a@h1", "a@h1"));
             assertThat(host.epmesh("doctor").out())
                     .containsPattern("end if this peer stops: [12]\n");
@@ -106,7 +106,7 @@ final class UnusualHostTest {
     private static void start(Host host, String script) throws IOException {
         Path log = host.directory().resolve("log");
         script(host, script).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        Await.within(SETTLED, () -> assertThat(log).content().contains(" is up"));
+        within(SETTLED).untilAsserted(() -> assertThat(log).content().contains(" is up"));
     }
 
     /// A shell in the host's directory, with private mounts. `$0` is `bin/epmesh`.

@@ -27,7 +27,8 @@ class WorkloadsTest {
     void faults_areThoseThatTheCommandKnows() throws Exception {
         String script = Files.readString(Peer.ROOT.resolve("bin/lib/chaos.sh"));
         String list = script.replaceFirst("(?s).*\nchaos_faults=\"([^\"]*)\".*", "$1");
-        assertThat(Chaos.kinds(list.replaceAll("[\\s\\\\]+", ","))).isEqualTo(Chaos.kinds("all"));
+        assertThat(Fault.Kind.parse(list.replaceAll("[\\s\\\\]+", ",")))
+                .isEqualTo(Fault.Kind.parse("all"));
     }
 
     @Test
