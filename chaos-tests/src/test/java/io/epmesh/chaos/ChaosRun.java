@@ -3,6 +3,15 @@ package io.epmesh.chaos;
 import io.epmesh.chaos.history.History;
 import io.epmesh.chaos.history.Operation;
 import io.epmesh.chaos.history.Outcome;
+import io.epmesh.chaos.hosts.Clock;
+import io.epmesh.chaos.hosts.Containers;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.nemesis.Cluster;
+import io.epmesh.chaos.nemesis.Fault;
+import io.epmesh.chaos.nemesis.Nemesis;
+import io.epmesh.chaos.nemesis.Schedule;
+import io.epmesh.chaos.workloads.Clients;
+import io.epmesh.chaos.workloads.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +30,7 @@ import java.util.function.Consumer;
 /// cycle, faults strike while clients read and write and nodes come and go. After the heal nobody
 /// writes until the dumps of all peers are equal; then it is calm. Used by one thread.
 final class ChaosRun {
-    /// How long a run waits for equal dumps. The bound that counts is in [Checks].
+    /// How long a run waits for equal dumps. The bound that counts is in `Checks`.
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private final Options options;

@@ -2,6 +2,7 @@ package io.epmesh.chaos;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.epmesh.chaos.hosts.Host;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.epmesh.chaos;
 import io.epmesh.chaos.history.History;
 import io.epmesh.chaos.history.Operation;
 import io.epmesh.chaos.history.Outcome;
+import io.epmesh.chaos.hosts.Clock;
+import io.epmesh.chaos.hosts.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package io.epmesh.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.history.History;
+import io.epmesh.chaos.hosts.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

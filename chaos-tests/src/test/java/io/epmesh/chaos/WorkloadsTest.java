@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.chaos.check.Checker;
 import io.epmesh.chaos.check.Verdict;
+import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.nemesis.Fault;
+import io.epmesh.chaos.workloads.Workloads;
 import java.nio.file.Files;
 import java.util.HashSet;
 import java.util.List;

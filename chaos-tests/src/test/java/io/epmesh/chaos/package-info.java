@@ -1,5 +1,5 @@
-/// Several hosts on one machine, as network namespaces or containers with their own addresses, host
-/// names, peers and Erlang nodes, and the faults between them.
+/// The program behind `bin/chaos`: a run joins hosts, a workload and the nemesis, and has its
+/// history checked and reported. The module's README describes the packages.
 @NullMarked
 package io.epmesh.chaos;
 

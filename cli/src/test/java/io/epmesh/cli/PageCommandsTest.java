@@ -37,10 +37,10 @@ final class PageCommandsTest {
     @Test
     void everyPageWithPrompts_isFollowed() throws IOException {
         String tests =
-                Files.readString(CHAOS.resolve("PagesTest.java"))
-                        + Files.readString(CHAOS.resolve("RecipesTest.java"))
-                        + Files.readString(CHAOS.resolve("Application.java"))
-                        + Files.readString(CHAOS.resolve("Applications.java"));
+                Files.readString(CHAOS.resolve("manual/PagesTest.java"))
+                        + Files.readString(CHAOS.resolve("manual/RecipesTest.java"))
+                        + Files.readString(CHAOS.resolve("applications/Application.java"))
+                        + Files.readString(CHAOS.resolve("applications/Applications.java"));
         List<String> missing = new ArrayList<>();
         for (Path page : pages()) {
             String name = ROOT.relativize(page).toString();

@@ -1,0 +1,418 @@
+package io.epmesh.chaos.applications;
+
+import static io.epmesh.chaos.applications.ApplicationHosts.BOOT;
+import static io.epmesh.chaos.applications.ApplicationHosts.awaitText;
+import static io.epmesh.chaos.applications.ApplicationHosts.launch;
+import static io.epmesh.chaos.applications.ApplicationHosts.run;
+import static io.epmesh.chaos.applications.ApplicationHosts.selectOtp;
+import static io.epmesh.chaos.applications.ApplicationHosts.withClient;
+import static io.epmesh.chaos.applications.ApplicationHosts.withRepository;
+import static io.epmesh.chaos.applications.ApplicationHosts.write;
+import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.manual.Recipe.quote;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.epmesh.chaos.hosts.Action;
+import io.epmesh.chaos.hosts.Commands;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.TlsMesh;
+import io.epmesh.chaos.hosts.Workplace;
+import io.epmesh.chaos.manual.Recipe;
+import io.epmesh.chaos.programs.Ejabberd;
+import io.epmesh.chaos.programs.RabbitMq;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// How each [Application] is set up for each [Way].
+final class Applications {
+    private static final String FLAGS = "-start_epmd false -epmd_module epmesh_epmd";
+    private static final String VM_ARGS = "-start_epmd false\n -epmd_module epmesh_epmd\n";
+
+    private Applications() {}
+
+    private static void assumeInstalled(String program) {
+        assumeTrue(
+                Commands.run("sh", "-c", "command -v " + program).exit() == 0,
+                program + " is not installed: bin/verify installs it");
+    }
+
+    /// The shell commands before `erl` or `elixir`.
+    static String shell(Host host, Way way) throws IOException {
+        return way == Way.CLIENT ? withClient(host, "export ERL_LIBS=…\n") : way.line() + "\n";
+    }
+
+    static String flags(Way way) {
+        return way == Way.CLIENT ? quote(Application.CLIENT_PAGE, FLAGS) : "";
+    }
+
+    record Erl(Way way) implements Application {
+        @Override
+        public void install(Host host) {}
+
+        @Override
+        public void start(Host host) throws IOException {
+            String erl =
+                    "erl -sname my_app %s -noinput -eval 'io:write(net_adm:ping(my_app@h1))'"
+                            .formatted(flags(way));
+            launch(host, selectOtp(host) + shell(host, way) + erl);
+            awaitText(host, "output", "p[ao]ng");
+        }
+
+        @Override
+        public void checkCluster(Host host) {
+            assertThat(host.directory().resolve("output")).hasContent("pong");
+        }
+
+        @Override
+        public String node(Host host) {
+            return "my_app@" + host;
+        }
+    }
+
+    /// A new project, which lists neither `ssl` nor the client. The newest mix prunes both from the
+    /// code path.
+    record Mix(Way way) implements Application {
+        @Override
+        public void install(Host host) throws IOException {
+            assumeInstalled("mix");
+            run(host, selectOtp(host) + "mix new my_app");
+        }
+
+        @Override
+        public void start(Host host) throws IOException {
+            String elixir =
+                    """
+                    cd my_app; elixir --sname my_app --erl '%s' -S mix run --no-halt \
+                    -e 'IO.inspect Node.connect(:my_app@h1), label: :connected'
+                    """
+                            .formatted(flags(way));
+            launch(host, selectOtp(host) + shell(host, way) + elixir);
+            awaitText(host, "output", "connected: \\w+\n");
+        }
+
+        @Override
+        public void checkCluster(Host host) {
+            assertThat(host.directory().resolve("output")).content().contains("connected: true");
+        }
+
+        @Override
+        public String node(Host host) {
+            return "my_app@" + host;
+        }
+    }
+
+    /// The release of `h2` starts while its peer is down.
+    record MixRelease(ApplicationHosts hosts, Way way) implements Application {
+        /// Polls as `dns_cluster` does, which tests cannot fetch.
+        private static final String DISCOVERY =
+                """
+                defmodule MyApp do
+                  def start(_type, _arguments) do
+                    File.write!(Path.expand("~/started"), "#{node()}")
+                    Task.start_link(&poll/0)
+                  end
+
+                  defp poll do
+                    [name, _host] = String.split("#{node()}", "@")
+                    query = to_charlist(System.fetch_env!("DNS_CLUSTER_QUERY"))
+                    with {:ok, {:hostent, _, _, _, _, all}} <- :inet_res.getbyname(query, :a) do
+                      for address <- all, do: Node.connect(:"#{name}@#{:inet.ntoa(address)}")
+                    end
+                    Process.sleep(500)
+                    poll()
+                  end
+                end
+                """;
+
+        private static final String DEPENDENCY =
+                "{:epmesh, git: \"REPOSITORY\", sparse: \"erlang-client/apps/epmesh\"}";
+
+        @Override
+        public void install(Host host) throws IOException {
+            assumeInstalled("mix");
+            if (way == Way.EPMD) {
+                return; // the section makes its own project
+            }
+            String env = "my_app/rel/env.sh.eex";
+            String recipe = Recipe.read(PAGE, "Phoenix without a list of hosts").file(env);
+            write(host, env, way.adapt(recipe).replace("10.0.0.", "10.213.77."));
+            String dependency = "";
+            if (way == Way.CLIENT) {
+                dependency = withRepository(host, quote(CLIENT_PAGE, DEPENDENCY));
+                write(host, "my_app/rel/vm.args.eex", quote(CLIENT_PAGE, VM_ARGS));
+                write(host, "my_app/rel/remote.vm.args.eex", VM_ARGS);
+            }
+            write(
+                    host,
+                    "my_app/mix.exs",
+                    """
+                    defmodule MyApp.MixProject do
+                      use Mix.Project
+                      def project, do: [app: :my_app, version: "0.1.0", deps: [%s]]
+                      def application, do: [mod: {MyApp, []}, extra_applications: [%s]]
+                    end
+                    """
+                            .formatted(dependency, way.isTls() ? ":ssl" : ""));
+            write(host, "my_app/lib/my_app.ex", DISCOVERY);
+            run(host, selectOtp(host) + "cd my_app; MIX_ENV=prod mix do deps.get + release");
+        }
+
+        private static String script(Host host) {
+            // The newest release's copy of crypto.so would find the system's older OpenSSL.
+            String preload =
+                    selectOtp(host).isEmpty()
+                            ? ""
+                            : "LD_PRELOAD=%s/lib/libcrypto.so.3 ".formatted(TlsMesh.NEWEST_PREFIX);
+            return preload
+                    + "STAGE=prod RELEASE_COOKIE=chaos my_app/_build/prod/rel/my_app/bin/my_app ";
+        }
+
+        @Override
+        public void start(Host host) throws Exception {
+            Action start =
+                    () -> {
+                        run(host, script(host) + "daemon");
+                        awaitText(host, "started", "@");
+                    };
+            if (host.name().equals("h2")) {
+                hosts.withoutPeer(host, start);
+            } else {
+                start.run();
+            }
+            assertThat(host.directory().resolve("started")).hasContent(node(host));
+            assertThat(run(host, "epmesh config show"))
+                    .containsPattern("(?m)^advertise +" + host.address() + " ");
+        }
+
+        @Override
+        public void checkCluster(Host host) throws IOException {
+            String other = node(hosts.servers().getFirst());
+            String list = script(host) + "rpc 'IO.inspect Node.list()'";
+            within(BOOT).untilAsserted(() -> assertThat(run(host, list)).contains(other));
+            if (way.isTls()) {
+                assertThat(host.epmesh("doctor").out()).doesNotContain("lacks", "clear text");
+            }
+        }
+
+        /// With TLS it stops the node from the remote shell, so that both tools are tested.
+        @Override
+        public boolean stop(Host host) throws IOException {
+            if (way.isTls() && host.name().equals("h2")) {
+                String remote =
+                        "TERM=xterm script -qc '%s remote' /dev/null".formatted(script(host));
+                Process terminal = Workplace.of(host).shell(remote + " >screen 2>&1").start();
+                awaitText(host, "screen", "1>");
+                terminal.outputWriter().append("System.halt()\n").flush();
+            } else {
+                run(host, script(host) + "stop");
+            }
+            return true;
+        }
+
+        @Override
+        public String node(Host host) {
+            return "my_app_prod@" + host.address();
+        }
+
+        @Override
+        public Optional<Recipe> asEpmd() throws IOException {
+            return Optional.of(Recipe.read(PAGE, "Phoenix and other Elixir releases"));
+        }
+    }
+
+    record Rebar3Release(Way way) implements Application {
+        private static final String WITH_CLIENT =
+                """
+                {deps, [{epmesh, {git_subdir, "REPOSITORY", {branch, "main"}, "erlang-client/apps/epmesh"}}]}.
+                {relx, [{release, {my_app, "1.0.0"}, [epmesh, my_app]}, {vm_args, "config/vm.args"}]}.
+                """;
+
+        @Override
+        public void install(Host host) throws IOException {
+            assumeInstalled("rebar3");
+            run(host, "rebar3 new release my_app");
+            String vmArgs = "-sname my_app\n-setcookie chaos\n";
+            if (way == Way.CLIENT) {
+                vmArgs += quote(CLIENT_PAGE, VM_ARGS);
+                String config = withRepository(host, quote(CLIENT_PAGE, WITH_CLIENT));
+                write(host, "my_app/rebar.config", config);
+            } else if (way.isTls()) {
+                run(host, "sed -i 's/stdlib/stdlib, ssl/' my_app/apps/my_app/src/my_app.app.src");
+            }
+            write(host, "my_app/config/vm.args", vmArgs);
+            run(host, "cd my_app; rebar3 as prod release");
+        }
+
+        private String script(Host host, String arguments) throws IOException {
+            String nodetool = way == Way.TLS ? quote("docs/tls.md", "export USE_NODETOOL=1") : "";
+            return run(
+                    host,
+                    "%s\n%s\nmy_app/_build/prod/rel/my_app/bin/my_app %s"
+                            .formatted(way.line(), nodetool, arguments));
+        }
+
+        @Override
+        public void start(Host host) throws IOException {
+            script(host, "daemon");
+        }
+
+        @Override
+        public void checkCluster(Host host) throws IOException {
+            assertThat(script(host, "ping")).contains("pong");
+            assertThat(script(host, "eval 'net_adm:ping(my_app@h1).'")).contains("pong");
+        }
+
+        @Override
+        public boolean stop(Host host) throws IOException {
+            script(host, "stop");
+            return true;
+        }
+
+        @Override
+        public String node(Host host) {
+            return "my_app@" + host;
+        }
+    }
+
+    record Broker(int version, ApplicationHosts hosts, Way way) implements Application {
+        private static final String UNLESS_KNOWN =
+                "test -d /var/lib/rabbitmq/mnesia/orders_prod@%l || epmesh wait";
+
+        @Override
+        public void install(Host host) throws IOException {
+            if (version == 3) {
+                RabbitMq.assumeThere();
+                RabbitMq.install(host);
+            } else {
+                RabbitMq.installVersion4(host);
+            }
+            if (way == Way.EPMD) {
+                return; // the section needs no settings
+            }
+            Recipe recipe = Recipe.read(PAGE, "RabbitMQ without a list of hosts");
+            String env = way.adapt(recipe.file("rabbitmq-env.conf"));
+            if (way == Way.CLIENT) {
+                for (String program : new String[] {"SERVER_ADDITIONAL", "CTL"}) {
+                    String line =
+                            "RABBITMQ_%s_ERL_ARGS=\"-pa …/epmesh/ebin %s\"\n"
+                                    .formatted(program, FLAGS);
+                    env += withClient(host, quote(CLIENT_PAGE, line));
+                }
+            }
+            write(host, "rabbitmq-env.conf", env);
+            String conf = recipe.file("rabbitmq.conf");
+            write(host, "rabbitmq.conf", version == 3 ? conf : conf.replace(".oldest", ""));
+        }
+
+        @Override
+        public void start(Host host) throws IOException {
+            run(
+                    host,
+                    quote(PAGE, UNLESS_KNOWN)
+                            .replace("/var/lib/rabbitmq", "rabbitmq")
+                            .replace("%l", host.name()));
+            write(host, "output", "");
+            launch(host, "rabbitmq-server");
+            awaitText(host, "output", "startup complete|BOOT FAILED");
+            assertThat(host.directory().resolve("output")).content().doesNotContain("BOOT FAILED");
+        }
+
+        /// With `env` the broker then restarts while its peer is down: it needs no discovery again.
+        @Override
+        public void checkCluster(Host host) throws Exception {
+            checkRunningNodes(host);
+            if (way == Way.ENV) {
+                run(host, "rabbitmqctl shutdown");
+                hosts.withoutPeer(
+                        host,
+                        () -> {
+                            start(host);
+                            checkRunningNodes(host);
+                        });
+            }
+        }
+
+        private static void checkRunningNodes(Host host) throws IOException {
+            assertThat(run(host, "rabbitmqctl cluster_status"))
+                    .containsPattern("Running Nodes.*\\s+orders_prod@h1\\s+orders_prod@h2\\s");
+        }
+
+        @Override
+        public String node(Host host) {
+            return "orders_prod@" + host;
+        }
+
+        /// After the section a peer restarts under the cluster.
+        @Override
+        public Optional<Recipe> asEpmd() throws IOException {
+            Recipe restart =
+                    Recipe.parse(
+                            """
+                            ```
+                            h1$ ^C
+                            h1$ %s
+                            h1$ epmesh lookup rabbit@h1
+                            NODE…
+                            rabbit@h1…up…
+                            h2$ rabbitmqctl cluster_status
+                            Running Nodes
+                            rabbit@h1
+                            rabbit@h2
+                            ```
+                            """
+                                    .formatted(ApplicationHosts.PEER));
+            return Optional.of(
+                    new Recipe(
+                            Stream.of(Recipe.read(PAGE, "RabbitMQ"), restart)
+                                    .flatMap(it -> it.steps().stream())
+                                    .toList()));
+        }
+    }
+
+    record ChatServer(Way way) implements Application {
+        private static final String EXTEND = "epmesh env --extend /etc/ejabberd/inetrc";
+        private static final String WITH_CLIENT =
+                "ERL_OPTIONS=\"$ERL_OPTIONS -pa …/epmesh/ebin " + FLAGS + "\"";
+
+        @Override
+        public void install(Host host) throws IOException {
+            Ejabberd.assumeThere();
+            Ejabberd.install(host);
+            if (way == Way.ENV || way == Way.ENV_TLS) {
+                run(host, quote("docs/mappings.md", EXTEND).replace("/etc/ejabberd/", ""));
+            }
+            String line =
+                    switch (way) {
+                        case EPMD, ENV, FORWARDED -> "";
+                        case TLS, ENV_TLS -> way.line();
+                        case CLIENT -> withClient(host, quote(CLIENT_PAGE, WITH_CLIENT));
+                    };
+            String file = "ejabberdctl.cfg";
+            write(host, file, Recipe.read(PAGE, "ejabberd").file(file) + line + "\n");
+        }
+
+        @Override
+        public void start(Host host) throws IOException {
+            run(host, "ejabberdctl start; ejabberdctl started");
+        }
+
+        @Override
+        public void checkCluster(Host host) throws IOException {
+            run(host, "ejabberdctl --no-timeout join_cluster ejabberd@h1");
+            assertThat(run(host, "ejabberdctl list_cluster").lines())
+                    .containsExactlyInAnyOrder("ejabberd@h1", "ejabberd@h2");
+        }
+
+        @Override
+        public String node(Host host) {
+            return "ejabberd@" + host;
+        }
+
+        @Override
+        public Optional<Recipe> asEpmd() throws IOException {
+            return Optional.of(Recipe.read(PAGE, "ejabberd"));
+        }
+    }
+}

@@ -1,0 +1,290 @@
+package io.epmesh.chaos.applications;
+
+import static io.epmesh.chaos.hosts.Mesh.SETTLED;
+import static io.epmesh.chaos.hosts.Polling.within;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.chaos.hosts.ErlangNode;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.TlsMesh;
+import io.epmesh.chaos.hosts.Workplace;
+import io.epmesh.chaos.manual.Recipe;
+import io.epmesh.chaos.programs.SshForward;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Runs each application by each way in, as the table in `applications.md` promises. Except as
+/// epmd, a host knows no name but its own. `-Depmesh.cells=REGEX` selects cells by `ROW, COLUMN`.
+final class ApplicationsTest {
+    private static final Set<Way> NONE = Set.of();
+
+    /// Starts a node with the flags that it inherits. A release's own `erl` may lack a boot file.
+    private static final String CHILD =
+            """
+            env -i HOME=$HOME ERL_AFLAGS=\\"$ERL_AFLAGS\\" PATH=/usr/local/bin:/usr/bin:/bin \
+            erl -sname child -noinput -eval 'erlang:display({init:get_argument(proto_dist), \
+            erl_epmd:port_please(child, localhost)}), halt().'\
+            """;
+
+    private static final List<Row> ROWS =
+            List.of(
+                    new Row(
+                            "`erl`",
+                            false,
+                            Set.of(Way.values()),
+                            (_, way) -> new Applications.Erl(way)),
+                    new Row(
+                            "`-S mix`",
+                            false,
+                            Set.of(Way.TLS, Way.CLIENT),
+                            (_, way) -> new Applications.Mix(way)),
+                    new Row(
+                            "a mix release with discovery",
+                            true,
+                            Set.of(Way.EPMD, Way.ENV),
+                            Applications.MixRelease::new),
+                    new Row(
+                            "a rebar3 release",
+                            false,
+                            NONE,
+                            (_, way) -> new Applications.Rebar3Release(way)),
+                    new Row(
+                            "RabbitMQ 3 with discovery",
+                            true,
+                            NONE,
+                            (on, way) -> new Applications.Broker(3, on, way)),
+                    new Row(
+                            "RabbitMQ 4 with discovery",
+                            true,
+                            NONE,
+                            (on, way) -> new Applications.Broker(4, on, way)),
+                    new Row("ejabberd", false, NONE, (_, way) -> new Applications.ChatServer(way)));
+
+    @TempDir private static Path sshFiles;
+    private static @Nullable ApplicationHosts shared;
+    private static boolean isForwarding;
+
+    /// @param discovers whether its nodes find each other by the peer's DNS
+    /// @param quick the cells that run without `--long`
+    record Row(
+            String heading,
+            boolean discovers,
+            Set<Way> quick,
+            BiFunction<ApplicationHosts, Way, Application> application) {}
+
+    record Cell(Row row, Way way) {
+        /// What the table says. Discovery needs the resolver's settings, which neither epmd nor the
+        /// client gives a node.
+        String text() {
+            return switch (way) {
+                case EPMD -> row.discovers() ? "no discovery" : "yes";
+                case CLIENT -> row.discovers() ? "with `env`" : "yes";
+                case ENV, TLS, ENV_TLS, FORWARDED -> "yes";
+            };
+        }
+
+        @Override
+        public String toString() {
+            return (row.heading() + ", " + way.heading).replace("`", "");
+        }
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (shared != null) {
+            shared.close();
+        }
+    }
+
+    @Test
+    void page_showsTheseCells_andNoOthers() throws IOException {
+        List<String> expected = new ArrayList<>();
+        expected.add(line("application", Stream.of(Way.values()).map(way -> way.heading)));
+        for (Row row : ROWS) {
+            expected.add(
+                    line(
+                            row.heading(),
+                            Stream.of(Way.values()).map(way -> new Cell(row, way).text())));
+        }
+
+        assertThat(
+                        Files.readAllLines(Peer.ROOT.resolve(Application.PAGE)).stream()
+                                .dropWhile(line -> !line.startsWith("| application |"))
+                                .takeWhile(line -> line.startsWith("|"))
+                                .filter(line -> !line.startsWith("|-"))
+                                .map(line -> line.replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")))
+                .containsExactlyElementsOf(expected);
+    }
+
+    private static String line(String heading, Stream<String> cells) {
+        return cells.collect(Collectors.joining(" | ", "| " + heading + " | ", " |"));
+    }
+
+    /// Column by column, because a peer takes seconds to notice that the system's names changed.
+    private static Stream<Cell> cells() {
+        String selected = ".*(%s).*".formatted(System.getProperty("epmesh.cells", ""));
+        return Stream.of(Way.values())
+                .flatMap(way -> ROWS.stream().map(row -> new Cell(row, way)))
+                .filter(cell -> cell.toString().matches(selected));
+    }
+
+    static Stream<Cell> quickCells() {
+        return cells().filter(cell -> cell.row().quick().contains(cell.way()));
+    }
+
+    static Stream<Cell> slowCells() {
+        return cells().filter(cell -> !cell.row().quick().contains(cell.way()));
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("quickCells")
+    void quickCell_works(Cell cell) throws Exception {
+        run(cell);
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("slowCells")
+    @EnabledIfSystemProperty(
+            named = "epmesh.applications.long",
+            matches = "true",
+            disabledReason = "takes minutes: run by bin/verify --long")
+    void slowCell_works(Cell cell) throws Exception {
+        run(cell);
+    }
+
+    private static void run(Cell cell) throws Exception {
+        if (shared == null) {
+            TlsMesh.assumePossible();
+            shared = new ApplicationHosts();
+            shared.start();
+        }
+        ApplicationHosts hosts = shared;
+        long start = System.nanoTime();
+        try {
+            hosts.reset(cell.way() == Way.EPMD);
+            Application application = cell.row().application().apply(hosts, cell.way());
+            if (cell.way() == Way.FORWARDED) {
+                reachFromLaptop(hosts, application);
+            } else {
+                formCluster(hosts, application, cell.way());
+            }
+        } catch (AssertionError | ConditionTimeoutException failed) {
+            throw new AssertionError(cell + ": " + failed.getMessage(), failed);
+        }
+        System.out.printf("%s: works, %.0f s%n", cell, (System.nanoTime() - start) / 1e9);
+    }
+
+    private static void formCluster(ApplicationHosts hosts, Application application, Way way)
+            throws Exception {
+        Host first = hosts.servers().getFirst();
+        Host second = hosts.servers().getLast();
+        for (Host host : hosts.servers()) {
+            application.install(host);
+        }
+        Optional<Recipe> section = way == Way.EPMD ? application.asEpmd() : Optional.empty();
+        if (section.isPresent()) {
+            hosts.follow(section.get());
+            return;
+        }
+        for (Host host : hosts.servers()) {
+            application.start(host);
+        }
+        application.checkCluster(second);
+
+        String one = application.node(first);
+        String other = application.node(second);
+        try (ErlangNode visitor =
+                visitor(first, Applications.shell(first, way), one, Applications.flags(way))) {
+            assertThat(visitor.eval(call(one, "node_info", "'%s', address".formatted(other))))
+                    .endsWith(way.isTls() ? ",tls,inet}}" : ",tcp,inet}}");
+            assertThat(visitor.eval(call(one, "epmd_module", "")))
+                    .isEqualTo(way == Way.CLIENT ? "epmesh_epmd" : "erl_epmd");
+            if (way.isTls()) {
+                assertThat(visitor.eval("rpc:call('%s', os, cmd, [\"%s\"]).".formatted(one, CHILD)))
+                        .as("the protocol and the port of a node that the application starts")
+                        .containsAnyOf("inet_tls", "noport");
+            }
+        }
+        awaitVerified(first, one, other);
+        for (Host host : hosts.servers()) {
+            if (application.stop(host)) {
+                within(SETTLED)
+                        .untilAsserted(() ->
+                                assertThat(ApplicationHosts.nodes(first))
+                                        .noneMatch(it ->
+                                                it.path("node")
+                                                        .asText()
+                                                        .equals(application.node(host))));
+            }
+        }
+    }
+
+    /// The laptop forwards a port to `h1`, and the application runs on `h2`.
+    private static void reachFromLaptop(ApplicationHosts hosts, Application application)
+            throws Exception {
+        Host gateway = hosts.servers().getFirst();
+        Host server = hosts.servers().getLast();
+        if (!isForwarding) {
+            SshForward.assumePossible();
+            Files.setPosixFilePermissions(sshFiles, PosixFilePermissions.fromString("rwx--x--x"));
+            Process _ = SshForward.serve(hosts.all(), hosts.laptop(), gateway, sshFiles).open();
+            isForwarding = true;
+        }
+        application.install(server);
+        application.start(server);
+        String node = application.node(server);
+        awaitVerified(gateway, node);
+
+        String page = "docs/remote-access.md";
+        String via = Recipe.quote(page, "export EPMESH_VIA=" + SshForward.VIA + "\n");
+        String flags = Recipe.quote(page, "-dist_listen false " + Applications.flags(Way.CLIENT));
+        try (ErlangNode visitor = visitor(hosts.laptop(), via, node, flags)) {
+            assertThat(visitor.eval("rpc:call('%s', inet, gethostname, []).".formatted(node)))
+                    .isEqualTo("{ok,\"h2\"}");
+        }
+    }
+
+    /// Starts a hidden node with the kind of name that `target` has.
+    private static ErlangNode visitor(Host host, String shell, String target, String flags)
+            throws Exception {
+        String name = target.contains(".") ? "-name visitor@127.0.0.1" : "-sname visitor";
+        ErlangNode node =
+                ErlangNode.shell(
+                        Workplace.of(host),
+                        "%sexec erl -hidden %s %s".formatted(shell, name, flags),
+                        "visitor");
+        node.awaitStart();
+        return node;
+    }
+
+    private static String call(String node, String function, String arguments) {
+        return "rpc:call('%s', net_kernel, %s, [%s]).".formatted(node, function, arguments);
+    }
+
+    private static void awaitVerified(Host host, String... nodes) {
+        within(SETTLED)
+                .untilAsserted(() ->
+                        assertThat(ApplicationHosts.nodes(host))
+                                .filteredOn(it -> it.path("hostIs").asText().equals("verified"))
+                                .extracting(it -> it.path("node").asText())
+                                .contains(nodes));
+    }
+}

@@ -1,0 +1,17 @@
+package io.epmesh.chaos.hosts;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/// How processes get onto a host.
+public interface Entry {
+    /// The command line that runs a command on the host.
+    List<String> command(List<String> command);
+
+    /// The process of the command itself, if [#command] starts it through another one that waits.
+    ProcessHandle inside(Process launcher);
+
+    /// The file of the host's network namespace. It changes with each start of the host, and is
+    /// missing while the host is off.
+    Path network();
+}

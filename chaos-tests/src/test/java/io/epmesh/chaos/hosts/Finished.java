@@ -1,0 +1,45 @@
+package io.epmesh.chaos.hosts;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+/// How a command ended.
+///
+/// @param command what ran, for messages
+/// @param exit its exit code
+/// @param out its standard output
+/// @param err its standard error
+public record Finished(String command, int exit, String out, String err) {
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    /// Returns this if the command succeeded.
+    ///
+    /// @throws AssertionError with all its output if it failed
+    public Finished orFail() {
+        if (exit != 0) {
+            throw new AssertionError(toString());
+        }
+        return this;
+    }
+
+    @Override
+    public String toString() {
+        return "%s: exit %d%nout: %s%nerr: %s".formatted(command, exit, out, err);
+    }
+
+    /// Standard output, which must be one JSON value.
+    public JsonNode json() {
+        return json(out);
+    }
+
+    public static JsonNode json(String text) {
+        try {
+            return JSON.readValue(text, JsonNode.class);
+        } catch (JsonProcessingException e) {
+            throw new AssertionError("not one JSON value: " + text, e);
+        }
+    }
+}

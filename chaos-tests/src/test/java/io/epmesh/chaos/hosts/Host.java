@@ -1,0 +1,214 @@
+package io.epmesh.chaos.hosts;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.epmesh.testkit.Launcher;
+import io.epmesh.testkit.PeerHandle;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/// One host: a network, a host name, an address, a directory for its files.
+///
+/// @param entry how a command gets onto it
+/// @param name its host name, which resolves on all hosts
+/// @param address its IPv4 address
+/// @param directory where its peer keeps configuration, data and log
+public record Host(Entry entry, String name, String address, Path directory) {
+    private static final int API_MILLIS = 10_000;
+
+    /// Prepares a process on this host. Like a service it gets its own session: a kernel that
+    /// schedules by session then treats it like any other program on the machine, not as one of the
+    /// many that this program started.
+    public ProcessBuilder process(String... command) {
+        return new ProcessBuilder(entry.command(List.of(command)));
+    }
+
+    /// Kills a process started by [#process], and waits for its end.
+    public void kill(Process process) {
+        entry.inside(process).destroyForcibly();
+        signal("CONT", process.toHandle()); // a launcher stops together with its child
+        process.onExit().orTimeout(10, TimeUnit.SECONDS).join();
+    }
+
+    /// Sends a signal to a process started by [#process].
+    public void signal(String name, Process process) {
+        signal(name, entry.inside(process));
+        if (name.equals("CONT")) {
+            signal(name, process.toHandle());
+        }
+    }
+
+    private static void signal(String name, ProcessHandle process) {
+        Commands.run("kill", "-" + name, "" + process.pid());
+    }
+
+    /// Runs a command on this host to its end.
+    public Finished run(String... command) {
+        return Commands.run(process(command));
+    }
+
+    /// Runs `bin/epmesh` with these arguments on this host.
+    public Finished epmesh(String... arguments) {
+        return Commands.run(Peer.withApp(process(Peer.commandLine(arguments))));
+    }
+
+    /// The testkit's handle for the peer of this host.
+    public PeerHandle handle() {
+        return new PeerHandle(arguments -> {
+            Finished finished = epmesh(arguments.toArray(String[]::new));
+            return new Launcher.Result(finished.exit(), finished.out(), finished.err());
+        });
+    }
+
+    /// The JSON with which the peer of this host answers GET `/api/v1/` + `path`.
+    public JsonNode api(String path) {
+        return Finished.json(get("/api/v1/" + path));
+    }
+
+    /// The body with which the peer of this host answers a GET, which must succeed.
+    public String get(String path) {
+        String answer =
+                call(() -> {
+                    try (Socket socket = new Socket()) {
+                        socket.connect(
+                                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 4371),
+                                API_MILLIS);
+                        socket.setSoTimeout(API_MILLIS);
+                        socket.getOutputStream()
+                                .write(
+                                        "GET %s HTTP/1.0\r\nHost: 127.0.0.1:4371\r\n\r\n"
+                                                .formatted(path)
+                                                .getBytes(StandardCharsets.US_ASCII));
+                        return new String(
+                                socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                    }
+                });
+        int body = answer.indexOf("\r\n\r\n");
+        if (!answer.matches("(?s)HTTP/1\\.[01] 200 .*") || body < 0) {
+            throw new AssertionError("GET " + path + " on " + name + ": " + answer);
+        }
+        return answer.substring(body + 4);
+    }
+
+    /// Runs `inside` in the network of this host, and returns its result.
+    ///
+    /// @throws AssertionError if it fails
+    public <T> T call(Callable<T> inside) {
+        FutureTask<T> task =
+                new FutureTask<>(() -> {
+                    Namespace.enter(entry::network);
+                    return inside.call();
+                });
+        Thread _ = Thread.ofPlatform().name(name + "-call").daemon().start(task);
+        try {
+            return task.get();
+        } catch (ExecutionException e) {
+            throw new AssertionError("on " + name + ": " + e.getCause(), e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("on " + name + ": interrupted", e);
+        }
+    }
+
+    /// Starts a thread of this program whose sockets belong to this host.
+    public Thread thread(String threadName, Runnable inside) {
+        return Thread.ofPlatform()
+                .name(threadName)
+                .daemon()
+                .start(() -> {
+                    Namespace.enter(entry::network);
+                    inside.run();
+                });
+    }
+
+    /// Copies its peer's log, if there is one, to `NAME.log` of a directory.
+    public void keepLog(Path logs) throws IOException {
+        Path log = directory.resolve("log");
+        if (Files.exists(log)) {
+            Files.copy(log, logs.resolve(name + ".log"), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    /// The words that give a command the clock of this host, if it has its own; see [Clock].
+    List<String> clock() {
+        return Clock.of(this).command();
+    }
+
+    /// Asks the EPMD of `target` from this host.
+    public EpmdQuery epmdOf(String target) {
+        return new EpmdQuery(this, target);
+    }
+
+    /// Drops packets from `other`; packets to it still get through.
+    public void dropFrom(Host other) {
+        iptables("-I INPUT -s " + other.address + " -j", "DROP");
+    }
+
+    /// Applies a target (`DROP`, `REJECT --reject-with tcp-reset`) to TCP packets from others, in
+    /// one rule set.
+    public void refuseFrom(Collection<Host> others, String... target) {
+        String sources = others.stream().map(Host::address).collect(Collectors.joining(","));
+        iptables("-I INPUT -s " + sources + " -p tcp -j", target);
+    }
+
+    /// Drops packets from other hosts with some probability.
+    public void lose(String probability) {
+        iptables(
+                "-I INPUT ! -i lo -m statistic --mode random --probability %s -j"
+                        .formatted(probability),
+                "DROP");
+    }
+
+    /// Runs this machine's `iptables`, so that a host needs none.
+    private void iptables(String rule, String... target) {
+        List<String> command = new ArrayList<>(List.of("nsenter", "--net=" + entry.network()));
+        command.addAll(List.of("iptables", "-w"));
+        command.addAll(List.of(rule.split(" ", -1)));
+        command.addAll(List.of(target));
+        Commands.run(command.toArray(String[]::new)).orFail();
+    }
+
+    /// Drops packets from all other hosts to a TCP port.
+    public void dropPort(int port) {
+        iptables("-I INPUT ! -i lo -p tcp --dport " + port + " -j", "DROP");
+    }
+
+    /// Drops packets from one host to a TCP port.
+    public void dropPortFrom(Host other, int port) {
+        iptables("-I INPUT -s %s -p tcp --dport %d -j".formatted(other.address, port), "DROP");
+    }
+
+    /// Drops everything from other hosts, except on connections to these TCP ports and on those
+    /// that this host opens.
+    public void acceptOnly(String... ports) {
+        iptables("-P INPUT", "DROP");
+        iptables("-I INPUT -i lo -j", "ACCEPT");
+        iptables("-I INPUT -p tcp ! --syn -j", "ACCEPT");
+        iptables(
+                "-I INPUT -p tcp -m multiport --dports %s -j".formatted(String.join(",", ports)),
+                "ACCEPT");
+    }
+
+    /// Removes all rules, but not the policy that [#acceptOnly] sets.
+    public void dropNothing() {
+        iptables("-F", "INPUT");
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

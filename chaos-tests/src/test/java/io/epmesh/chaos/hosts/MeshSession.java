@@ -1,0 +1,324 @@
+package io.epmesh.chaos.hosts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A mesh session from the calling thread's host: enough of one to write mappings, order cuts,
+/// watch names and connect to nodes. It builds the bytes as drawn in
+/// `docs/internals/mesh-protocol.md`.
+public final class MeshSession implements AutoCloseable {
+    private static final int PORT = 4369;
+    private static final int TIMEOUT_MILLIS = 5_000;
+    private static final int TAKES_WARNINGS = 1;
+    private static final int ADD_MAPPING = 5;
+    private static final int REMOVE_MAPPING = 6;
+    private static final int WATCH = 32;
+    private static final int REGISTER = 40;
+    private static final int CUT = 48;
+    private static final int FIX = 49;
+    private static final int SLOW = 50;
+    private static final int CONNECT = 53;
+
+    /// Longer, because a peer asks all others about the effect of an order.
+    private static final int ORDER_MILLIS = 10_000;
+
+    private static final int WELCOME = 128;
+    private static final int WARNING = 254;
+    private static final int ERROR = 255;
+
+    private final Socket socket;
+    private final DataInputStream in;
+    private int requests;
+    private String warning = "";
+
+    private MeshSession(Socket socket) throws IOException {
+        this.socket = socket;
+        this.in = new DataInputStream(socket.getInputStream());
+    }
+
+    /// The peer says that the write had no effect.
+    public static final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        RefusedException(String text) {
+            super(text);
+        }
+    }
+
+    /// Opens a session with the host's own peer.
+    public static MeshSession open() throws IOException {
+        return open("127.0.0.1", "", "");
+    }
+
+    /// Opens a session with the peer at an address.
+    ///
+    /// @param node the client's name, in ASCII or other characters of at most three bytes
+    public static MeshSession open(String address, String node, String token) throws IOException {
+        Namespace.renew();
+        Socket socket = new Socket();
+        try {
+            socket.connect(
+                    new InetSocketAddress(InetAddress.ofLiteral(address), PORT), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            ByteArrayOutputStream hello = new ByteArrayOutputStream();
+            DataOutputStream out = new DataOutputStream(hello);
+            out.writeShort(1 + 2 + 2 + 2 + 2 + 4 + (node + token).getBytes(UTF_8).length);
+            out.writeByte(77);
+            out.writeShort(1);
+            out.writeShort(1);
+            out.writeUTF(node);
+            out.writeUTF(token);
+            out.writeInt(TAKES_WARNINGS);
+            socket.getOutputStream().write(hello.toByteArray());
+            MeshSession session = new MeshSession(socket);
+            var _ = session.read(WELCOME);
+            return session;
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    /// Adds a mapping.
+    ///
+    /// @throws RefusedException if it surely had no effect; after any other exception it may have
+    public void add(String node, String host, int port) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(body);
+        out.writeUTF(node);
+        out.writeByte(1);
+        out.writeUTF(host);
+        out.writeShort(port);
+        exchange(ADD_MAPPING, body.toByteArray());
+    }
+
+    /// Removes a mapping.
+    ///
+    /// @throws RefusedException as [#add]
+    public void remove(String node) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        new DataOutputStream(body).writeUTF(node);
+        exchange(REMOVE_MAPPING, body.toByteArray());
+    }
+
+    /// The warning that came with the last answer; empty if there was none.
+    public String warning() {
+        return warning;
+    }
+
+    /// Turns the session into a cable to a node.
+    ///
+    /// @throws RefusedException as [#add]
+    public Socket connect(String node) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        new DataOutputStream(body).writeUTF(node);
+        exchange(CONNECT, body.toByteArray());
+        return socket;
+    }
+
+    /// Registers a node with one port for both distribution and streams.
+    public void registerWithStreams(String node, int port, String ticket) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(body);
+        out.writeUTF(node);
+        out.writeShort(port);
+        out.write(new byte[] {'M', 0, 6, 0, 5, 0, 0, 0});
+        out.writeShort(port);
+        out.writeUTF(ticket);
+        exchange(REGISTER, body.toByteArray());
+    }
+
+    /// Like [#connect], but asks for a new stream.
+    public Socket connectStream(String node, String ticket) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(body);
+        out.writeUTF(node);
+        out.writeByte(1);
+        out.writeUTF(ticket);
+        exchange(CONNECT, body.toByteArray());
+        return socket;
+    }
+
+    /// Cuts the cables between two nodes.
+    ///
+    /// @param how `stall`, `reset`, or `one-way`, which stalls what `left` sends
+    /// @param millis how long
+    /// @throws RefusedException as [#add]
+    public void cut(String left, String right, String how, long millis) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(body);
+        sides(out, left, right);
+        out.writeBoolean(how.equals("one-way"));
+        out.writeBoolean(how.equals("reset"));
+        out.writeBoolean(true);
+        out.writeLong(millis);
+        order(CUT, body.toByteArray());
+    }
+
+    /// Slows the traffic between two nodes, by this latency each way.
+    ///
+    /// @throws RefusedException as [#add]
+    public void slow(String left, String right, int latencyMillis, long millis) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(body);
+        sides(out, left, right);
+        out.writeBoolean(false);
+        out.writeInt(latencyMillis);
+        out.writeInt(0);
+        out.writeBoolean(true);
+        out.writeLong(millis);
+        order(SLOW, body.toByteArray());
+    }
+
+    /// Opens the cables between two nodes.
+    ///
+    /// @throws RefusedException as [#add]
+    public void fix(String left, String right) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(body);
+        out.writeBoolean(true);
+        sides(out, left, right);
+        order(FIX, body.toByteArray());
+    }
+
+    private static void sides(DataOutputStream out, String left, String right) throws IOException {
+        for (String side : List.of(left, right)) {
+            out.writeInt(1);
+            out.writeUTF(side);
+        }
+    }
+
+    /// The answer to an order comes in as many frames as it needs.
+    private void order(int type, byte[] body) throws IOException {
+        send(type, body);
+        socket.setSoTimeout(ORDER_MILLIS);
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = read(type + 128).readBoolean();
+        }
+    }
+
+    /// The version of what a watch has told. It means something only to the peer that gave it.
+    public record Version(long run, long number) {}
+
+    /// One message of a watch.
+    ///
+    /// @param isSnapshot whether names that the batch does not have are gone
+    /// @param isLast whether it ends a batch
+    /// @param version from which to resume after the last message of a batch
+    /// @param nodes names with `address:port` of each
+    /// @param gone names that are gone
+    public record Watched(
+            boolean isSnapshot,
+            boolean isLast,
+            Version version,
+            Map<String, String> nodes,
+            List<String> gone) {}
+
+    /// Watches all names; [#watched] returns what the peer sends, and waits as long as it takes.
+    ///
+    /// @param since the version of the last batch that is known; null for none
+    public void watch(@Nullable Version since) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(body);
+        out.writeByte(0);
+        out.writeBoolean(since != null);
+        if (since != null) {
+            out.writeLong(since.run());
+            out.writeLong(since.number());
+        }
+        send(WATCH, body.toByteArray());
+        socket.setSoTimeout(0);
+    }
+
+    /// The next message of a watch.
+    public Watched watched() throws IOException {
+        DataInputStream body = read(WATCH + 128);
+        boolean isSnapshot = body.readByte() == 1;
+        boolean isLast = body.readByte() == 0;
+        Version version = new Version(body.readLong(), body.readLong());
+        Map<String, String> nodes = new LinkedHashMap<>();
+        for (int left = body.readInt(); left > 0; left--) {
+            DataInputStream node = stream(body.readNBytes(body.readInt()));
+            String name = node.readUTF();
+            node.skipNBytes(1);
+            nodes.put(name, node.readUTF() + ":" + node.readUnsignedShort());
+        }
+        List<String> gone = new ArrayList<>();
+        for (int left = body.readInt(); left > 0; left--) {
+            gone.add(body.readUTF());
+        }
+        return new Watched(isSnapshot, isLast, version, nodes, gone);
+    }
+
+    /// Skips what the peer sends until it closes the session.
+    public void awaitEnd() throws IOException {
+        socket.setSoTimeout(ORDER_MILLIS);
+        var _ = in.readAllBytes();
+    }
+
+    private void exchange(int type, byte[] body) throws IOException {
+        send(type, body);
+        var _ = read(type + 128);
+    }
+
+    private void send(int type, byte[] body) throws IOException {
+        warning = "";
+        ByteArrayOutputStream frame = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(frame);
+        out.writeInt(5 + body.length);
+        out.writeByte(type);
+        out.writeInt(++requests);
+        out.write(body);
+        socket.getOutputStream().write(frame.toByteArray());
+    }
+
+    /// The body of the next frame, which must be of the expected type.
+    private DataInputStream read(int expected) throws IOException {
+        int length = in.readInt();
+        int type = in.readUnsignedByte();
+        in.skipNBytes(4);
+        DataInputStream body = stream(in.readNBytes(length - 5));
+        if (type == WARNING) {
+            body.skipNBytes(1);
+            for (int hosts = body.readInt(); hosts > 0; hosts--) {
+                var _ = body.readUTF();
+            }
+            warning = body.readUTF();
+            return read(expected);
+        }
+        if (type == ERROR) {
+            int code = body.readUnsignedShort();
+            boolean definite = body.readByte() == 1;
+            String text = "error %d: %s".formatted(code, body.readUTF());
+            throw definite ? new RefusedException(text) : new IOException(text);
+        }
+        if (type != expected) {
+            throw new ProtocolException("frame: %d (expected: %d)".formatted(type, expected));
+        }
+        return body;
+    }
+
+    private static DataInputStream stream(byte[] bytes) {
+        return new DataInputStream(new ByteArrayInputStream(bytes));
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

@@ -1,0 +1,44 @@
+package io.epmesh.chaos.hosts;
+
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ThrowingRunnable;
+
+/// Awaitility's settings for assertions about hosts.
+public final class Polling {
+    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+
+    private Polling() {}
+
+    /// Waits for at most `bound`, and tries again after an exception. The pauses grow, since a try
+    /// often starts a virtual machine.
+    public static ConditionFactory within(Duration bound) {
+        return inThisThread()
+                .atMost(bound)
+                .pollInterval((_, pause) -> longer(pause))
+                .ignoreExceptions();
+    }
+
+    /// Checks `assertion` repeatedly for the whole of `time`, and fails as soon as it does.
+    public static void throughout(Duration time, ThrowingRunnable assertion) {
+        inThisThread()
+                .pollInterval(PAUSE)
+                .failFast(assertion)
+                .during(time)
+                .forever()
+                .until(() -> true);
+    }
+
+    /// The caller's thread may have entered the network namespace of a host.
+    private static ConditionFactory inThisThread() {
+        return await().pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO);
+    }
+
+    private static Duration longer(Duration pause) {
+        return Duration.ofMillis(
+                Math.clamp(pause.toMillis() * 9 / 8, PAUSE.toMillis(), LONGEST_PAUSE.toMillis()));
+    }
+}

@@ -1,0 +1,250 @@
+package io.epmesh.chaos.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.chaos.hosts.Commands;
+import io.epmesh.chaos.hosts.Finished;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Workplace;
+import io.epmesh.chaos.programs.CouchDb;
+import io.epmesh.chaos.programs.RabbitMq;
+import io.epmesh.chaos.programs.ScriptedNameServer;
+import io.epmesh.chaos.programs.ScriptedNameServer.Behaviour;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Follows the pages that start with bare hosts, or with hosts that have a peer each, from the
+/// first command to the last.
+final class PagesTest {
+    private static final String KEY =
+            """
+            ```
+            h1$ epmesh keys new mesh.pem
+            h1$ scp mesh.pem h2:
+            h1$ scp mesh.pem h3:
+            ```
+            """;
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private Hosts hosts;
+
+    @SuppressWarnings("NullAway.Init") // likewise
+    private RecipeRun run;
+
+    @BeforeEach
+    void start() throws Exception {
+        hosts = Hosts.start(3);
+        for (Host host : hosts.all()) {
+            var _ = Workplace.of(host);
+        }
+        run = new RecipeRun(hosts);
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        if (hosts != null) {
+            hosts.keepLogs("PagesTest");
+            hosts.close();
+        }
+    }
+
+    @Test
+    void tutorial() throws Exception {
+        hosts.forgetNames();
+        follow(Recipe.read("docs/tutorial.md"));
+    }
+
+    @Test
+    void readme() throws Exception {
+        hosts.forgetNames();
+        follow("docs/tutorial.md", "Start the peers");
+        follow("docs/tutorial.md", "Start nodes");
+        follow(Recipe.read("README.md"));
+    }
+
+    @Test
+    void override() throws Exception {
+        startPeers("");
+        hosts.host(2)
+                .run(
+                        "sh",
+                        "-c",
+                        "iptables -t raw -A PREROUTING ! -i lo -p tcp --dport 9000 -j DROP &&"
+                                + " iptables -t nat -A PREROUTING -p tcp --dport 19000 -j REDIRECT"
+                                + " --to-ports 9000")
+                .orFail();
+        follow("docs/mappings.md", "Adding a mapping");
+    }
+
+    @Test
+    void rabbitMq3_findsItsCluster() throws Exception {
+        RabbitMq.assumeThere();
+        for (Host host : hosts.all()) {
+            RabbitMq.install(host);
+        }
+        followInAnUntidyCloud(
+                Recipe.read("docs/applications.md", "RabbitMQ without a list of hosts"));
+    }
+
+    /// The hosts know no name but their own, as Debian's images have it. DNS has a reverse name for
+    /// every address, its first server is dead, and the network of h3 comes 20 s late.
+    private void followInAnUntidyCloud(Recipe recipe) throws Exception {
+        try (var dead = new ScriptedNameServer(hosts.host(2), 53, Behaviour.DEAD);
+                var cloud = new ScriptedNameServer(hosts.host(2), 54, Behaviour.HEALTHY)) {
+            for (Host host : hosts.all()) {
+                hosts.write(host, "hosts", "127.0.0.1 localhost\n127.0.1.1 " + host + "\n");
+                hosts.write(host, "resolv.conf", dead.line() + cloud.line() + "search corp.test\n");
+            }
+            hosts.cut(hosts.host(3), hosts.host(1));
+            hosts.cut(hosts.host(3), hosts.host(2));
+            startPeers("");
+            CompletableFuture.delayedExecutor(20, TimeUnit.SECONDS).execute(hosts::heal);
+            follow(recipe);
+        }
+    }
+
+    @Test
+    void rabbitMq4_findsItsCluster() throws Exception {
+        for (Host host : hosts.all()) {
+            RabbitMq.installVersion4(host);
+        }
+        followInAnUntidyCloud(
+                new Recipe(
+                        Recipe.read("docs/applications.md", "RabbitMQ without a list of hosts")
+                                .steps()
+                                .stream()
+                                .map(it ->
+                                        new Recipe.Step(
+                                                it.kind(),
+                                                it.where(),
+                                                it.text().replace(".oldest", ""),
+                                                it.shown()))
+                                .toList()));
+    }
+
+    @Test
+    void fromEpmd() throws Exception {
+        follow(KEY);
+        follow("docs/migrating.md", "From epmd");
+    }
+
+    @Test
+    void fromEpmdless() throws Exception {
+        Workplace.of(hosts.host(1)).installClient();
+        startPeers("");
+        follow("docs/migrating.md", "From epmdless");
+    }
+
+    @Test
+    void fromEpmdpxy() throws Exception {
+        Workplace.of(hosts.host(1)).installClient();
+        follow("docs/migrating.md", "From epmdpxy");
+    }
+
+    @Test
+    void couchDb() throws Exception {
+        CouchDb.assumeThere();
+        for (Host host : hosts.all()) {
+            CouchDb.install(host);
+        }
+        startPeers("");
+        follow("docs/applications.md", "CouchDB");
+    }
+
+    /// None of the nodes has a cable, so `cut` and `slow` say that and exit with 1.
+    @Test
+    void cuts() throws Exception {
+        startPeers("--relay module");
+        follow(
+                """
+                ```
+                h1$ erl -sname a
+                h1$ erl -sname b
+                h2$ erl -sname c
+                h3$ erl -sname d
+                h1$ epmesh names
+                NODE…
+                a@h1…
+                b@h1…
+                c@h2…
+                d@h3…
+                ```
+                """);
+        Workplace here = Workplace.of(hosts.host(1));
+        List<String> commands = commands("docs/partitions.md", "Cuts");
+        assertThat(commands).hasSize(9);
+        for (String command : commands) {
+            Finished done = Commands.run(here.shell(command));
+            boolean isOrder = command.matches("epmesh (cut|slow|partition) .*");
+            assertThat(done.exit()).as("%s", done).isEqualTo(isOrder ? 1 : 0);
+            assertThat(done.out().contains("no cable: ")).as("%s", done).isEqualTo(isOrder);
+            assertThat(done.err()).as("%s", done).isEmpty();
+        }
+    }
+
+    /// A peer accepts the file that the first line of the guide makes.
+    @Test
+    void operatorFile() throws Exception {
+        Workplace here = Workplace.of(hosts.host(1));
+        String command =
+                commands("docs/configuration.md", "Who may write")
+                        .getFirst()
+                        .replace("/etc/epmesh/operator", "operator");
+        Commands.run(here.shell(command)).orFail();
+        follow(
+                """
+                ```
+                h1$ epmesh start --operator-file operator
+                h1$ epmesh add-node d@h9 192.0.2.1:9001 --operator-file operator
+                added d@h9 at 192.0.2.1:9001
+                ```
+                """);
+        assertThat(Commands.run(here.shell("epmesh remove-node d@h9")).exit()).isEqualTo(1);
+    }
+
+    /// @param options of each peer
+    private void startPeers(String options) throws Exception {
+        follow(
+                KEY
+                        + """
+                        ```
+                        h1$ epmesh start --key-file mesh.pem %1$s
+                        h2$ epmesh start --key-file mesh.pem --join 10.0.0.1 %1$s
+                        h3$ epmesh start --key-file mesh.pem --join 10.0.0.1 %1$s
+                        ```
+                        """
+                                .formatted(options));
+    }
+
+    /// The lines of a section's code block, without their comments.
+    private static List<String> commands(String page, String heading) throws IOException {
+        String text = Files.readString(Peer.ROOT.resolve(page));
+        String section = text.substring(text.indexOf("## " + heading + "\n"));
+        String block = section.split("(?m)^```$", -1)[1];
+        return block.lines()
+                .map(line -> line.replaceFirst("\\s+#.*", ""))
+                .filter(line -> !line.isBlank())
+                .toList();
+    }
+
+    private void follow(String page, String section) throws Exception {
+        follow(Recipe.read(page, section));
+    }
+
+    private void follow(String text) throws Exception {
+        follow(Recipe.parse(text));
+    }
+
+    private void follow(Recipe recipe) throws Exception {
+        assertThat(recipe.steps()).isNotEmpty();
+        run.follow(recipe);
+    }
+}

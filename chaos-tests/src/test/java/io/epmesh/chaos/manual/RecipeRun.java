@@ -1,0 +1,219 @@
+package io.epmesh.chaos.manual;
+
+import static io.epmesh.chaos.hosts.Polling.within;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.chaos.hosts.Commands;
+import io.epmesh.chaos.hosts.ErlangNode;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.Workplace;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Runs recipes on some hosts, to the letter, with the programs that they name.
+public final class RecipeRun {
+    /// Time for what a recipe waits for, such as the end of a one-minute cut, on a busy machine.
+    private static final Duration SHOWN = Duration.ofMinutes(2);
+
+    private static final Duration START = Duration.ofSeconds(60);
+
+    /// How a program makes its headings bold.
+    private static final String STYLE = "\u001b\\[[0-9;]*m";
+
+    private static final Pattern ENDPOINT = Pattern.compile("([0-9.]+):([0-9]+)");
+
+    /// A port that the system has chosen.
+    private static final String CHOSEN_PORT = "[3-6][0-9]{4}";
+
+    private static final String TIME = "[0-9-]{10}T[0-9:]{8}Z";
+
+    /// Runs in the foreground, as in its own terminal.
+    private static final Pattern PEER = Pattern.compile("(.* )?(bin/)?epmesh (start|takeover).*");
+
+    private static final Pattern NODE = Pattern.compile("([A-Z_]+=\\S+ )*erl( .*)?");
+    private static final Pattern EVAL = Pattern.compile("eval \"\\$\\((.*)\\)\"");
+    private static final Pattern NAME = Pattern.compile("-s?name ([^@ ]+)");
+
+    /// Finds processes by name. Hosts share the machine's processes, so a recipe could kill those
+    /// of other users.
+    private static final Pattern BY_NAME = Pattern.compile(".*\\b(pkill|killall|pgrep|pidof)\\b.*");
+
+    private final Hosts hosts;
+    private final Map<String, ErlangNode> nodes = new HashMap<>();
+    private final Map<Host, Process> peers = new HashMap<>();
+
+    /// What `eval` has exported on each host, as shell code.
+    private final Map<Host, String> exported = new HashMap<>();
+
+    /// @param hosts each has a [Workplace]
+    public RecipeRun(Hosts hosts) {
+        this.hosts = hosts;
+    }
+
+    /// Performs all steps. One with expected output is repeated until that appears.
+    public void follow(Recipe recipe) throws Exception {
+        for (Recipe.Step step : recipe.steps()) {
+            System.out.println(step);
+            switch (step.kind()) {
+                case FILE -> write(step);
+                case COMMAND, EXPRESSION -> {
+                    if (step.shown().isEmpty()) {
+                        var _ = perform(step);
+                    } else {
+                        within(SHOWN).untilAsserted(() -> check(step));
+                    }
+                }
+            }
+        }
+    }
+
+    private void check(Recipe.Step step) throws Exception {
+        List<String> said =
+                perform(step)
+                        .replaceAll(STYLE, "")
+                        .lines()
+                        .map(String::strip)
+                        .filter(line -> !line.isEmpty())
+                        .toList();
+        String whole = String.join("\n", said) + "\n";
+        assertThat(step.shown())
+                .allSatisfy(part -> assertThat(whole).as("%s", step).containsPattern(lines(part)));
+    }
+
+    /// Consecutive whole lines, with `…` for anything and any space between words.
+    private static Pattern lines(List<String> part) {
+        return Pattern.compile(
+                part.stream()
+                        .map(line ->
+                                Arrays.stream(line.split("…", -1))
+                                        .map(RecipeRun::words)
+                                        .collect(Collectors.joining(".*", "^", "$\n")))
+                        .collect(Collectors.joining()),
+                Pattern.MULTILINE);
+    }
+
+    private static String words(String text) {
+        return Arrays.stream(text.split("\\s+", -1))
+                .map(RecipeRun::word)
+                .collect(Collectors.joining("\\s+"));
+    }
+
+    /// Pages show output as users see it, with the values of one run.
+    private static String word(String word) {
+        Matcher endpoint = ENDPOINT.matcher(word);
+        if (endpoint.matches()) {
+            String host = endpoint.group(1).replace("10.0.0.", "10.213.77.");
+            return Pattern.quote(host + ":") + word(endpoint.group(2));
+        }
+        for (String varying : List.of(CHOSEN_PORT, TIME)) {
+            if (word.matches(varying)) {
+                return varying;
+            }
+        }
+        return word.isEmpty() ? "" : Pattern.quote(word);
+    }
+
+    private void write(Recipe.Step step) throws Exception {
+        for (Host host : hosts.all()) {
+            Path file = host.directory().resolve(step.where());
+            Files.createDirectories(file.resolveSibling(""));
+            Files.writeString(file, step.text());
+        }
+    }
+
+    private String perform(Recipe.Step step) throws Exception {
+        if (step.kind() == Recipe.Kind.EXPRESSION) {
+            ErlangNode node = there(nodes.get(step.where()), step);
+            String value = node.eval(step.text());
+            assertThat(value).as("%s", step).doesNotStartWith("{'EXIT',");
+            return value;
+        }
+        assertThat(step.text()).doesNotMatch(BY_NAME);
+        Host host = host(step.where());
+        if (step.text().equals("^C")) {
+            Process peer = there(peers.get(host), step);
+            host.signal("TERM", peer);
+            peer.onExit().get(START.toSeconds(), TimeUnit.SECONDS);
+            return "";
+        }
+        Matcher eval = EVAL.matcher(step.text());
+        if (eval.matches()) {
+            exported.put(
+                    host, Commands.run(Workplace.of(host).shell(eval.group(1))).orFail().out());
+            return "";
+        }
+        String command = exported.getOrDefault(host, "") + withAddresses(step.text());
+        if (NODE.matcher(step.text()).matches()) {
+            start(host, command);
+            return "";
+        }
+        if (PEER.matcher(step.text()).matches()) {
+            serve(host, command);
+            return "";
+        }
+        return Commands.run(Workplace.of(host).shell(command)).orFail().out();
+    }
+
+    /// Pages say 10.0.0.N for the address of host N.
+    private String withAddresses(String command) {
+        return Pattern.compile("10\\.0\\.0\\.(\\d)")
+                .matcher(command)
+                .replaceAll(it -> {
+                    Host host = host("h" + it.group(1));
+                    return command.startsWith("scp ") ? host.name() : host.address();
+                });
+    }
+
+    private void start(Host host, String command) throws Exception {
+        Matcher name = NAME.matcher(command);
+        ErlangNode node =
+                ErlangNode.shell(Workplace.of(host), command, name.find() ? name.group(1) : "1");
+        node.awaitStart();
+        nodes.put(node.name(), node);
+    }
+
+    /// Starts a peer, and waits until it logs that it is up.
+    private void serve(Host host, String command) throws Exception {
+        Path log = host.directory().resolve("log");
+        long before = Files.exists(log) ? Files.readString(log).length() : 0;
+        Process process =
+                Workplace.of(host)
+                        .shell(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                        .start();
+        peers.put(host, process);
+        within(START)
+                .untilAsserted(() -> {
+                    String said = Files.readString(log).substring((int) before);
+                    assertThat(process.isAlive()).as("%s: %s", command, said).isTrue();
+                    assertThat(said).contains(" is up: ");
+                });
+    }
+
+    private static <T> T there(@Nullable T found, Recipe.Step step) {
+        if (found == null) {
+            throw new AssertionError("nothing there: " + step);
+        }
+        return found;
+    }
+
+    private Host host(String name) {
+        List<Host> found = new ArrayList<>(hosts.all());
+        found.removeIf(each -> !each.name().equals(name));
+        assertThat(found).as(name).hasSize(1);
+        return found.getFirst();
+    }
+}

@@ -1,0 +1,68 @@
+package io.epmesh.chaos.manual;
+
+import static io.epmesh.chaos.hosts.Mesh.SETTLED;
+import static io.epmesh.chaos.hosts.Polling.within;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.epmesh.chaos.hosts.Commands;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.programs.RabbitMq;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Runs each command of the recipes for partitions exactly as written, on three hosts with ordinary
+/// nodes.
+final class RecipesTest {
+    private static final String PAGE = "docs/partitions.md";
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private Hosts hosts;
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private RecipeRun run;
+
+    @BeforeEach
+    void start() throws Exception {
+        hosts = Hosts.start(3);
+        run = new RecipeRun(hosts);
+        run.follow(Recipe.read(PAGE, "Three hosts to try it on"));
+        for (Host host : hosts.all()) {
+            within(SETTLED)
+                    .untilAsserted(
+                            () -> assertThat(host.api("peers").findParents("id")).hasSize(3));
+        }
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        if (hosts != null) {
+            hosts.keepLogs("RecipesTest");
+            hosts.close();
+        }
+    }
+
+    @Test
+    void mnesia() throws Exception {
+        String lib = "halt(case code:lib_dir(mnesia) of {error, _} -> 1; _ -> 0 end).";
+        assumeTrue(
+                Commands.run("erl", "-noshell", "-eval", lib).exit() == 0,
+                "Mnesia is not installed (Debian: erlang-mnesia)");
+        run.follow(Recipe.read(PAGE, "Mnesia"));
+    }
+
+    @Test
+    void globalsGuard() throws Exception {
+        run.follow(Recipe.read(PAGE, "Erlang's own guard"));
+    }
+
+    @Test
+    void rabbitMq() throws Exception {
+        for (Host host : hosts.all()) {
+            RabbitMq.installVersion4(host);
+        }
+        run.follow(Recipe.read(PAGE, "RabbitMQ"));
+    }
+}

@@ -1,0 +1,5 @@
+/// Runs the commands of the manual as they are printed.
+@NullMarked
+package io.epmesh.chaos.manual;
+
+import org.jspecify.annotations.NullMarked;

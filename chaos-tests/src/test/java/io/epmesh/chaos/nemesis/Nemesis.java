@@ -1,0 +1,293 @@
+package io.epmesh.chaos.nemesis;
+
+import io.epmesh.chaos.history.History;
+import io.epmesh.chaos.history.Outcome;
+import io.epmesh.chaos.hosts.Disk;
+import io.epmesh.chaos.hosts.Host;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+
+/// Carries out the faults of a schedule, and undoes them. Records `fault` (`kind`, `what`,
+/// `cycle`), and for the network `cut` (`links`) and `lossy` (`host`), each from before its start
+/// to after its end. Used by one thread.
+public final class Nemesis {
+    private static final String[] SILENT = {"DROP"};
+
+    /// Within this time a write is on the disks of all peers that can be reached.
+    private static final Duration PROPAGATED = Duration.ofSeconds(1);
+
+    private static final String[] LOUD = {"REJECT", "--reject-with", "tcp-reset"};
+
+    private final Cluster cluster;
+    private final History history;
+    private final Lock quiet;
+    private final Map<Fault, Long> faults = new LinkedHashMap<>();
+    private final Map<String, Long> cuts = new LinkedHashMap<>();
+    private final Map<Host, Long> lossy = new LinkedHashMap<>();
+    private final Surroundings surroundings;
+
+    /// Hosts whose nodes stay away until [#populate].
+    private final Set<Host> deserted = new HashSet<>();
+
+    /// @param quiet held while nobody may write
+    public Nemesis(Cluster cluster, History history, Lock quiet) {
+        this.quiet = quiet;
+        this.cluster = cluster;
+        this.history = history;
+        this.surroundings = new Surroundings(cluster, history);
+    }
+
+    public void begin(Fault fault) throws Exception {
+        faults.put(fault, history.now());
+        List<Host> hosts = fault.hosts().stream().map(cluster.hosts()::host).toList();
+        int half = hosts.size() / 2;
+        switch (fault.kind()) {
+            case HALVES -> cut(hosts, apart(half, half), SILENT);
+            case ONE -> cut(hosts, apart(1, 1), SILENT);
+            // One host in the middle reaches both halves, which cannot reach each other.
+            case BRIDGE -> cut(hosts, apart(half, half + 1), SILENT);
+            // Nothing from the first quarter of the hosts reaches the last quarter.
+            case ONE_WAY ->
+                    cut(
+                            hosts,
+                            (from, to) ->
+                                    from < Math.max(1, half / 2)
+                                            && to >= hosts.size() - Math.max(1, half / 2),
+                            SILENT);
+            // Each reaches only its neighbours on a ring, which are a majority.
+            case RING ->
+                    cut(
+                            hosts,
+                            (from, to) -> {
+                                int distance = Math.abs(from - to);
+                                return Math.min(distance, hosts.size() - distance)
+                                        > (hosts.size() + 2) / 4;
+                            },
+                            SILENT);
+            // The others reach only the first host, or in a larger mesh the first two.
+            case HUBS -> cut(hosts, (from, to) -> Math.min(from, to) >= (half > 2 ? 2 : 1), SILENT);
+            case RESET -> cut(hosts, apart(half, half), LOUD);
+            case LOSS ->
+                    lose(
+                            new ArrayList<>(hosts.subList(0, Math.max(1, hosts.size() / 3))),
+                            fault.amount());
+            case KILL_PEERS -> hosts.forEach(cluster::killPeer);
+            case KILL_NODES -> {
+                for (Host host : hosts) {
+                    cluster.killNodes(host);
+                }
+            }
+            case KILL_HOSTS -> killHosts(hosts);
+            case KILL_ALL -> hosts.forEach(cluster::killPeer);
+            case STORM -> {
+                for (Host host : hosts) {
+                    cluster.killPeer(host);
+                    cluster.startPeer(host);
+                }
+            }
+            case POWER -> {
+                vanish(hosts);
+                losePower(hosts);
+            }
+            case BLACKOUT -> losePower(hosts);
+            case TRUNCATE -> truncate(hosts, fault.amount());
+            case REPLACE, CLONE -> replace(hosts.getFirst(), hosts.subList(1, hosts.size()));
+            case ROLLING_RESTART, ROLLING_UPGRADE -> {
+                for (Host host : hosts) {
+                    cluster.restartPeer(host, fault.kind() == Fault.Kind.ROLLING_UPGRADE);
+                }
+            }
+            case DESERT -> {
+                for (Host host : hosts) {
+                    cluster.killPeer(host);
+                    cluster.killNodes(host);
+                    deserted.add(host);
+                }
+            }
+            case PAUSE -> hosts.forEach(cluster::pause);
+            case FREEZE -> hosts.forEach(cluster::freeze);
+            case DISK_FULL, CLOCK -> surroundings.begin(fault.kind(), hosts, fault.amount());
+        }
+    }
+
+    /// Repeats what recurs during a fault: the peers of a storm are killed again.
+    public void again(Fault fault) throws Exception {
+        if (fault.kind() == Fault.Kind.STORM && faults.containsKey(fault)) {
+            for (int number : fault.hosts()) {
+                Host host = cluster.hosts().host(number);
+                cluster.killPeer(host);
+                cluster.startPeer(host);
+            }
+        }
+    }
+
+    /// Undoes all faults: first in the network, then of frozen processes, then of killed ones.
+    public void heal(int cycle) throws Exception {
+        if (!cuts.isEmpty() || !lossy.isEmpty()) {
+            cluster.hosts().running().parallelStream().forEach(Host::dropNothing);
+        }
+        cuts.forEach((links, since) ->
+                history.add("nemesis", "cut", Outcome.INFO, since, Map.of("links", links)));
+        lossy.forEach((host, since) ->
+                history.add("nemesis", "lossy", Outcome.INFO, since, Map.of("host", host.name())));
+        cuts.clear();
+        lossy.clear();
+        cluster.resume();
+        surroundings.heal();
+        cluster.startPeers();
+        for (Host host : cluster.hosts().all()) {
+            if (!deserted.contains(host)) {
+                cluster.startNodes(host);
+            }
+        }
+        faults.forEach((fault, since) ->
+                history.add(
+                        "nemesis",
+                        "fault",
+                        Outcome.INFO,
+                        since,
+                        new TreeMap<>(
+                                Map.of(
+                                        "kind",
+                                        fault.kind().name().toLowerCase(Locale.ROOT),
+                                        "what",
+                                        fault.toString(),
+                                        "cycle",
+                                        "" + cycle))));
+        faults.clear();
+    }
+
+    /// Whether some nodes stay away after the heal, until [#populate].
+    public boolean hasDeserted() {
+        return !deserted.isEmpty();
+    }
+
+    /// Starts the nodes that stayed away.
+    public void populate() throws Exception {
+        for (Host host : deserted) {
+            cluster.startNodes(host);
+        }
+        deserted.clear();
+    }
+
+    /// Cuts the first `left` hosts off from those with an index of at least `right`.
+    private static BiPredicate<Integer, Integer> apart(int left, int right) {
+        return (from, to) -> (from < left && to >= right) || (to < left && from >= right);
+    }
+
+    private void cut(List<Host> hosts, BiPredicate<Integer, Integer> isCut, String... target) {
+        Map<Host, List<Host>> sources = new LinkedHashMap<>();
+        for (int to = 0; to < hosts.size(); to++) {
+            for (int from = 0; from < hosts.size(); from++) {
+                if (from != to && isCut.test(from, to)) {
+                    sources.computeIfAbsent(hosts.get(to), _ -> new ArrayList<>())
+                            .add(hosts.get(from));
+                }
+            }
+        }
+        cuts.put(links(sources), history.now());
+        refuse(sources, target);
+    }
+
+    /// A host that is off refuses everything anyway, and has no packet filter.
+    private void refuse(Map<Host, List<Host>> sources, String... target) {
+        List<Host> running = cluster.hosts().running();
+        sources.entrySet().parallelStream()
+                .filter(cut -> running.contains(cut.getKey()))
+                .forEach(cut -> cut.getKey().refuseFrom(cut.getValue(), target));
+    }
+
+    private static String links(Map<Host, List<Host>> sources) {
+        TreeSet<String> links = new TreeSet<>();
+        sources.forEach((to, froms) -> froms.forEach(from -> links.add(from + ">" + to)));
+        return links.stream().collect(Collectors.joining(" "));
+    }
+
+    private void lose(List<Host> hosts, int percent) {
+        hosts.retainAll(cluster.hosts().running());
+        for (Host host : hosts) {
+            lossy.put(host, history.now());
+            host.lose(percent / 100.0 + "");
+        }
+    }
+
+    /// The hosts vanish from the network before everything on them is killed.
+    private void killHosts(List<Host> hosts) throws Exception {
+        vanish(hosts);
+        for (Host host : hosts) {
+            cluster.killHost(host);
+        }
+    }
+
+    /// What was not on their disks is lost too.
+    private void losePower(List<Host> hosts) throws Exception {
+        for (Host host : hosts) {
+            cluster.killHost(host);
+            cluster.hosts().disk(host).losePower();
+        }
+    }
+
+    /// Starts a peer again without its data, or with a copy of the data of a running original.
+    ///
+    /// @param originals none, or one
+    private void replace(Host host, List<Host> originals) throws IOException {
+        killAfterPropagation(List.of(host));
+        Disk disk = cluster.hosts().disk(host);
+        disk.erase();
+        for (Host original : originals) {
+            disk.copyFrom(cluster.hosts().disk(original));
+        }
+        cluster.startPeer(host);
+    }
+
+    /// Kills peers after all others have had a second to write the same to their journals.
+    private void killAfterPropagation(List<Host> hosts) {
+        quiet.lock();
+        try {
+            LockSupport.parkNanos(PROPAGATED.toNanos());
+            hosts.forEach(cluster::killPeer);
+        } finally {
+            quiet.unlock();
+        }
+    }
+
+    /// Kills peers, and cuts off a part of their journals.
+    private void truncate(List<Host> hosts, int percent) throws IOException {
+        killAfterPropagation(hosts);
+        for (Host host : hosts) {
+            try (FileChannel file =
+                    FileChannel.open(
+                            cluster.hosts().disk(host).mount().resolve("mappings.journal"),
+                            StandardOpenOption.WRITE)) {
+                file.truncate(file.size() * (100 - percent) / 100);
+            }
+        }
+    }
+
+    private void vanish(List<Host> hosts) {
+        List<Host> others = new ArrayList<>(cluster.hosts().all());
+        others.removeAll(hosts);
+        for (Host host : hosts) {
+            Map<Host, List<Host>> sources = new LinkedHashMap<>();
+            sources.put(host, others);
+            others.forEach(other -> sources.put(other, List.of(host)));
+            cuts.put(links(sources), history.now());
+            refuse(sources, SILENT);
+        }
+    }
+}

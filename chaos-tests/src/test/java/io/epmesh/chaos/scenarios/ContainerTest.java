@@ -1,0 +1,233 @@
+package io.epmesh.chaos.scenarios;
+
+import static io.epmesh.chaos.hosts.Mesh.SETTLED;
+import static io.epmesh.chaos.hosts.Polling.within;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.epmesh.chaos.hosts.EpmdClient;
+import io.epmesh.chaos.hosts.ErlangClient;
+import io.epmesh.chaos.hosts.ErlangNode;
+import io.epmesh.chaos.hosts.Finished;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.Mesh;
+import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.RawCable;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+/// A container without its own peer, whose unmodified nodes register with the peer of its host.
+/// Here h2 is a container on h1, and h3 is another host of the mesh. What h2 sends to port 4369 on
+/// its loopback is redirected to h1, as a container's network would do.
+final class ContainerTest {
+    private static final int PORT = 9105;
+
+    /// The longest pause between two questions, the time they take, and some reserve.
+    private static final Duration LATE = Duration.ofSeconds(20);
+
+    private static void lead(Host container, Host host) {
+        container.run("sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1").orFail();
+        String to = "%s:4369".formatted(host.address());
+        container
+                .run(
+                        "sh",
+                        "-ec",
+                        """
+                        iptables -w -t nat -A OUTPUT -d 127.0.0.1 -p tcp --dport 4369 \
+                                -j DNAT --to-destination %s
+                        iptables -w -t nat -A POSTROUTING -d %s -j MASQUERADE
+                        """
+                                .formatted(to, host.address()))
+                .orFail();
+    }
+
+    /// Starts the peer of a host, and redirects a container to it.
+    private static Peer startPeer(Host host, Host container, String settings) throws IOException {
+        lead(container, host);
+        Peer peer = Peer.start(host, settings);
+        peer.awaitEpmd();
+        return peer;
+    }
+
+    private static void checkAddress(Host asked, String node, String address, String source) {
+        JsonNode found = asked.api("nodes/" + node);
+        assertThat(found.path("address").asText()).isEqualTo(address);
+        assertThat(found.path("source").asText()).isEqualTo(source);
+        assertThat(found.path("hostIs").asText()).isEqualTo("verified");
+    }
+
+    @Test
+    void node_ofAContainer_isAnsweredWithItsOwnAddress_andOutlivesThePeer() throws Exception {
+        try (Hosts hosts = Hosts.start(3)) {
+            Host h1 = hosts.host(1);
+            Host container = hosts.host(2);
+            Host h3 = hosts.host(3);
+            Peer peer =
+                    startPeer(
+                            h1,
+                            container,
+                            "gossip-address = 10.213.77.1\n"
+                                    + "epmd-allow = peers\nregister-allow = 10.213.77.2/32");
+            Peer other = Peer.start(h3, "join = h1");
+            other.awaitEpmd();
+            try (ErlangNode node = ErlangNode.start(container, "c", PORT)) {
+                assertThat(node.fullName()).isEqualTo("c@h2");
+                for (Host each : List.of(h1, h3)) {
+                    within(SETTLED)
+                            .untilAsserted(() -> checkAddress(each, "c@h2", "10.213.77.2", "live"));
+                }
+                // Hosts that may register may also ask, and so may hosts with a peer; nobody else.
+                assertThat(container.epmdOf("10.213.77.1").lookup("c@h2")).hasValue(PORT);
+                assertThat(h3.epmdOf("10.213.77.1").lookup("c")).hasValue(PORT);
+
+                // Its socket is in another namespace, so only its own answer proves it. On a busy
+                // machine that may take longer than the start waits.
+                peer.kill();
+                peer.restart();
+                peer.awaitEpmd();
+                assertThat(peer.log()).contains("of 1 registrations").contains("dropped: []");
+                within(SETTLED)
+                        .untilAsserted(() -> checkAddress(h3, "c@h2", "10.213.77.2", "live"));
+            }
+            within(SETTLED).untilAsserted(() -> Mesh.checkLookup(h3, "c@h2", OptionalInt.empty()));
+        }
+    }
+
+    /// Like a node that never registers again: this one would, but is kept from it.
+    @Test
+    void node_thatIsSilentAtThePeersStart_isAdoptedOnceItAnswers() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host h1 = hosts.host(1);
+            Host container = hosts.host(2);
+            Peer peer = startPeer(h1, container, "register-allow = 10.213.77.2/32");
+            try (ErlangNode node = ErlangNode.start(container, "c", PORT)) {
+                within(SETTLED)
+                        .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
+                String since = h1.api("nodes/c@h2").path("since").asText();
+                container.signal("STOP", node.process());
+                refuseEpmd("-I", container, h1);
+                // A second time too, because the peer remembers which nodes it still asks.
+                for (int start = 1; start <= 2; start++) {
+                    peer.kill();
+                    peer.restart();
+                    peer.awaitEpmd();
+                    assertThat(h1.epmdOf("127.0.0.1").lookup("c")).isEmpty();
+                    assertThat(peer.log().split("still checking: \\[c\\]", -1)).hasSize(start + 1);
+                }
+
+                container.signal("CONT", node.process());
+
+                within(LATE)
+                        .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "adopted"));
+                assertThat(h1.epmdOf("127.0.0.1").lookup("c")).hasValue(PORT);
+                assertThat(h1.api("nodes/c@h2").path("since").asText()).isEqualTo(since);
+                assertThat(peer.log()).contains("adopted late");
+                refuseEpmd("-D", container, h1);
+                within(SETTLED)
+                        .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
+            }
+        }
+    }
+
+    /// The relay once dialled the published port, and refused TLS because the process there had not
+    /// registered it. A container must not gain TLS to a port of its host either.
+    @Test
+    void tls_toAContainerWithAPublishedPort_reachesTheContainer() throws Exception {
+        byte[] hello = {22, 3, 1, 0, 2, 1, 0};
+        try (Hosts hosts = Hosts.start(2)) {
+            Host h1 = hosts.host(1);
+            Host container = hosts.host(2);
+            Peer _ = startPeer(h1, container, "relay = all\nregister-allow = 10.213.77.2/32");
+            try (ServerSocket _ = h1.call(() -> new ServerSocket(PORT));
+                    ServerSocket node = container.call(() -> new ServerSocket(PORT));
+                    Socket _ = container.call(() -> EpmdClient.register("c", PORT)).socket();
+                    Socket source =
+                            h1.call(() ->
+                                    RawCable.dial(
+                                            h1.address(),
+                                            EpmdClient.lookup(h1.address(), "c").port()))) {
+                source.getOutputStream().write(hello);
+                node.setSoTimeout(RawCable.TIMEOUT_MILLIS);
+                // The peer connects too, to ask for the node's name.
+                within(LATE)
+                        .untilAsserted(() ->
+                                assertThat(
+                                                container.call(() -> {
+                                                    try (Socket accepted = node.accept()) {
+                                                        return accepted.getInputStream()
+                                                                .readNBytes(hello.length);
+                                                    }
+                                                }))
+                                        .isEqualTo(hello));
+            }
+        }
+    }
+
+    private static void refuseEpmd(String addOrDelete, Host container, Host host) {
+        container
+                .run(
+                        ("iptables -w %s OUTPUT -d %s -p tcp --dport 4369 -j REJECT"
+                                        + " --reject-with tcp-reset")
+                                .formatted(addOrDelete, host.address())
+                                .split(" "))
+                .orFail();
+    }
+
+    /// The peer writes nothing to an ordinary node, but tells one with the client of each change.
+    @Test
+    void node_ofAContainerThatVanishes_isWithdrawnWithinHalfAMinute() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host h1 = hosts.host(1);
+            Host container = hosts.host(2);
+            Peer _ = startPeer(h1, container, "register-allow = 10.213.77.0/24");
+            String ebin = ErlangClient.install(container.directory().resolve("lib")).toString();
+            String[] client = {"-pa", ebin, "-epmd_module", "epmesh_epmd"};
+            try (ErlangNode _ = ErlangNode.start(container, "c", PORT);
+                    ErlangNode _ = ErlangNode.start(container, "d", PORT + 1, client)) {
+                assertThat(h1.epmdOf("127.0.0.1").lookup("c")).hasValue(PORT);
+                within(SETTLED)
+                        .untilAsserted(() -> checkAddress(h1, "d@h2", "10.213.77.2", "live"));
+                h1.dropFrom(container);
+                try (ErlangNode _ = ErlangNode.start(h1, "news", PORT)) {
+                    within(Duration.ofSeconds(40))
+                            .untilAsserted(() -> {
+                                assertThat(h1.epmdOf("127.0.0.1").lookup("c")).isEmpty();
+                                assertThat(h1.epmdOf("127.0.0.1").lookup("d")).isEmpty();
+                            });
+                }
+            }
+        }
+    }
+
+    @Test
+    void container_thatMayNotRegister_isToldNothing_andTheLogSaysHow() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host h1 = hosts.host(1);
+            Host container = hosts.host(2);
+            Peer peer = startPeer(h1, container, "epmd-allow = local");
+
+            Finished refused =
+                    container.run(
+                            "erl",
+                            "-noshell",
+                            "-start_epmd",
+                            "false",
+                            "-sname",
+                            "c",
+                            "-s",
+                            "init",
+                            "stop");
+            assertThat(refused.exit()).as("%s", refused).isNotZero();
+            assertThat(peer.log())
+                    .contains("refused a lookup from 10.213.77.2 ")
+                    .contains("epmd-allow");
+            assertThat(h1.epmdOf("127.0.0.1").names()).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.epmesh.chaos.scenarios;
+
+import static io.epmesh.chaos.hosts.Polling.within;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.chaos.hosts.Commands;
+import io.epmesh.chaos.hosts.Finished;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.Peer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `bin/epmesh demo` as a user without rights, whose variables lead to the host's epmd.
+final class DemoTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /// The machine has the name of a host of the tour, as the tutorial's machines do.
+    @Test
+    void once_withErlangNextToAnEpmd_showsTheTourAndLeavesNothing(@TempDir Path directory)
+            throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            host.run("epmd", "-daemon").orFail();
+
+            Finished demo = Commands.run(demo(host, directory, "hostname h2", "--once")).orFail();
+
+            assertThat(demo.out().lines().map(String::strip).filter(it -> it.matches("p[ao]ng")))
+                    .containsExactly("pang", "pong", "pong", "pong", "pang", "pong");
+            assertThat(demo.out()).containsSubsequence("epmesh cut", "pang", "doctor", "WRONG cut");
+            assertThat(demo.out()).containsOnlyOnce("WRONG");
+            assertThat(demo.err()).isEmpty();
+            assertThat(host.epmdOf("127.0.0.1").names()).isEmpty();
+            checkNothingLeft(directory);
+        }
+    }
+
+    @Test
+    void once_withoutErlang_speaksEpmdAndSaysSo(@TempDir Path directory) throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            host.run("epmd", "-daemon").orFail();
+
+            Finished demo =
+                    Commands.run(demo(host, directory, "PATH=$PWD/path", "--once")).orFail();
+
+            assertThat(demo.out())
+                    .containsSubsequence(
+                            "no erl",
+                            "failed",
+                            "add-node c@h4",
+                            "connected",
+                            "epmesh cut",
+                            "failed")
+                    .endsWith("connected\n")
+                    .doesNotContain("pong");
+            checkNothingLeft(directory);
+        }
+    }
+
+    /// `packaging/test/busybox` runs that command, and then the demo.
+    @Test
+    void once_oneLoopbackAddress_printsACommandThatAddsAllFive(@TempDir Path directory)
+            throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            String asOnMacOs = "ip address del 127.0.0.1/8 dev lo; ip address add 127.0.0.1 dev lo";
+
+            Finished demo = Commands.run(demo(hosts.host(1), directory, asOnMacOs, "--once"));
+
+            assertThat(demo.err())
+                    .containsPattern("sudo sh -c 'for a in( 127[.0-9]+){5}; do ip address add")
+                    .doesNotContain("Exception");
+            checkNothingLeft(directory);
+        }
+    }
+
+    @Test
+    void anotherUser_changesNothing_andHasNoRemoteAccess(@TempDir Path directory)
+            throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            Path out = directory.resolve("out");
+            Process demo =
+                    demo(host, directory, "PATH=$PWD/path", "")
+                            .redirectOutput(out.toFile())
+                            .start();
+            within(PATIENCE).untilAsserted(() -> assertThat(out).content().contains("commands  "));
+            String asStranger =
+                    """
+                    port=$(sed -n 's/.*ERL_EPMD_PORT=\\([0-9]*\\) .*/\\1/p' tmp/*/h1)
+                    export EPMESH_APP=$PWD/app EPMESH_PEER=127.0.0.1:$port HOME=/nonexistent
+                    exec setpriv --reuid=65533 --regid=65533 --clear-groups bin/epmesh $0
+                    """;
+            Function<String, Finished> stranger =
+                    line ->
+                            Commands.run(
+                                    host.process("sh", "-c", asStranger, line)
+                                            .directory(directory.toFile()));
+
+            assertThat(stranger.apply("remove-node c@h4").err()).contains("token");
+            assertThat(stranger.apply("config show").out())
+                    .containsPattern("stop-on-kill\\W+false")
+                    .containsPattern("remote-access\\W+false");
+
+            host.signal("TERM", demo);
+            within(PATIENCE).untilAsserted(() -> checkNothingLeft(directory));
+        }
+    }
+
+    @Test
+    void signal_whilePeersStart_leavesNothing(@TempDir Path directory) throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            Host host = hosts.host(1);
+            for (String signal : List.of("TERM", "KILL")) {
+                Path own = Files.createDirectory(directory.resolve(signal));
+                Commands.run("chmod", "a+x", directory.toString()).orFail();
+                Path out = directory.resolve(signal + ".out");
+                Process demo =
+                        demo(host, own, "", "")
+                                .redirectErrorStream(true)
+                                .redirectOutput(out.toFile())
+                                .start();
+                within(PATIENCE).untilAsserted(() -> assertThat(out).content().contains("h3$"));
+
+                host.signal(signal, demo);
+
+                within(PATIENCE).untilAsserted(() -> checkNothingLeft(own));
+                assertThat(out).content().doesNotContain("failed");
+            }
+        }
+    }
+
+    @Test
+    void readerOfItsOutputEnds_leavesNothing(@TempDir Path directory) throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            Commands.run(demo(hosts.host(1), directory, "", "| head -n 1"));
+
+            checkNothingLeft(directory);
+        }
+    }
+
+    @Test
+    void step_fails_exitsWithOneAndSaysWhy(@TempDir Path directory) throws IOException {
+        try (Hosts hosts = Hosts.start(1)) {
+            String brokenErl = "echo 'echo no version; exit 9' >path/erl; chmod 755 path/erl;";
+
+            Finished demo =
+                    Commands.run(demo(hosts.host(1), directory, brokenErl + "PATH=$PWD/path", ""));
+
+            assertThat(demo.exit()).isEqualTo(1);
+            assertThat(demo.err()).contains("erl does not start", "no version");
+            checkNothingLeft(directory);
+        }
+    }
+
+    /// The user may not be able to read the source tree, so it gets a copy of the program.
+    private static ProcessBuilder demo(Host host, Path directory, String setup, String options) {
+        String script =
+                """
+                hostname a
+                mkdir home tmp path
+                cp -RL "$0/bin" bin
+                root=$0 && . bin/lib/build.sh && build_copy "$1" app
+                for it in sh env sed locale perl rm sleep; do ln -s "$(command -v $it)" path; done
+                chmod -R a+rX .
+                chown 65534 home tmp
+                setpriv=$(command -v setpriv)
+                export HOME=$PWD/home TMPDIR=$PWD/tmp EPMESH_APP=$PWD/app
+                export EPMESH_PEER=127.0.0.1 ERL_EPMD_PORT=4369 ERL_AFLAGS='-sname mine'
+                %s
+                exec "$setpriv" --reuid=65534 --regid=65534 --clear-groups bin/epmesh demo %s
+                """
+                        .formatted(setup, options);
+        return Peer.withApp(host.process("sh", "-ec", script, "" + Peer.ROOT, "" + Peer.APP))
+                .directory(directory.toFile());
+    }
+
+    /// Every process of the demo has inherited its `TMPDIR`.
+    private static void checkNothingLeft(Path directory) {
+        String find = "grep -lsF \"TMPDIR=$0/tmp\" /proc/[0-9]*/environ";
+        assertThat(Commands.run("sh", "-c", find, directory.toString()).out()).isEmpty();
+        assertThat(directory.resolve("tmp")).isEmptyDirectory();
+        assertThat(directory.resolve("home")).isEmptyDirectory();
+    }
+}

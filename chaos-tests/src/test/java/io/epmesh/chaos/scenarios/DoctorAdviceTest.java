@@ -1,0 +1,67 @@
+package io.epmesh.chaos.scenarios;
+
+import static io.epmesh.chaos.hosts.Mesh.SETTLED;
+import static io.epmesh.chaos.hosts.Polling.within;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.chaos.hosts.ErlangNode;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.Mesh;
+import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Workplace;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// What `doctor` can only learn from the processes of its host.
+@SuppressWarnings("NullAway.Init")
+final class DoctorAdviceTest {
+    private static Hosts hosts;
+    private static Host host;
+
+    @BeforeAll
+    static void start() throws Exception {
+        hosts = Hosts.start(1);
+        host = hosts.host(1);
+        Peer.first(host).awaitEpmd();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (hosts != null) {
+            hosts.close();
+        }
+    }
+
+    @Test
+    void peerAtAnotherEpmdPort_isNamedInsteadOfStartingOne() throws Exception {
+        assertThat(host.epmesh("doctor", "--epmd-port", "5369").out())
+                .contains("nothing answers on port 5369", "epmesh doctor --epmd-port 4369")
+                .doesNotContain("start the peer", "WRONG gossip-port");
+    }
+
+    @Test
+    void longNamesAndAHostWithoutADot_isWrongUnlessANodeCanConnect() throws Exception {
+        try (ErlangNode a = node("-name", "a@h1");
+                ErlangNode _ = node("-name", "b@h1")) {
+            assertThat(a.reaches("b@h1")).isFalse();
+            assertThat(host.epmesh("doctor", "b@h1").out())
+                    .contains("WRONG name: a@h1 runs with -name", "'h1' has no dot");
+            assertThat(host.epmesh("doctor").out()).contains("without a dot", "a@h1, b@h1");
+            try (ErlangNode c = node("-sname", "c@h1")) {
+                assertThat(c.reaches("b@h1")).isTrue();
+                assertThat(host.epmesh("doctor", "b@h1").orFail().out()).contains("note  name:");
+            }
+        }
+    }
+
+    private static ErlangNode node(String flag, String name) throws Exception {
+        ErlangNode node =
+                ErlangNode.shell(Workplace.of(host), "exec erl %s %s".formatted(flag, name), name);
+        node.awaitStart();
+        within(SETTLED).untilAsserted(() -> Mesh.checkState(host, name, "up"));
+        return node;
+    }
+}

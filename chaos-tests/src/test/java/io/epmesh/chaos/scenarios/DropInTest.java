@@ -1,0 +1,270 @@
+package io.epmesh.chaos.scenarios;
+
+import static io.epmesh.chaos.hosts.Polling.within;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.epmesh.chaos.hosts.ErlangNode;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Mesh;
+import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.TlsMesh;
+import io.epmesh.chaos.hosts.Workplace;
+import io.epmesh.chaos.scenarios.DropInNode.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// No node notices the peer: each kind of node, through all that can happen to its peer, lives, is
+/// reached, and logs what it logs with epmd. Each column has its own host, and all run at once.
+final class DropInTest {
+    private static final Map<Column, Peer> PEERS = new EnumMap<>(Column.class);
+    private static final Map<Cell, DropInNode> NODES = new HashMap<>();
+    private static final Map<Kind, List<String>> LOGGED_WITH_EPMD = new EnumMap<>(Kind.class);
+
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static TlsMesh mesh;
+
+    enum Column {
+        REGISTERS(1),
+        PEER_RETURNS(2),
+        TAKEOVER(3),
+        PEER_STAYS_DEAD(4),
+        /// The same with `ask-nodes = false`.
+        NEVER_ASKED(5);
+
+        private final int host;
+
+        Column(int host) {
+            this.host = host;
+        }
+
+        Host host() {
+            return mesh.host(host);
+        }
+
+        boolean isOrphaned() {
+            return this == PEER_STAYS_DEAD || this == NEVER_ASKED;
+        }
+    }
+
+    private record Cell(Kind kind, Column column) {}
+
+    private static Host verifier() {
+        return mesh.host(6);
+    }
+
+    private static Host withEpmd() {
+        return mesh.host(7);
+    }
+
+    @BeforeAll
+    static void playAllColumns() throws Exception {
+        mesh = new TlsMesh(7);
+        mesh.newKey("own.pem");
+        DropInNode.makeRelease(mesh.shared("."));
+        startRegistries();
+        startNodes();
+        ErlangNode paused = ErlangNode.start(Column.PEER_RETURNS.host(), "paused", 9300);
+
+        start(Column.TAKEOVER, "takeover = true").awaitHttp();
+        for (Column column : Column.values()) {
+            awaitAsked(column);
+        }
+        runDoctor(Column.REGISTERS);
+        runDoctor(Column.NEVER_ASKED);
+
+        Column.PEER_RETURNS.host().signal("STOP", paused.process());
+        peer(Column.PEER_RETURNS).kill();
+        peer(Column.PEER_RETURNS).restart();
+        peer(Column.NEVER_ASKED).kill();
+        killPeerAndAwaitTwoVerdicts(Column.PEER_STAYS_DEAD);
+        runChecksOnMappedOrphan();
+        peer(Column.PEER_RETURNS).awaitHttp();
+        awaitAsked(Column.PEER_RETURNS);
+        awaitCheckOfAdopted(Column.PEER_RETURNS.host(), paused);
+    }
+
+    /// A paused node cannot register again. When it ends, only the peer's periodic check of all
+    /// adopted nodes can drop it.
+    private static void awaitCheckOfAdopted(Host host, ErlangNode paused) {
+        assertThat(entry(host, paused.fullName()).path("source").asText()).isEqualTo("adopted");
+        paused.kill();
+        awaitGone(host, paused);
+    }
+
+    /// The verifier has no certificate for nodes. That of h1 serves the nodes of all hosts.
+    private static void startRegistries() throws IOException {
+        start(Column.REGISTERS, "host-name = h1,h2,h3,h4,h5,h7");
+        start(Column.PEER_RETURNS, "");
+        start(Column.PEER_STAYS_DEAD, "");
+        start(Column.NEVER_ASKED, "ask-nodes = false");
+        Peer.withKey(verifier(), mesh.shared("mesh.pem"), List.of(verifier())).awaitHttp();
+        PEERS.values().forEach(Peer::awaitHttp);
+        for (Host host : List.of(Column.TAKEOVER.host(), withEpmd())) {
+            host.run("epmd", "-daemon").orFail();
+            within(Mesh.SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
+        }
+    }
+
+    private static Peer start(Column column, String setting) throws IOException {
+        List<Host> join = List.of(column.isOrphaned() ? verifier() : column.host());
+        Path key = mesh.shared("mesh.pem");
+        PEERS.put(column, Peer.withKey(column.host(), key, join, "node-tls = true", setting));
+        return peer(column);
+    }
+
+    /// One at a time, so that no node's boot is slower than on a host of its own.
+    private static void startNodes() throws IOException {
+        for (Kind kind : Kind.values()) {
+            for (Column column : Column.values()) {
+                NODES.put(new Cell(kind, column), started(kind, column.host()));
+            }
+            DropInNode control = started(kind, withEpmd());
+            control.call().orFail();
+            LOGGED_WITH_EPMD.put(kind, control.logged());
+            control.process().destroyForcibly();
+        }
+    }
+
+    private static DropInNode started(Kind kind, Host host) throws IOException {
+        DropInNode node = DropInNode.launch(kind, host);
+        node.awaitStart();
+        return node;
+    }
+
+    /// Waits until the peer has asked the node that started last.
+    private static void awaitAsked(Column column) {
+        String expected = column == Column.NEVER_ASKED ? "assumed" : "verified";
+        DropInNode last = node(Kind.EMBEDDED_RELEASE, column);
+        within(Mesh.SETTLED)
+                .untilAsserted(() ->
+                        assertThat(entry(column.host(), last.fullName()).path("hostIs").asText())
+                                .isEqualTo(expected));
+    }
+
+    private static void runDoctor(Column column) {
+        Host host = column.host();
+        String config = host.directory().resolve("epmesh.conf").toString();
+        Kind kind = column == Column.NEVER_ASKED ? Kind.ALLOW_LIST : Kind.C_ONCE;
+        String node = node(kind, column).fullName();
+        assertThat(host.epmesh("doctor", "--config", config).out())
+                .containsPattern("not checked.*c_once");
+        assertThat(host.epmesh("doctor", node).orFail().out()).contains("was not checked, since");
+    }
+
+    /// A mapping takes the place of an orphan, and has no type.
+    private static void runChecksOnMappedOrphan() throws Exception {
+        String node = node(Kind.C_ONCE, Column.PEER_STAYS_DEAD).fullName();
+        verifier()
+                .epmesh(
+                        "add-node",
+                        node,
+                        entry(verifier(), node).path("port").asText(),
+                        "--override")
+                .orFail();
+        assertThat(verifier().epmesh("doctor", node).out()).contains("was not checked, since");
+        Workplace workplace = Workplace.of(verifier());
+        workplace.installClient();
+        try (ErlangNode caller =
+                ErlangNode.shell(
+                        workplace,
+                        "erl -sname caller -start_epmd false -epmd_module epmesh_epmd",
+                        "caller")) {
+            caller.awaitStart();
+            assertThat(caller.eval("epmesh:diagnose(%s).".formatted(node))).contains("not_beam");
+        }
+        verifier().epmesh("remove-node", node).orFail();
+    }
+
+    /// A node that ends is withdrawn, which shows that the others were verified too. The second one
+    /// ends after the first was withdrawn, so it shows a later round.
+    private static void killPeerAndAwaitTwoVerdicts(Column column) throws Exception {
+        List<ErlangNode> doomed =
+                List.of(
+                        ErlangNode.start(column.host(), "first", 9300),
+                        ErlangNode.start(column.host(), "second", 9301));
+        within(Mesh.SETTLED)
+                .untilAsserted(() -> doomed.forEach(it -> entry(verifier(), it.fullName())));
+        peer(column).kill();
+        for (ErlangNode node : doomed) {
+            node.kill();
+            awaitGone(verifier(), node);
+        }
+    }
+
+    private static void awaitGone(Host at, ErlangNode node) {
+        within(Mesh.SETTLED.multipliedBy(2))
+                .untilAsserted(() ->
+                        assertThat(names(at))
+                                .noneMatch(it -> it.path("name").asText().equals(node.name())));
+    }
+
+    @AfterAll
+    static void close() throws IOException {
+        if (mesh != null) {
+            mesh.hosts().keepLogs("DropInTest");
+            mesh.close();
+        }
+    }
+
+    static Stream<Arguments> cells() {
+        return Stream.of(Kind.values())
+                .flatMap(kind -> Stream.of(Column.values()).map(it -> Arguments.of(kind, it)));
+    }
+
+    @ParameterizedTest(name = "{0}, {1}")
+    @MethodSource("cells")
+    void node_livesIsReachedAndLogsAsWithEpmd(Kind kind, Column column) throws Exception {
+        DropInNode node = node(kind, column);
+        assertThat(node.process().isAlive()).as("alive, after %s", node.logged()).isTrue();
+
+        if (column.isOrphaned()) {
+            JsonNode entry = entry(verifier(), node.fullName());
+            assertThat(entry.path("state").asText()).isEqualTo("orphaned");
+            node.callAt(Integer.parseInt(entry.path("port").asText())).orFail();
+        } else {
+            node.call().orFail();
+        }
+
+        List<String> logged = new ArrayList<>(node.logged());
+        if (kind == Kind.ALLOW_LIST && column != Column.NEVER_ASKED) {
+            // The manual lists this line, which a peer can only avoid by not asking.
+            logged.stream()
+                    .filter(it -> it.matches(".*disallowed node .*epmesh-.*"))
+                    .findFirst()
+                    .ifPresent(logged::remove);
+        }
+        assertThat(logged).isEqualTo(LOGGED_WITH_EPMD.get(kind));
+    }
+
+    private static Peer peer(Column column) {
+        return Objects.requireNonNull(PEERS.get(column));
+    }
+
+    private static DropInNode node(Kind kind, Column column) {
+        return Objects.requireNonNull(NODES.get(new Cell(kind, column)));
+    }
+
+    private static List<JsonNode> names(Host at) {
+        return at.api("names?scope=mesh").findParents("node");
+    }
+
+    private static JsonNode entry(Host at, String node) {
+        return names(at).stream()
+                .filter(it -> it.path("node").asText().equals(node))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(at + " does not list " + node));
+    }
+}

@@ -1,0 +1,113 @@
+package io.epmesh.chaos.scenarios;
+
+import static io.epmesh.chaos.hosts.Mesh.PROMPT;
+import static io.epmesh.chaos.hosts.Mesh.SETTLED;
+import static io.epmesh.chaos.hosts.Polling.within;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.chaos.hosts.ErlangNode;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Mesh;
+import io.epmesh.chaos.hosts.SharedMesh;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Peers die or freeze, while their nodes live on. The simulator and `bin/chaos` test the faults of
+/// the network.
+final class MeshFaultsTest {
+    @RegisterExtension static final SharedMesh SHARED = new SharedMesh(3);
+
+    private static Mesh mesh() {
+        return SHARED.get();
+    }
+
+    @Test
+    void kill_ofAPeer_keepsItsLivingNodesAndWithdrawsItsDeadOnes() throws Exception {
+        mesh().startNode(2, "rabbit", 9102);
+        ErlangNode mortal = mesh().startNode(2, "mortal", 9103);
+        within(SETTLED).untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
+        within(SETTLED).untilAsserted(() -> mesh().checkLookup("mortal@h2", OptionalInt.of(9103)));
+
+        mesh().peer(2).kill();
+        for (int number : new int[] {1, 3}) {
+            Host host = mesh().host(number);
+            within(PROMPT).untilAsserted(() -> checkPeerOfH2(host, "orphaned"));
+            Mesh.checkLookup(host, "rabbit@h2", OptionalInt.of(9102));
+            Mesh.checkState(host, "rabbit@h2", "orphaned");
+        }
+
+        mortal.kill();
+        for (int number : new int[] {1, 3}) {
+            Host host = mesh().host(number);
+            within(SETTLED)
+                    .untilAsserted(() -> Mesh.checkLookup(host, "mortal@h2", OptionalInt.empty()));
+            Mesh.checkLookup(host, "rabbit@h2", OptionalInt.of(9102));
+        }
+
+        mesh().restartPeers();
+        for (Host host : mesh().hosts().all()) {
+            within(SETTLED).untilAsserted(() -> Mesh.checkState(host, "rabbit@h2", "up"));
+            within(PROMPT)
+                    .untilAsserted(() -> Mesh.checkLookup(host, "mortal@h2", OptionalInt.empty()));
+        }
+        within(SETTLED).untilAsserted(mesh()::checkAllAreConverged);
+    }
+
+    /// Either host may be the verifier, so each cannot reach one node. The withdrawal of a node
+    /// that neither reaches shows that the verifier has had its time.
+    @Test
+    void kill_ofAPeer_keepsNodesThatOnlyOneHostReaches() throws Exception {
+        mesh().startNode(2, "first", 9111);
+        mesh().startNode(2, "third", 9113);
+        mesh().startNode(2, "neither", 9110);
+        within(SETTLED).untilAsserted(() -> mesh().checkLookup("neither@h2", OptionalInt.of(9110)));
+        Host lost = mesh().host(2);
+        lost.dropPort(9110);
+        lost.dropPortFrom(mesh().host(3), 9111);
+        lost.dropPortFrom(mesh().host(1), 9113);
+
+        mesh().peer(2).kill();
+
+        for (int number : new int[] {1, 3}) {
+            Host host = mesh().host(number);
+            within(SETTLED)
+                    .untilAsserted(() -> {
+                        Mesh.checkLookup(host, "neither@h2", OptionalInt.empty());
+                        Mesh.checkLookup(host, "first@h2", OptionalInt.of(9111));
+                        Mesh.checkLookup(host, "third@h2", OptionalInt.of(9113));
+                    });
+        }
+        lost.dropNothing();
+        mesh().restartPeers();
+    }
+
+    @Test
+    void freeze_ofAPeer_orphansItsNodesUntilItGoesOn() throws Exception {
+        mesh().startNode(2, "rabbit", 9102);
+        within(SETTLED).untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
+
+        mesh().peer(2).freeze();
+        for (int number : new int[] {1, 3}) {
+            Host host = mesh().host(number);
+            within(SETTLED).untilAsserted(() -> checkPeerOfH2(host, "orphaned"));
+            Mesh.checkLookup(host, "rabbit@h2", OptionalInt.of(9102));
+        }
+
+        mesh().peer(2).thaw();
+        within(SETTLED).untilAsserted(mesh()::checkAllPeersAreUp);
+        within(SETTLED).untilAsserted(mesh()::checkAllAreConverged);
+        mesh().hosts().all().forEach(host -> Mesh.checkState(host, "rabbit@h2", "up"));
+    }
+
+    private static void checkPeerOfH2(Host host, String state) {
+        assertThat(host.api("peers").findParents("id"))
+                .as("peers on %s", host)
+                .filteredOn(peer -> !peer.path("state").asText().equals("up"))
+                .singleElement()
+                .satisfies(peer -> {
+                    assertThat(peer.toString()).contains("h2");
+                    assertThat(peer.path("state").asText()).isEqualTo(state);
+                });
+    }
+}

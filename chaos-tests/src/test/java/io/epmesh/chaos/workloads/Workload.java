@@ -1,0 +1,51 @@
+package io.epmesh.chaos.workloads;
+
+import io.epmesh.chaos.check.Checker;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.nemesis.Cluster;
+import io.epmesh.chaos.nemesis.Fault;
+import io.epmesh.chaos.nemesis.Plan;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/// What happens in a run besides its faults, and how the run is judged. Called only by the thread
+/// of the run.
+public interface Workload {
+    /// The nodes and settings of the hosts.
+    Plan plan(int hosts);
+
+    /// The faults under which its checkers apply. By default all.
+    default Set<Fault.Kind> faults() {
+        return EnumSet.allOf(Fault.Kind.class);
+    }
+
+    /// Starts the clients, once all peers and nodes are up.
+    ///
+    /// @param seed of their choices; their timing depends on the machine
+    void start(Clients clients, long seed) throws IOException, InterruptedException;
+
+    /// Time between two calls of [#churn].
+    default Duration pause() {
+        return Duration.ofSeconds(1);
+    }
+
+    /// Lets nodes come and go, at any time except between a heal and equal dumps. By default a
+    /// random node, if it is alive, is replaced by another one with its name.
+    default void churn(Cluster cluster, Random random) throws IOException {
+        List<Host> hosts = cluster.hosts().all();
+        cluster.renew(
+                hosts.get(random.nextInt(hosts.size())), random.nextInt(cluster.plan().raw()));
+    }
+
+    /// Observes what must hold once the dumps of all peers are equal, while nobody writes.
+    ///
+    /// @param since the moment of the heal, in microseconds of the run
+    default void settled(Clients clients, long since, int cycle) throws Exception {}
+
+    /// The checkers that judge the history.
+    List<Checker> checkers();
+}
