@@ -1,4 +1,4 @@
-# Runs a peer on each machine of the cluster. docs/containers.md has the steps, and what to change.
+# Runs a peer on each machine of the cluster. docs/kubernetes.md has the steps, and what to change.
 # Made from the chart by packaging/helm/manifest.
 ---
 # Source: epmesh/templates/service.yaml

@@ -1,7 +1,7 @@
 # An unmodified Erlang image in ordinary pods. An init container brings the client, with which the
 # nodes register with the peer of their machine, and connect to each other. The peers'
 # register-allow must name the network of the pods.
-# Put your application in place of the example container; docs/containers.md has the steps.
+# Put your application in place of the example container; docs/kubernetes.md has the steps.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

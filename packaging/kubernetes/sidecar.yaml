@@ -1,7 +1,7 @@
 # An Erlang application whose pods have their own network, each with a peer next to the node. Put
 # your application in place of the example container `app`. The peer is an init container that keeps
 # running (Kubernetes 1.29 or newer): it answers before the node starts, and ends after it.
-# docs/containers.md has the steps, and what to change.
+# docs/kubernetes.md has the steps, and what to change.
 apiVersion: v1
 kind: Service
 metadata:

@@ -211,7 +211,8 @@ final class RunCommandTest {
                 "ci/partitions.yml"
             })
     void page_printsTheExample(String file) throws Exception {
-        assertThat(Files.readString(ROOT.resolve("docs/test-suites.md")))
+        String page = file.startsWith("junit/") ? "docs/junit.md" : "docs/test-suites.md";
+        assertThat(Files.readString(ROOT.resolve(page)))
                 .contains(Files.readString(ROOT.resolve("examples").resolve(file)).strip());
     }
 
