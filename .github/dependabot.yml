@@ -2,7 +2,7 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directory: /
+    directories: [/, /packaging]
     schedule:
       interval: weekly
     groups:

@@ -142,21 +142,37 @@
                   <commandlineArgs>src/archive/client.sh target/archive/lib/erlang</commandlineArgs>
                 </configuration>
               </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <version>2.7.0</version>
+            <executions>
               <execution>
-                <id>copyright</id>
                 <phase>package</phase>
                 <goals>
-                  <goal>exec</goal>
+                  <goal>add-third-party</goal>
                 </goals>
                 <configuration>
-                  <commandlineArgs>src/archive/copyright.sh target/app target/archive/share/doc/copyright</commandlineArgs>
+                  <fileTemplate>${project.basedir}/src/archive/copyright.ftl</fileTemplate>
+                  <outputDirectory>target/archive/share/doc</outputDirectory>
+                  <thirdPartyFilename>copyright</thirdPartyFilename>
+                  <excludedScopes>test</excludedScopes>
+                  <excludedGroups>io.epmesh|org.jspecify</excludedGroups>
+                  <licenseMerges>
+                    <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0</licenseMerge>
+                    <licenseMerge>MIT|The MIT License|Bouncy Castle Licence</licenseMerge>
+                  </licenseMerges>
+                  <includedLicenses>Apache-2.0|BSD-2-Clause|MIT</includedLicenses>
+                  <failOnBlacklist>true</failOnBlacklist>
+                  <failOnMissing>true</failOnMissing>
                 </configuration>
               </execution>
             </executions>
           </plugin>
           <plugin>
             <artifactId>maven-assembly-plugin</artifactId>
-            <version>3.7.1</version>
             <executions>
               <execution>
                 <phase>package</phase>

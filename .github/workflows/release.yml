@@ -37,8 +37,8 @@ jobs:
             exit 1
           fi
           echo "VERSION=$version" >>"$GITHUB_ENV"
-      - name: Install OTP 25 for the Erlang client
-        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends erlang-base
+      - name: Install OTP 25 for the Erlang client, and pandoc for the man pages
+        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends erlang-base pandoc
       - run: ./mvnw -B -ntp test
       - run: bin/package
       - name: Build the image

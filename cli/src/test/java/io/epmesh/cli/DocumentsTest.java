@@ -162,17 +162,12 @@ class DocumentsTest {
     @Tag("integration")
     @Test
     void manualPages_areShownWithoutWarnings() throws Exception {
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        Path generator = ROOT.resolve("packaging/lib/ManPages.java");
-        assertThat(run("" + java, "" + generator, "" + DOCS, "" + directory, "1.0", "1764000000"))
-                .isEmpty();
-        String command = Files.readString(directory.resolve("epmesh.1"));
-        String configuration = Files.readString(directory.resolve("epmesh.conf.5"));
-        assertThat(command)
-                .contains("\n.TP\n\\fBadd\\-node NODE [HOST:]PORT [\\-\\-override]\\fR\n");
+        assumeTrue(!run("sh", "-c", "command -v pandoc").isEmpty(), "needs pandoc");
+        String command = manualPage("epmesh.1");
+        String configuration = manualPage("epmesh.conf.5");
+        assertThat(command).contains("\n.TP\n\\fBadd-node NODE [HOST:]PORT [--override]\\fR\n");
         for (ConfigurationKey key : ConfigurationKey.values()) {
-            String name = key.key().replace("-", "\\-");
-            assertThat(configuration).contains("\n.TP\n\\fB" + name + "\\fR\ndefault: ");
+            assertThat(configuration).contains("\n.TP\n\\fB" + key.key() + "\\fR\ndefault: ");
         }
         assertThat(command + configuration).doesNotContain("`").doesNotContain("](");
         assumeTrue(
@@ -182,6 +177,15 @@ class DocumentsTest {
             String script = "man --warnings -l \"$0\" 2>&1 >/dev/null";
             assertThat(run("sh", "-c", script, "" + directory.resolve(page))).isEmpty();
         }
+    }
+
+    private String manualPage(String name) throws IOException, InterruptedException {
+        String script = "pandoc -d \"$0/pandoc.yaml\" \"$0/$1.md\" -o \"$2/$1\"";
+        String sources = ROOT.resolve("packaging/man").toString();
+        assertThat(run("sh", "-c", script, sources, name, "" + directory)).isEmpty();
+        // Only some releases of pandoc escape hyphens. The brackets of a font look like a link's.
+        String roff = Files.readString(directory.resolve(name));
+        return roff.replace("\\-", "-").replaceAll("(\\\\f)\\[(\\w)]", "$1$2");
     }
 
     private static String run(String... command) throws IOException, InterruptedException {

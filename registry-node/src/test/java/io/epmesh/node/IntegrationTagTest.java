@@ -117,7 +117,7 @@ final class IntegrationTagTest {
 
     private static List<Path> modules() throws IOException {
         try (Stream<Path> all = Files.list(ROOT)) {
-            List<Path> modules = all.filter(it -> Files.exists(it.resolve("pom.xml"))).toList();
+            List<Path> modules = all.filter(it -> Files.exists(it.resolve("src"))).toList();
             assertThat(modules).isNotEmpty();
             return modules;
         }
