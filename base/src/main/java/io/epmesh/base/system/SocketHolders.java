@@ -1,7 +1,5 @@
 package io.epmesh.base.system;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryIteratorException;
@@ -12,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -91,7 +88,7 @@ public final class SocketHolders {
             for (Path process : processes) {
                 if (program.test(program(process))) {
                     for (long inode : held(process, inodes, descriptors)) {
-                        commandLine(process).ifPresent(words -> found.put(inode, words));
+                        CommandLine.read(process).ifPresent(it -> found.put(inode, it.words()));
                     }
                 }
             }
@@ -99,16 +96,6 @@ public final class SocketHolders {
             return Map.of(); // not Linux
         }
         return found;
-    }
-
-    /// `ProcessHandle` would cut a long command line short.
-    private static Optional<List<String>> commandLine(Path process) {
-        try {
-            String line = new String(Files.readAllBytes(process.resolve("cmdline")), UTF_8);
-            return line.isEmpty() ? Optional.empty() : Optional.of(List.of(line.split("\0")));
-        } catch (IOException e) {
-            return Optional.empty(); // it has ended
-        }
     }
 
     /// The descriptors of a process's sockets, by inode. Empty if we may not see them or the

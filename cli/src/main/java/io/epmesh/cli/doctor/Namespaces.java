@@ -2,6 +2,7 @@ package io.epmesh.cli.doctor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.epmesh.base.system.CommandLine;
 import io.epmesh.names.NaturalOrder;
 import io.epmesh.node.hosts.Inetrc;
 import java.io.IOException;
@@ -38,10 +39,7 @@ record Namespaces(Path proc) {
     /// The names that nodes in the network of this process were given with `-name`, sorted.
     List<String> longNames() {
         Optional<Path> own = network(proc.resolve("self"));
-        List<Node> nodes =
-                nodes(process ->
-                        network(process).equals(own)
-                                && words(process.resolve("cmdline")).contains("-name"));
+        List<Node> nodes = nodes(process -> network(process).equals(own) && hasLongName(process));
         return nodes.stream().map(Node::name).sorted(NaturalOrder.TEXTS).toList();
     }
 
@@ -89,25 +87,24 @@ record Namespaces(Path proc) {
     }
 
     private static Optional<Path> inetrc(Path process) {
-        return words(process.resolve("environ")).stream()
+        return environment(process).stream()
                 .filter(it -> it.matches("ERL_INETRC=/[ -~]*"))
                 .map(it -> Path.of(it.substring(it.indexOf('/'))))
                 .findFirst();
     }
 
     private static String name(Path process) {
-        List<String> arguments = words(process.resolve("cmdline"));
-        for (int i = 0; i < arguments.size() - 1; i++) {
-            if (arguments.get(i).equals("-sname") || arguments.get(i).equals("-name")) {
-                return arguments.get(i + 1);
-            }
-        }
-        return "";
+        return CommandLine.read(process).flatMap(it -> it.after("-sname", "-name")).orElse("");
     }
 
-    private static List<String> words(Path file) {
+    private static boolean hasLongName(Path process) {
+        return CommandLine.read(process).filter(it -> it.words().contains("-name")).isPresent();
+    }
+
+    private static List<String> environment(Path process) {
         try {
-            return List.of(new String(Files.readAllBytes(file), UTF_8).split("\0"));
+            byte[] variables = Files.readAllBytes(process.resolve("environ"));
+            return List.of(new String(variables, UTF_8).split("\0"));
         } catch (IOException unreadable) {
             return List.of(); // the process has exited, or belongs to another user
         }

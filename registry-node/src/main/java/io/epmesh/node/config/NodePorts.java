@@ -1,7 +1,6 @@
 package io.epmesh.node.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.epmesh.base.system.CommandLine;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -37,28 +36,24 @@ public record NodePorts(String node, int first, int last) {
                             process.resolve("net/tcp"), PROCESSES.resolve("self/net/tcp"))) {
                 return Optional.empty();
             }
-            String line = new String(Files.readAllBytes(process.resolve("cmdline")), UTF_8);
-            return parse("with pid " + process.getFileName(), List.of(line.split("\0")));
+            return CommandLine.read(process)
+                    .flatMap(it -> parse("with pid " + process.getFileName(), it));
         } catch (IOException endedOrHidden) {
             return Optional.empty();
         }
     }
 
-    private static Optional<NodePorts> parse(String unnamed, List<String> words) {
+    private static Optional<NodePorts> parse(String unnamed, CommandLine line) {
         String name =
-                after("-sname", words)
-                        .or(() -> after("-name", words))
+                line.after("-sname")
+                        .or(() -> line.after("-name"))
                         .filter(it -> it.matches("[!-~]{1,255}"))
                         .orElse(unnamed);
         Optional<Integer> last =
-                after("inet_dist_listen_max", words).flatMap(it -> Syntax.port(it, 1));
-        return after("inet_dist_listen_min", words)
+                line.after("inet_dist_listen_max").flatMap(it -> Syntax.port(it, 1));
+        return line.after("inet_dist_listen_min")
                 .flatMap(it -> Syntax.port(it, 1))
                 .map(first -> new NodePorts(name, first, last.orElse(first)));
-    }
-
-    private static Optional<String> after(String word, List<String> words) {
-        return words.stream().dropWhile(it -> !it.equals(word)).skip(1).findFirst();
     }
 
     public boolean contains(int port) {
