@@ -3,16 +3,17 @@ package io.epmesh.cli.doctor;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Collects the results of one run, in order. Not thread-safe.
+/// Collects the results of one run, in order. The methods that make a result also return it. Not
+/// thread-safe.
 final class CheckResults {
     private final List<CheckResult> found = new ArrayList<>();
 
-    void ok(String step, String text) {
-        found.add(new CheckResult(step, true, text, ""));
+    CheckResult ok(String step, String text) {
+        return add(new CheckResult(step, true, text, ""));
     }
 
-    void wrong(String step, String text, String advice) {
-        found.add(new CheckResult(step, false, text, advice));
+    CheckResult wrong(String step, String text, String advice) {
+        return add(new CheckResult(step, false, text, advice));
     }
 
     /// Records a result before all others, because it may be their cause.
@@ -21,18 +22,18 @@ final class CheckResults {
     }
 
     /// Records something that works, but could be better.
-    void note(String step, String text, String advice) {
-        found.add(new CheckResult(step, true, text, advice));
+    CheckResult note(String step, String text, String advice) {
+        return add(new CheckResult(step, true, text, advice));
     }
 
     /// Records a step that cannot be checked from here, which is no mistake.
-    void skipped(String step, String text, String advice) {
-        found.add(new CheckResult(step, true, false, text, advice));
+    CheckResult skipped(String step, String text, String advice) {
+        return add(new CheckResult(step, true, false, text, advice));
     }
 
     /// Records a check that should have been possible.
-    void failed(String step, String text, String advice) {
-        found.add(new CheckResult(step, false, false, text, advice));
+    CheckResult failed(String step, String text, String advice) {
+        return add(new CheckResult(step, false, false, text, advice));
     }
 
     /// Runs a check up to its first question that gets no answer.
@@ -47,10 +48,16 @@ final class CheckResults {
         }
     }
 
-    /// Turns the mistake of a step into a note, because a later step has shown that it works.
-    void excuse(String step, String advice) {
-        found.replaceAll(
-                it -> it.step().equals(step) ? new CheckResult(step, true, it.text(), advice) : it);
+    /// Turns a recorded mistake into a note, because a later step has shown that it works.
+    void excuse(CheckResult mistake, String advice) {
+        found.set(
+                found.indexOf(mistake),
+                new CheckResult(mistake.step(), true, mistake.text(), advice));
+    }
+
+    private CheckResult add(CheckResult result) {
+        found.add(result);
+        return result;
     }
 
     List<CheckResult> all() {

@@ -13,17 +13,16 @@ record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
     /// Takes the way of a node with the client, through this host's relay.
     ///
     /// @param isOrdinaryToo whether ordinary nodes have reached the node
-    void throughRelay(InetSocketAddress relay, boolean isOrdinaryToo) {
-        ports.identify("relay", relay, "check the log of this host's peer");
-        CheckResult reached = results.all().getLast();
+    /// @return the result for that way as a whole
+    CheckResult throughRelay(InetSocketAddress relay, boolean isOrdinaryToo) {
+        CheckResult reached = ports.identify("relay", relay, "check the log of this host's peer");
         if (!reached.isOk()) {
-            results.wrong(
+            return results.wrong(
                     STEP,
                     "the relay does not reach %s at %s".formatted(entry.node(), entry.address()),
                     "open the relay-port of its host to this one, and " + REMEDIES);
-            return;
         }
-        results.note(
+        return results.note(
                 STEP,
                 "nodes with the Erlang client connect through the peers",
                 isOrdinaryToo
@@ -38,16 +37,17 @@ record ContainerCheck(NodeEntry entry, PortCheck ports, CheckResults results) {
     ///
     /// @param isHere whether the container is on this host
     void directly(InetSocketAddress address, boolean isHere) {
-        ports.identify(
-                "distribution port",
-                address,
-                "let the node listen on that address (inet_dist_use_interface), and open its port to this host");
+        CheckResult reached =
+                ports.identify(
+                        "distribution port",
+                        address,
+                        "let the node listen on that address (inet_dist_use_interface), and open its port to this host");
         String text =
                 "%s is not an address of the node's host; other hosts cannot reach it if it is in a bridge network"
                         .formatted(entry.address());
         if (isHere) {
             results.note(STEP, text, REMEDIES);
-        } else if (!results.all().getLast().isOk()) {
+        } else if (!reached.isOk()) {
             results.wrong(STEP, text, REMEDIES);
         }
     }

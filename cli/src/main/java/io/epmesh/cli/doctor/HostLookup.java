@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// Resolves the host part of a node's name as a node on this host would. Each method returns the
+/// Resolves the host part of a node's name as a node on this host would. Each method finds the
 /// address that such a node would connect to.
 record HostLookup(String host, Inspector inspector, CheckResults results) {
     private static final String STEP = "host";
@@ -19,7 +19,7 @@ record HostLookup(String host, Inspector inspector, CheckResults results) {
 
     /// @param entry what the mesh knows of the node
     /// @param dns the name server of this host's peer
-    Optional<InetAddress> run(Optional<NodeEntry> entry, Optional<InetSocketAddress> dns) {
+    Finding<InetAddress> run(Optional<NodeEntry> entry, Optional<InetSocketAddress> dns) {
         if (DnsClient.isInMeshZone(host)) {
             return wrong(
                     "%s lists nodes for inet_res, and is not a host name".formatted(host),
@@ -44,7 +44,7 @@ record HostLookup(String host, Inspector inspector, CheckResults results) {
         return ok(addresses.getFirst());
     }
 
-    Optional<InetAddress> ofMeshHost() {
+    Finding<InetAddress> ofMeshHost() {
         List<InetAddress> addresses = inspector.resolve(host);
         return addresses.isEmpty()
                 ? unknown(
@@ -59,16 +59,17 @@ record HostLookup(String host, Inspector inspector, CheckResults results) {
         return !isAddress && !Collections.disjoint(inspector.resolve(sibling), addresses);
     }
 
-    private Optional<InetAddress> resolveInMesh(Optional<InetSocketAddress> dns) {
+    private Finding<InetAddress> resolveInMesh(Optional<InetSocketAddress> dns) {
         Optional<InetAddress> found;
         try {
             found = dns.flatMap(server -> inspector.resolveAt(server, host).stream().findFirst());
         } catch (QueryException e) {
-            results.failed(
-                    STEP,
-                    "the system does not resolve '%s', and %s".formatted(host, e.getMessage()),
-                    "try again, and check the name servers in /etc/resolv.conf");
-            return Optional.empty();
+            return Finding.nothing(
+                    results.failed(
+                            STEP,
+                            "the system does not resolve '%s', and %s"
+                                    .formatted(host, e.getMessage()),
+                            "try again, and check the name servers in /etc/resolv.conf"));
         }
         if (found.isEmpty()) {
             return unknown(
@@ -77,28 +78,29 @@ record HostLookup(String host, Inspector inspector, CheckResults results) {
                             + "; or add it to DNS or to the hosts file, or start the nodes with"
                             + " -epmd_module epmesh_epmd, which needs no DNS");
         }
-        results.note(
-                STEP,
-                "only the mesh knows %s, as %s".formatted(host, found.get().getHostAddress()),
-                "ordinary nodes need 'epmesh env'"
-                        + (HostAliases.isAlias(found.get())
-                                ? "; they connect through this peer, and lose the"
-                                        + " connection when it ends"
-                                : ""));
-        return found;
+        CheckResult result =
+                results.note(
+                        STEP,
+                        "only the mesh knows %s, as %s"
+                                .formatted(host, found.get().getHostAddress()),
+                        "ordinary nodes need 'epmesh env'"
+                                + (HostAliases.isAlias(found.get())
+                                        ? "; they connect through this peer, and lose the"
+                                                + " connection when it ends"
+                                        : ""));
+        return new Finding<>(result, found);
     }
 
-    private Optional<InetAddress> ok(InetAddress address) {
-        results.ok(STEP, "%s is %s".formatted(host, address.getHostAddress()));
-        return Optional.of(address);
+    private Finding<InetAddress> ok(InetAddress address) {
+        CheckResult result = results.ok(STEP, "%s is %s".formatted(host, address.getHostAddress()));
+        return Finding.of(result, address);
     }
 
-    private Optional<InetAddress> unknown(String advice) {
+    private Finding<InetAddress> unknown(String advice) {
         return wrong("'%s' does not resolve on this host".formatted(host), advice);
     }
 
-    private Optional<InetAddress> wrong(String text, String advice) {
-        results.wrong(STEP, text, advice);
-        return Optional.empty();
+    private Finding<InetAddress> wrong(String text, String advice) {
+        return Finding.nothing(results.wrong(STEP, text, advice));
     }
 }

@@ -65,31 +65,29 @@ final class PortCheck {
         closedRelay = Optional.of(closed);
     }
 
-    /// Adds one result about a port.
+    /// Adds one result about a port, and returns it.
     ///
     /// @param refusedAdvice the advice if the port cannot be reached
-    void identify(String step, InetSocketAddress at, String refusedAdvice) {
+    CheckResult identify(String step, InetSocketAddress at, String refusedAdvice) {
         int port = at.getPort();
         if (leftAlone.isPresent()) {
-            results.skipped(
+            return results.skipped(
                     step,
                     "port %d was not checked, since %s".formatted(port, leftAlone.get()),
                     "doctor does not connect to such a node: try it from one of your own nodes");
-            return;
         }
         if (closedRelay.isPresent() && at.getAddress().isLoopbackAddress()) {
             obstacle = "the relay cannot reach " + Addresses.text(closedRelay.get());
-            results.failed(
+            return results.failed(
                     step,
                     "the node was not checked, since " + obstacle,
                     "open that port, and try again");
-            return;
         }
-        switch (inspector.identify(at)) {
+        return switch (inspector.identify(at)) {
             case Identified found when isNode(found) -> {
                 answer = answer.or(() -> Optional.of(new Answer(at, found)));
                 String hint = "; if a node still cannot connect, check its cookie";
-                results.ok(step, node + " answers there" + (cookie.isPresent() ? "" : hint));
+                yield results.ok(step, node + " answers there" + (cookie.isPresent() ? "" : hint));
             }
             case Identified found ->
                     results.wrong(
@@ -102,14 +100,14 @@ final class PortCheck {
                                             + " node");
             case HandshakeResult.Encrypted() -> {
                 obstacle = "this user has no certificate that the node accepts";
-                results.ok(
+                yield results.ok(
                         step,
                         "port %d speaks TLS: only nodes with -proto_dist inet_tls can connect"
                                 .formatted(port));
             }
             case HandshakeResult.NotAllowed _ -> {
                 obstacle = "the node has an allow list";
-                results.ok(
+                yield results.ok(
                         step,
                         "a node answers on port %d, but accepts only those that it was given"
                                         .formatted(port)
@@ -133,7 +131,7 @@ final class PortCheck {
                             "port %d of %s: %s"
                                     .formatted(port, at.getAddress().getHostAddress(), reason),
                             familyAdvice(at).orElse(refusedAdvice));
-        }
+        };
     }
 
     private boolean isNode(Identified found) {

@@ -1,0 +1,109 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.epmd.EpmdResult;
+import io.epmesh.epmd.NamedPort;
+import io.epmesh.names.FullName;
+import io.epmesh.names.NaturalOrder;
+import io.epmesh.node.local.HostAliases;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Requests a node's port from its host's epmd, as an ordinary node does.
+record EpmdLookup(FullName node, int epmdPort, Inspector inspector, CheckResults results) {
+    private static final String STEP = "epmd";
+
+    /// Where an ordinary node would connect, and whether it would find the BEAM there.
+    record Port(InetSocketAddress address, boolean isBeam) {}
+
+    Finding<Port> run(InetAddress host, MeshKnowledge known) {
+        InetSocketAddress epmd = new InetSocketAddress(host, epmdPort);
+        return switch (inspector.port(epmd, node.name())) {
+            case EpmdResult.Found(_, var info) -> {
+                String who =
+                        HostAliases.isAlias(host)
+                                ? "this peer stands in for the epmd of %s, and"
+                                        .formatted(node.host())
+                                : "its host's epmd";
+                yield Finding.of(
+                        results.ok(STEP, "%s says port %d".formatted(who, info.port())),
+                        new Port(new InetSocketAddress(host, info.port()), info.isBeam()));
+            }
+            case EpmdResult.Unavailable _ when HostAliases.isAlias(host) ->
+                    wrong(
+                            "this peer does not listen at %s, which stands for %s"
+                                    .formatted(host.getHostAddress(), node.host()),
+                            "let it listen on all addresses (epmd-address, or its socket unit), and"
+                                    + " restrict it with epmd-allow instead");
+            case EpmdResult.Unavailable _ when known.isInContainer() ->
+                    Finding.nothing(
+                            results.note(
+                                    STEP,
+                                    "%s has no epmd, as is usual for a container"
+                                            .formatted(node.host()),
+                                    "only nodes with -epmd_module epmesh_epmd reach the node"));
+            case EpmdResult.NotFound _, EpmdResult.Unavailable _ when known.isMapped() ->
+                    wrong(
+                            "ordinary nodes ask at %s, where no epmd knows '%s'"
+                                    .formatted(host.getHostAddress(), node.name()),
+                            "only nodes with -epmd_module epmesh_epmd can use this mapping, unless"
+                                    + " the node's own host has that address and a peer");
+            case EpmdResult.NotFound()
+                    when known.entry().isPresent()
+                            && !known.isRegisteredHere()
+                            && inspector.isOwn(host) ->
+                    wrong(
+                            "'%s' resolves to this host, but %s is on another"
+                                    .formatted(node.host(), node),
+                            "correct the hosts file or DNS; if '%s' is a mesh host, set mesh-host for"
+                                            .formatted(node.host())
+                                    + " the peer on this host too");
+            case EpmdResult.NotFound() when known.entry().isPresent() ->
+                    wrong(
+                            "the epmd at %s does not know '%s'; other nodes there: %s"
+                                    .formatted(
+                                            host.getHostAddress(), node.name(), otherNodes(epmd)),
+                            "check that '%s' resolves to the node's host, and that its peer runs"
+                                    .formatted(node.host()));
+            case EpmdResult.NotFound() when HostAliases.isAlias(host) ->
+                    wrong(
+                            "this peer stands in for the epmd of %s, and knows only the mapped nodes: %s"
+                                    .formatted(node.host(), otherNodes(epmd)),
+                            "add this one too: 'epmesh add-node %s HOST:PORT'; or, if %s has an epmd,"
+                                            .formatted(node, node.host())
+                                    + " remove the mappings of nodes that have stopped there:"
+                                    + " 'epmesh remove-node NODE'");
+            case EpmdResult.NotFound() ->
+                    wrong(
+                            "node '%s' is not running on %s; other nodes there: %s"
+                                    .formatted(node.name(), node.host(), otherNodes(epmd)),
+                            "start it, or check its name");
+            case EpmdResult.Ignored() ->
+                    wrong(
+                            "the epmd of %s does not answer this host".formatted(node.host()),
+                            "add this host to epmd-allow there");
+            case EpmdResult.Unavailable(String reason) ->
+                    wrong(
+                            "port %d of %s: %s".formatted(epmdPort, node.host(), reason),
+                            "start a peer there, or open the port; nodes with"
+                                    + " -epmd_module epmesh_epmd do not need it");
+        };
+    }
+
+    private String otherNodes(InetSocketAddress epmd) {
+        if (!(inspector.names(epmd) instanceof EpmdResult.Listed(int _, List<NamedPort> names))) {
+            return "unknown";
+        }
+        return names.isEmpty()
+                ? "none"
+                : names.stream()
+                        .map(each -> each.name().value())
+                        .sorted(NaturalOrder.TEXTS)
+                        .collect(Collectors.joining(", "));
+    }
+
+    private Finding<Port> wrong(String text, String advice) {
+        return Finding.nothing(results.wrong(STEP, text, advice));
+    }
+}

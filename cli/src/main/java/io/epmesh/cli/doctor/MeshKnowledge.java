@@ -1,0 +1,67 @@
+package io.epmesh.cli.doctor;
+
+import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What this host's peer knows about a node. Immutable.
+///
+/// @param peer empty if none answers
+/// @param unlisted the mistake that was reported if the peer has joined its mesh, and does not know
+///   the node
+record MeshKnowledge(
+        FullName node,
+        Optional<PortOccupant.Peer> peer,
+        Optional<NodeEntry> entry,
+        Optional<CheckResult> unlisted) {
+    List<PeerEntry> peers() {
+        return peer.map(PortOccupant.Peer::peers).orElse(List.of());
+    }
+
+    /// The name server of this host's peer.
+    Optional<InetSocketAddress> dns() {
+        return peer.flatMap(PortOccupant.Peer::dns);
+    }
+
+    boolean isMapped() {
+        return hasSource(NodeEntry.Source.MAPPING);
+    }
+
+    /// Whether this host's peer has an open connection from the node, which proves that it runs.
+    boolean isRegisteredHere() {
+        return hasSource(NodeEntry.Source.LIVE) && owner().anyMatch(PeerEntry::self);
+    }
+
+    /// Whether the node's host part is a mesh host of this peer, so that it may run on any host.
+    boolean usesMeshHost() {
+        return peer.filter(it -> List.of(it.value("mesh-host").split(",")).contains(node.host()))
+                .isPresent();
+    }
+
+    /// Whether the node registered from another address than its peer's, where no epmd is expected.
+    boolean isInContainer() {
+        return entry.isPresent()
+                && owner().anyMatch(it ->
+                        !it.advertise().contains(entry.get().address())
+                                && !it.hosts().contains(entry.get().address())
+                                && !it.hosts().contains(entry.get().node().host()));
+    }
+
+    /// See [Owners#hasOtherAddress].
+    boolean hasContainerAddress() {
+        return entry.filter(new Owners(peers())::hasOtherAddress).isPresent();
+    }
+
+    private boolean hasSource(NodeEntry.Source source) {
+        return entry.filter(it -> it.source() == source).isPresent();
+    }
+
+    private Stream<PeerEntry> owner() {
+        Optional<String> id = entry.flatMap(NodeEntry::peer);
+        return peers().stream().filter(it -> id.equals(Optional.of(it.id())));
+    }
+}
