@@ -4,38 +4,22 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.epmd.EpmdServer;
-import io.epmesh.gossip.survey.Reach;
 import io.epmesh.gossip.transport.MeshKey;
-import io.epmesh.node.adoption.RestartRecovery;
-import io.epmesh.node.cables.ConfirmedRules;
-import io.epmesh.node.cables.ConnectionSources;
-import io.epmesh.node.cables.MeshRules;
 import io.epmesh.node.cables.PeerRelay;
-import io.epmesh.node.cables.TunnelKey;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Operator;
 import io.epmesh.node.config.PortBase;
 import io.epmesh.node.config.SoftwareVersion;
-import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.dns.PeerDns;
-import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.http.HttpPorts;
 import io.epmesh.node.http.Monitoring;
-import io.epmesh.node.local.AccessRules;
 import io.epmesh.node.local.DefaultHostNames;
-import io.epmesh.node.local.HostAliases;
-import io.epmesh.node.local.LocalNodes;
-import io.epmesh.node.local.NameLearner;
 import io.epmesh.node.local.NodeInspection;
-import io.epmesh.node.local.PeerAddresses;
-import io.epmesh.node.lookup.Resolver;
-import io.epmesh.node.lookup.ThisHost;
 import io.epmesh.node.mesh.Convergence;
 import io.epmesh.node.mesh.DataDirectory;
 import io.epmesh.node.mesh.OrphanVerification;
 import io.epmesh.node.mesh.PendingNames;
-import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.ReplicatedMesh;
 import io.epmesh.node.mesh.Replication;
 import io.epmesh.node.metrics.PeerMetrics;
@@ -52,7 +36,6 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.security.Security;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -79,18 +62,9 @@ public final class Daemon {
     private final SavedChoices choices;
     private final Lifetime lifetime;
     private final TaskThread scheduler;
-    private final Optional<CertificateKeeper> certificates;
-    private final DistributionHandshake handshake;
-    private final LocalNodes nodes;
-    private final NameLearner learner;
-    private final PeerNetwork network;
-    private final Replication replication;
-    private final RestartRecovery adoption;
-    private final ConnectionSources sources;
-    private final AccessRules access;
-    private final PeerRelay relay;
-    private final MeshRules rules;
-    private final ConfirmedRules confirmedRules;
+    private final RegistryParts registry;
+    private final LookupParts lookups;
+    private final CableParts cables;
     private final PeerDns dns;
     private final ReplicatedMesh mesh;
     private final MeshSessions sessions;
@@ -155,165 +129,128 @@ public final class Daemon {
         lifetime = new Lifetime(configuration.epmd().stopsOnKill());
         Consumer<Throwable> onBug = lifetime::stopForBug;
         scheduler = new TaskThread("verify", onBug);
-        String meshName = configuration.gossip().meshName();
-        Configuration.Epmd epmd = configuration.epmd();
-
-        // What is made from the mesh's key.
-        TunnelKey key = TunnelKey.of(meshKey);
-        certificates =
-                configuration.nodeTls()
-                        ? Optional.of(
-                                new CertificateKeeper(
-                                        configuration.dataDir(),
-                                        this::effective,
-                                        meshKey.orElseThrow(),
-                                        onBug))
-                        : Optional.empty();
-        handshake =
-                new DistributionHandshake(
-                        DistributionHandshake.DEFAULT_DEADLINE,
-                        () -> certificates.flatMap(it -> it.client()));
-
-        // The registry.
-        nodes = new LocalNodes(PeerNetwork.description(configuration));
-        learner = new NameLearner(handshake, scheduler, nodes, epmd::mayAsk);
-        network =
-                new PeerNetwork(
-                        configuration,
-                        nodes,
-                        fresh -> {
-                            key.use(fresh);
-                            certificates.ifPresent(it -> it.use(fresh));
-                        });
-        replication =
-                new Replication(configuration.dataDir(), meshName, nodes, network::create, onBug);
-        adoption =
-                new RestartRecovery(
-                        configuration, nodes, handshake, epmd.registrations()::contains, onBug);
-
-        // Lookups.
-        PeerAddresses peers = new PeerAddresses(replication::table);
-        access = new AccessRules(epmd, peers::contains, System::nanoTime);
-        HostAliases aliases = new HostAliases();
-        Resolver resolver =
-                new Resolver(
-                        () -> nodes.hosts().getFirst(),
-                        configuration.staticPorts(),
-                        configuration.relay(),
-                        ThisHost.of(
-                                nodes,
-                                aliases,
-                                it ->
-                                        (peers.contains(it) || access.mayRegister(it))
-                                                && access.mayReadMesh(it)));
-
-        // Cables and cuts.
-        sources =
-                new ConnectionSources(
-                        nodes::all,
-                        learner::hurry,
-                        configuration.relay().meshAddresses(),
-                        replication::table);
-        relay = new PeerRelay(configuration, key, resolver, replication::table, sources);
-        rules =
-                new MeshRules(
-                        replication::table,
-                        changes -> replication.running().write(changes),
-                        replication.events()::add,
-                        onBug);
-
-        // What clients talk to.
-        confirmedRules =
-                new ConfirmedRules(
-                        rules,
-                        replication::table,
-                        () -> replication.running().standings(Reach.MESH));
-        dns = new PeerDns(configuration, replication, aliases, onBug);
-        mesh =
-                new ReplicatedMesh(
-                        replication.published(),
-                        resolver,
-                        replication::running,
-                        new Convergence(
-                                replication::table,
-                                reach -> replication.running().standings(reach),
-                                network::joinProblems),
-                        new ReplicatedMesh.ThisPeer(
-                                task -> Thread.ofVirtual().name("resolve").start(task),
-                                this::readiness,
-                                new PendingNames(replication.published(), nodes, learner)::await,
-                                this::left));
-        sessions =
-                new MeshSessions(
-                        mesh,
-                        confirmedRules,
-                        Optional.of(relay),
-                        () ->
-                                Welcome.of(
-                                        replication.identity().peer().toString(),
-                                        meshName,
-                                        SoftwareVersion.text()),
-                        () -> dns.withBoundAddress(network.settings()),
-                        new SessionAccess(
-                                channel ->
-                                        channel.remoteAddress() instanceof InetSocketAddress remote
-                                                && OwnAddresses.contains(remote.getAddress()),
-                                access::admitsMeshReader,
-                                operator));
-        rights = new RightsReview(peers, sessions, relay);
-        EpmdDirectory directory =
-                new EpmdDirectory(
-                        resolver,
-                        replication::table,
-                        relay::open,
-                        nodes,
-                        learner::hurry,
-                        mesh::pendingName,
-                        adoption.recorder(),
-                        lifetime::killRequested);
+        registry = RegistryParts.of(configuration, meshKey, scheduler, onBug);
+        lookups = LookupParts.of(configuration, registry);
+        cables = CableParts.of(configuration, registry, lookups.resolver(), onBug);
+        dns = new PeerDns(configuration, registry.replication(), lookups.aliases(), onBug);
+        mesh = mesh(registry, lookups, dns, this::left);
+        sessions = sessions(configuration, operator, registry, lookups, cables, dns, mesh);
+        rights = new RightsReview(lookups.peers(), sessions, cables.relay());
         epmdStarter =
                 new EpmdStarter(
                         configuration,
-                        handshake,
-                        adoption,
-                        replication,
+                        registry.handshake(),
+                        registry.adoption(),
+                        registry.replication(),
                         sessions,
-                        directory,
-                        access);
+                        directory(registry, lookups, cables, mesh, lifetime::killRequested),
+                        lookups.access());
+    }
+
+    private static ReplicatedMesh mesh(
+            RegistryParts registry, LookupParts lookups, PeerDns dns, Runnable onLeft) {
+        Replication replication = registry.replication();
+        PendingNames pending =
+                new PendingNames(replication.published(), registry.nodes(), registry.learner());
+        return new ReplicatedMesh(
+                replication.published(),
+                lookups.resolver(),
+                replication::running,
+                new Convergence(
+                        replication::table,
+                        reach -> replication.running().standings(reach),
+                        registry.network()::joinProblems),
+                new ReplicatedMesh.ThisPeer(
+                        task -> Thread.ofVirtual().name("resolve").start(task),
+                        host -> registry.readiness(dns, host),
+                        pending::await,
+                        onLeft));
+    }
+
+    private static MeshSessions sessions(
+            Configuration configuration,
+            Operator operator,
+            RegistryParts registry,
+            LookupParts lookups,
+            CableParts cables,
+            PeerDns dns,
+            ReplicatedMesh mesh) {
+        return new MeshSessions(
+                mesh,
+                cables.confirmedRules(),
+                Optional.of(cables.relay()),
+                () ->
+                        Welcome.of(
+                                registry.replication().identity().peer().toString(),
+                                configuration.gossip().meshName(),
+                                SoftwareVersion.text()),
+                () -> dns.withBoundAddress(registry.network().settings()),
+                new SessionAccess(
+                        channel ->
+                                channel.remoteAddress() instanceof InetSocketAddress remote
+                                        && OwnAddresses.contains(remote.getAddress()),
+                        lookups.access()::admitsMeshReader,
+                        operator));
+    }
+
+    private static EpmdDirectory directory(
+            RegistryParts registry,
+            LookupParts lookups,
+            CableParts cables,
+            ReplicatedMesh mesh,
+            Runnable onKill) {
+        return new EpmdDirectory(
+                lookups.resolver(),
+                registry.replication()::table,
+                cables.relay()::open,
+                registry.nodes(),
+                registry.learner()::hurry,
+                mesh::pendingName,
+                registry.adoption().recorder(),
+                onKill);
     }
 
     /// Subscribes the parts to the changes of those that were built before them.
     private void addListeners() {
+        Replication replication = registry.replication();
         NodeInspection inspection =
-                new NodeInspection(scheduler, nodes, learner, configuration.nodeTls());
-        nodes.setListener(
-                new LocalNodesListener(
-                        replication,
-                        learner,
-                        inspection,
-                        new PortWarning(configuration, scheduler),
-                        adoption));
-        network.onBound(relay::moveTo);
-        replication.onPublished(rules::published);
+                new NodeInspection(
+                        scheduler, registry.nodes(), registry.learner(), configuration.nodeTls());
+        registry.nodes()
+                .setListener(
+                        new LocalNodesListener(
+                                replication,
+                                registry.learner(),
+                                inspection,
+                                new PortWarning(configuration, scheduler),
+                                registry.adoption()));
+        registry.network().onBound(cables.relay()::moveTo);
+        replication.onPublished(cables.rules()::published);
         replication.onPublished((_, _) -> dns.changed());
-        replication.onPublished(network::published);
+        replication.onPublished(registry.network()::published);
         replication.onPublished((_, _) -> rights.published(replication.table()));
     }
 
     private int run(Consumer<Ports> up) throws InterruptedException, IOException {
+        Replication replication = registry.replication();
+        PeerRelay relay = cables.relay();
         PortBase.saveMove(configuration);
         addListeners();
-        certificates.ifPresentOrElse(
-                it -> it.start(), () -> CertificateKeeper.withdraw(configuration.dataDir()));
+        registry.certificates()
+                .ifPresentOrElse(
+                        it -> it.start(),
+                        () -> CertificateKeeper.withdraw(configuration.dataDir()));
         try {
             relay.start();
         } catch (IOException e) {
             return failed(e, List.of());
         }
-        rules.attach(relay.control());
+        cables.rules().attach(relay.control());
         relay.address()
                 .ifPresent(tunnel ->
-                        nodes.describe(it -> it.withRelayPort(tunnel.getPort()).withAddsRules()));
+                        registry.nodes()
+                                .describe(
+                                        it -> it.withRelayPort(tunnel.getPort()).withAddsRules()));
 
         Optional<EpmdServer> started;
         try {
@@ -326,7 +263,7 @@ public final class Daemon {
         }
         EpmdServer epmd = started.get();
         relay.attach(name -> epmd.connectionOf(name).join());
-        nodes.describe(it -> it.withEpmdPort(epmd.port()));
+        registry.nodes().describe(it -> it.withEpmdPort(epmd.port()));
 
         HttpPorts http;
         try {
@@ -335,10 +272,10 @@ public final class Daemon {
                     HttpPorts.start(
                             configuration,
                             mesh,
-                            confirmedRules,
+                            cables.confirmedRules(),
                             operator,
-                            nodes::hosts,
-                            access::isMeshReader,
+                            registry.nodes()::hosts,
+                            lookups.access()::isMeshReader,
                             monitoring(epmd));
         } catch (IOException e) {
             return failed(e, List.of(epmd));
@@ -347,16 +284,9 @@ public final class Daemon {
         epmd.ready();
 
         replication.start();
-        adoption.start(epmd, scheduler);
+        registry.adoption().start(epmd, scheduler);
         followHostName();
-        new OrphanVerification(
-                        handshake,
-                        scheduler,
-                        replication::table,
-                        (owner, findings) ->
-                                replication.running().judge(owner.id(), owner.beat(), findings),
-                        lifetime::stopForBug)
-                .start();
+        verifyOrphans();
         LOG.log(
                 Level.INFO,
                 "epmesh {0} is up: epmd port {1}, gossip {2}, http {3}, relay {4}, peer {5}",
@@ -372,23 +302,34 @@ public final class Daemon {
 
     /// Ends the cables first, or each other peer would end its own when it hears of the leave.
     private void leave() {
-        relay.close();
+        cables.relay().close();
         lifetime.leave(mesh);
     }
 
     private void left() {
-        schedule(relay::close, 0);
+        schedule(cables.relay()::close, 0);
         schedule(lifetime::stop, LEAVE_GRACE_MILLIS);
     }
 
-    private Configuration effective() {
-        return network.effective();
+    private void verifyOrphans() {
+        Replication replication = registry.replication();
+        new OrphanVerification(
+                        registry.handshake(),
+                        scheduler,
+                        replication::table,
+                        (owner, findings) ->
+                                replication.running().judge(owner.id(), owner.beat(), findings),
+                        lifetime::stopForBug)
+                .start();
     }
 
     private void followHostName() {
         if (configuration.isDefault(ConfigurationKey.HOST_NAME)) {
             DefaultHostNames names =
-                    new DefaultHostNames(nodes, replication::table, network::renamed);
+                    new DefaultHostNames(
+                            registry.nodes(),
+                            registry.replication()::table,
+                            registry.network()::renamed);
             var _ =
                     scheduler.scheduleWithFixedDelay(
                             names::check, HOST_NAME_SECONDS, HOST_NAME_SECONDS, TimeUnit.SECONDS);
@@ -400,33 +341,15 @@ public final class Daemon {
                 new PeerMetrics(
                         new PeerMetrics.Sources(
                                 mesh,
-                                rules,
+                                cables.rules(),
                                 epmd::statistics,
-                                () -> replication.running().statistics(),
-                                network::current,
+                                () -> registry.replication().running().statistics(),
+                                registry.network()::current,
                                 sessions::open,
                                 dns::statistics));
         Optional<String> nameServer = dns.address().map(Addresses::text);
         return new PeerMonitoring(
                 epmd.port(), configuration.epmd().replyDelay(), metrics, nameServer);
-    }
-
-    private Readiness readiness(Optional<String> host) {
-        return new Readiness(
-                replication.hasJoined(),
-                network.joinProblems(),
-                dns.isPending(host),
-                dns.omittedHosts(),
-                unwritten());
-    }
-
-    private List<UnwrittenFile> unwritten() {
-        List<UnwrittenFile> files = new ArrayList<>(dns.unwritten());
-        certificates.flatMap(it -> it.unwritten()).ifPresent(files::add);
-        files.addAll(replication.unwritten());
-        adoption.unwritten().ifPresent(files::add);
-        network.unwritten().ifPresent(files::add);
-        return files;
     }
 
     private int failed(IOException cannotListen, List<AutoCloseable> servers) {
@@ -451,7 +374,7 @@ public final class Daemon {
     /// The relay comes first, because the EPMD server would close the cables that came through its
     /// port. Nodes would report that over the others, and `global` would part more nodes.
     private void close(List<AutoCloseable> servers) {
-        relay.close();
+        cables.relay().close();
         for (AutoCloseable server : servers) {
             try {
                 server.close();
@@ -460,12 +383,12 @@ public final class Daemon {
             }
         }
         dns.close();
-        sources.close();
+        cables.sources().close();
         scheduler.shutdownNow();
-        handshake.close();
-        certificates.ifPresent(it -> it.close());
-        adoption.close();
-        replication.close();
-        rules.close();
+        registry.handshake().close();
+        registry.certificates().ifPresent(it -> it.close());
+        registry.adoption().close();
+        registry.replication().close();
+        cables.rules().close();
     }
 }

@@ -42,7 +42,6 @@ final class PeerNetwork {
 
     private final Configuration configuration;
     private final LocalNodes nodes;
-    private final Consumer<MeshKey> onNewKey;
     private final DefaultGossipAddress byDefault;
     private final SelectedAddresses forGossip;
     private final SelectedAddresses forNodes;
@@ -57,11 +56,10 @@ final class PeerNetwork {
     /// The network of the current identity; empty before the first.
     private volatile Optional<JGroupsNetwork> network = Optional.empty();
 
-    PeerNetwork(Configuration configuration, LocalNodes nodes, Consumer<MeshKey> onNewKey) {
+    PeerNetwork(Configuration configuration, LocalNodes nodes) {
         this.configuration = configuration;
         this.effective = new AtomicReference<>(configuration);
         this.nodes = nodes;
-        this.onNewKey = onNewKey;
         this.chosen = configuration.gossip().address();
         this.byDefault = new DefaultGossipAddress(chosen);
         this.forGossip = new SelectedAddresses(configuration, ConfigurationKey.GOSSIP_ADDRESS);
@@ -114,7 +112,8 @@ final class PeerNetwork {
         return description.withHost(now.host().names(), advertised(now));
     }
 
-    Network create(Identity identity) {
+    /// @param onNewKey called when the key file has changed
+    Network create(Identity identity, Consumer<MeshKey> onNewKey) {
         Configuration.Gossip gossip = configuration.gossip();
         JGroupsNetwork created =
                 new JGroupsNetwork(

@@ -1,0 +1,47 @@
+package io.epmesh.node;
+
+import io.epmesh.gossip.survey.Reach;
+import io.epmesh.node.cables.ConfirmedRules;
+import io.epmesh.node.cables.ConnectionSources;
+import io.epmesh.node.cables.MeshRules;
+import io.epmesh.node.cables.PeerRelay;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.lookup.Resolver;
+import io.epmesh.node.mesh.Replication;
+import java.util.function.Consumer;
+
+/// The parts of a peer that carry cables, and cut them.
+record CableParts(
+        ConnectionSources sources,
+        PeerRelay relay,
+        MeshRules rules,
+        ConfirmedRules confirmedRules) {
+    static CableParts of(
+            Configuration configuration,
+            RegistryParts registry,
+            Resolver resolver,
+            Consumer<Throwable> onBug) {
+        Replication replication = registry.replication();
+        ConnectionSources sources =
+                new ConnectionSources(
+                        registry.nodes()::all,
+                        registry.learner()::hurry,
+                        configuration.relay().meshAddresses(),
+                        replication::table);
+        PeerRelay relay =
+                new PeerRelay(
+                        configuration, registry.tunnelKey(), resolver, replication::table, sources);
+        MeshRules rules =
+                new MeshRules(
+                        replication::table,
+                        changes -> replication.running().write(changes),
+                        replication.events()::add,
+                        onBug);
+        ConfirmedRules confirmedRules =
+                new ConfirmedRules(
+                        rules,
+                        replication::table,
+                        () -> replication.running().standings(Reach.MESH));
+        return new CableParts(sources, relay, rules, confirmedRules);
+    }
+}

@@ -1,0 +1,33 @@
+package io.epmesh.node;
+
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.local.AccessRules;
+import io.epmesh.node.local.HostAliases;
+import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.PeerAddresses;
+import io.epmesh.node.lookup.Resolver;
+import io.epmesh.node.lookup.ThisHost;
+
+/// The parts of a peer that decide who may ask, and where a lookup leads.
+record LookupParts(
+        PeerAddresses peers, AccessRules access, HostAliases aliases, Resolver resolver) {
+    static LookupParts of(Configuration configuration, RegistryParts registry) {
+        LocalNodes nodes = registry.nodes();
+        PeerAddresses peers = new PeerAddresses(registry.replication()::table);
+        AccessRules access =
+                new AccessRules(configuration.epmd(), peers::contains, System::nanoTime);
+        HostAliases aliases = new HostAliases();
+        Resolver resolver =
+                new Resolver(
+                        () -> nodes.hosts().getFirst(),
+                        configuration.staticPorts(),
+                        configuration.relay(),
+                        ThisHost.of(
+                                nodes,
+                                aliases,
+                                it ->
+                                        (peers.contains(it) || access.mayRegister(it))
+                                                && access.mayReadMesh(it)));
+        return new LookupParts(peers, access, aliases, resolver);
+    }
+}

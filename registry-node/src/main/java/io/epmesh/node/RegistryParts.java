@@ -1,0 +1,97 @@
+package io.epmesh.node;
+
+import io.epmesh.base.threads.TaskThread;
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.node.adoption.RestartRecovery;
+import io.epmesh.node.cables.TunnelKey;
+import io.epmesh.node.config.Configuration;
+import io.epmesh.node.disk.UnwrittenFile;
+import io.epmesh.node.dns.PeerDns;
+import io.epmesh.node.handshake.DistributionHandshake;
+import io.epmesh.node.local.LocalNodes;
+import io.epmesh.node.local.NameLearner;
+import io.epmesh.node.mesh.DataDirectory;
+import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.mesh.Replication;
+import io.epmesh.node.tls.CertificateKeeper;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// The parts of a peer that know this host's nodes and replicate them, with the keys that they use.
+record RegistryParts(
+        TunnelKey tunnelKey,
+        LocalNodes nodes,
+        PeerNetwork network,
+        Optional<CertificateKeeper> certificates,
+        DistributionHandshake handshake,
+        NameLearner learner,
+        Replication replication,
+        RestartRecovery adoption) {
+    /// Opens the data directory, but no port.
+    static RegistryParts of(
+            Configuration configuration,
+            Optional<MeshKey> meshKey,
+            TaskThread scheduler,
+            Consumer<Throwable> onBug)
+            throws DataDirectory.InUseException, IOException {
+        Configuration.Epmd epmd = configuration.epmd();
+        TunnelKey tunnelKey = TunnelKey.of(meshKey);
+        LocalNodes nodes = new LocalNodes(PeerNetwork.description(configuration));
+        PeerNetwork network = new PeerNetwork(configuration, nodes);
+        Optional<CertificateKeeper> certificates =
+                configuration.nodeTls()
+                        ? Optional.of(
+                                new CertificateKeeper(
+                                        configuration.dataDir(),
+                                        network::effective,
+                                        meshKey.orElseThrow(),
+                                        onBug))
+                        : Optional.empty();
+        DistributionHandshake handshake =
+                new DistributionHandshake(
+                        DistributionHandshake.DEFAULT_DEADLINE,
+                        () -> certificates.flatMap(it -> it.client()));
+        NameLearner learner = new NameLearner(handshake, scheduler, nodes, epmd::mayAsk);
+        Consumer<MeshKey> onNewKey =
+                fresh -> {
+                    tunnelKey.use(fresh);
+                    certificates.ifPresent(it -> it.use(fresh));
+                };
+        Replication replication =
+                new Replication(
+                        configuration.dataDir(),
+                        configuration.gossip().meshName(),
+                        nodes,
+                        identity -> network.create(identity, onNewKey),
+                        onBug);
+        RestartRecovery adoption =
+                new RestartRecovery(
+                        configuration, nodes, handshake, epmd.registrations()::contains, onBug);
+        return new RegistryParts(
+                tunnelKey, nodes, network, certificates, handshake, learner, replication, adoption);
+    }
+
+    /// What keeps this peer from being ready.
+    ///
+    /// @param host see [PeerDns#isPending]
+    Readiness readiness(PeerDns dns, Optional<String> host) {
+        return new Readiness(
+                replication.hasJoined(),
+                network.joinProblems(),
+                dns.isPending(host),
+                dns.omittedHosts(),
+                unwritten(dns));
+    }
+
+    private List<UnwrittenFile> unwritten(PeerDns dns) {
+        List<UnwrittenFile> files = new ArrayList<>(dns.unwritten());
+        certificates.flatMap(it -> it.unwritten()).ifPresent(files::add);
+        files.addAll(replication.unwritten());
+        adoption.unwritten().ifPresent(files::add);
+        network.unwritten().ifPresent(files::add);
+        return files;
+    }
+}
