@@ -63,11 +63,19 @@ public interface Directory {
                 registered.map(Registration::info).or(() -> lookup(name, remote, local)));
     }
 
-    /// All names to list in NAMES at an address that has its own.
+    /// The names to list in NAMES at an address that has its own.
     ///
     /// @param local the address of this host that the client asked
     /// @return empty if it has none; NAMES then lists this host's
     default Optional<List<NamedPort>> namesAt(InetAddress local) {
+        return Optional.empty();
+    }
+
+    /// Names to list after those of [#namesAt], which take a while to find.
+    ///
+    /// @param local an address that has its own names
+    /// @return completes on any thread, and a failure is a bug; empty if there are none to wait for
+    default Optional<CompletionStage<List<NamedPort>>> moreNamesAt(InetAddress local) {
         return Optional.empty();
     }
 

@@ -27,6 +27,9 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Answers the first request of a connection, or hands the connection over. The handler that
 /// continues with the connection replaces this one. All connections share one, on the event loop.
@@ -127,27 +130,36 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
                 || directory.defers(name, remote(channel));
     }
 
-    /// Replies when the directory knows the answer. Nothing is read until then.
     private void redirect(ChannelHandlerContext ctx, NodeName name) {
         Channel channel = ctx.channel();
-        channel.config().setAutoRead(false);
-        directory
-                .redirect(
+        replyLater(
+                ctx,
+                directory.redirect(
                         name,
                         name.isFull() ? Optional.empty() : registrations.find(name),
                         remote(channel),
-                        local(channel).getAddress())
-                .whenCompleteAsync(
-                        (found, bug) -> {
-                            if (!ctx.isRemoved() && bug == null) {
-                                channel.config().setAutoRead(true);
-                                reply(ctx, portOf(name, found));
-                            } else if (!ctx.isRemoved()) {
-                                LOG.log(Level.ERROR, "bug while answering a lookup", bug);
-                                close(ctx);
-                            }
-                        },
-                        ctx.executor());
+                        local(channel).getAddress()),
+                found -> portOf(name, found));
+    }
+
+    /// Replies when the directory knows the answer. Nothing is read until then.
+    private <T> void replyLater(
+            ChannelHandlerContext ctx,
+            CompletionStage<T> answer,
+            Function<T, EpmdResponse> response) {
+        Channel channel = ctx.channel();
+        channel.config().setAutoRead(false);
+        answer.whenCompleteAsync(
+                (found, bug) -> {
+                    if (!ctx.isRemoved() && bug == null) {
+                        channel.config().setAutoRead(true);
+                        reply(ctx, response.apply(found));
+                    } else if (!ctx.isRemoved()) {
+                        LOG.log(Level.ERROR, "bug while answering a lookup", bug);
+                        close(ctx);
+                    }
+                },
+                ctx.executor());
     }
 
     /// The reply to a lookup. The channel need not be registered yet.
@@ -171,7 +183,17 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
     private void names(ChannelHandlerContext ctx) {
         InetSocketAddress local = local(ctx.channel());
         Optional<List<NamedPort>> others = directory.namesAt(local.getAddress());
-        if (others.isPresent()) {
+        Optional<CompletionStage<List<NamedPort>>> more =
+                others.flatMap(_ -> directory.moreNamesAt(local.getAddress()));
+        if (more.isPresent()) {
+            replyLater(
+                    ctx,
+                    more.get(),
+                    found ->
+                            new NamesListing(
+                                    local.getPort(),
+                                    Stream.concat(others.get().stream(), found.stream()).toList()));
+        } else if (others.isPresent()) {
             reply(ctx, new NamesListing(local.getPort(), others.get()));
         } else {
             FinalReply.send(ctx, names.at(local.getPort()), counters);
@@ -234,7 +256,8 @@ final class RequestHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof ChannelInputShutdownEvent) {
+        // Reading is off while a reply is due, which a client may await with its output closed.
+        if (event instanceof ChannelInputShutdownEvent && ctx.channel().config().isAutoRead()) {
             ChannelFuture _ = ctx.close();
         }
     }

@@ -16,6 +16,7 @@ final class RecordingDirectory implements Directory {
     final BlockingQueue<String> events = new LinkedBlockingQueue<>();
     final Map<NodeName, PortInfo> known = new ConcurrentHashMap<>();
     final Map<InetAddress, List<NamedPort>> namesAt = new ConcurrentHashMap<>();
+    volatile Optional<CompletionStage<List<NamedPort>>> moreNames = Optional.empty();
     final Map<InetAddress, String> hostAt = new ConcurrentHashMap<>();
     volatile boolean full;
 
@@ -57,6 +58,11 @@ final class RecordingDirectory implements Directory {
             InetAddress local) {
         events.add("redirect " + name + " " + registered.map(it -> it.info().port()) + " " + local);
         return redirect.orElseThrow();
+    }
+
+    @Override
+    public Optional<CompletionStage<List<NamedPort>>> moreNamesAt(InetAddress local) {
+        return moreNames;
     }
 
     @Override

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,6 +107,20 @@ class RedirectTest {
         directory.namesAt.put(OTHER, List.of(new NamedPort(new NodeName("y"), 9)));
         assertThat(names(OTHER)).containsExactly(new NamedPort(new NodeName("y"), 9));
         assertThat(names(LOOPBACK)).isEmpty();
+    }
+
+    @Test
+    void names_thatTakeAWhile_reachAClientThatHasEndedItsOutput() throws Exception {
+        CompletableFuture<List<NamedPort>> more = new CompletableFuture<>();
+        directory.namesAt.put(LOOPBACK, List.of(new NamedPort(new NodeName("y"), 9)));
+        directory.moreNames = Optional.of(more);
+        try (Wire client = Wire.to(server).send("0001 6e").endOutput()) {
+            assertThat(client.isQuiet()).isTrue();
+            more.complete(List.of(new NamedPort(new NodeName("z"), 8)));
+            assertThat(HexFormat.of().parseHex(client.readAll()))
+                    .asString(StandardCharsets.ISO_8859_1)
+                    .endsWith("name y at port 9\nname z at port 8\n");
+        }
     }
 
     private List<NamedPort> names(InetAddress at) {

@@ -203,6 +203,7 @@ public final class Daemon {
                 lookups.resolver(),
                 registry.replication()::table,
                 cables.relay()::open,
+                lookups.unmapped(),
                 registry.nodes(),
                 registry.learner()::hurry,
                 mesh::pendingName,

@@ -36,6 +36,7 @@ record EpmdDirectory(
         Resolver resolver,
         Supplier<NameTable> table,
         BiFunction<Resolution.ViaRelay, InetAddress, CompletionStage<Optional<Integer>>> relay,
+        UnmappedNodes unmapped,
         LocalNodes nodes,
         Function<String, CompletionStage<Void>> learnName,
         Function<String, Optional<CompletionStage<Void>>> pendingName,
@@ -87,15 +88,25 @@ record EpmdDirectory(
             Optional<Registration> registered,
             InetAddress remote,
             InetAddress local) {
-        Question question =
+        Question.Epmd question =
                 new Question.Epmd(name, registered.map(Registration::info), remote, local);
         return pending(name, remote)
                 .orElseGet(() -> learnName.apply(name.value()))
-                .thenCompose(_ -> redirect(question, local));
+                .thenCompose(_ -> resolve(question))
+                .thenCompose(it -> redirect(it, local));
     }
 
-    private CompletionStage<Optional<PortInfo>> redirect(Question question, InetAddress local) {
-        Resolution resolution = resolver.resolve(question, table.get());
+    /// At an alias, a node that the mesh does not know may be registered with the host's own epmd.
+    private CompletionStage<Resolution> resolve(Question.Epmd question) {
+        NameTable now = table.get();
+        Resolution known = resolver.resolve(question, now);
+        return resolver.aliasedHost(question.local())
+                .filter(_ -> known instanceof Resolution.Unknown && !question.name().isFull())
+                .map(host -> unmapped.lookup(question.name(), host, now))
+                .orElseGet(() -> CompletableFuture.completedFuture(known));
+    }
+
+    private CompletionStage<Optional<PortInfo>> redirect(Resolution resolution, InetAddress local) {
         return resolution instanceof Resolution.ViaRelay via
                 ? relay.apply(via, local).thenApply(port -> port.map(via.info()::withPort))
                 : CompletableFuture.completedFuture(answer(resolution));
@@ -129,6 +140,11 @@ record EpmdDirectory(
                         .filter(it -> listed.add(it.node().name()))
                         .map(it -> new NamedPort(new NodeName(it.node().name()), it.port()))
                         .toList());
+    }
+
+    @Override
+    public Optional<CompletionStage<List<NamedPort>>> moreNamesAt(InetAddress local) {
+        return resolver.aliasedHost(local).flatMap(host -> unmapped.names(host, table.get()));
     }
 
     /// Empty if the address stands for both names of the mesh host. The host part is then learned

@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.local.AccessRules;
 import io.epmesh.node.local.HostAliases;
@@ -10,7 +11,11 @@ import io.epmesh.node.lookup.ThisHost;
 
 /// The parts of a peer that decide who may ask, and where a lookup leads.
 record LookupParts(
-        PeerAddresses peers, AccessRules access, HostAliases aliases, Resolver resolver) {
+        PeerAddresses peers,
+        AccessRules access,
+        HostAliases aliases,
+        Resolver resolver,
+        UnmappedNodes unmapped) {
     static LookupParts of(Configuration configuration, RegistryParts registry) {
         LocalNodes nodes = registry.nodes();
         PeerAddresses peers = new PeerAddresses(registry.replication()::table);
@@ -28,6 +33,12 @@ record LookupParts(
                                 it ->
                                         (peers.contains(it) || access.mayRegister(it))
                                                 && access.mayReadMesh(it)));
-        return new LookupParts(peers, access, aliases, resolver);
+        UnmappedNodes unmapped =
+                new UnmappedNodes(
+                        UnmappedNodes.EPMD_TIMEOUT,
+                        it -> peers.contains(it) || OwnAddresses.contains(it),
+                        configuration.epmd()::mayAsk,
+                        registry.handshake()::ask);
+        return new LookupParts(peers, access, aliases, resolver, unmapped);
     }
 }

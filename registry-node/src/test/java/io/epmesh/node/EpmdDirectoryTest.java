@@ -183,6 +183,11 @@ class EpmdDirectoryTest {
                 (_, _) -> {
                     throw new AssertionError("there is no relay");
                 },
+                new UnmappedNodes(
+                        UnmappedNodes.EPMD_TIMEOUT,
+                        _ -> true,
+                        _ -> false,
+                        (_, _) -> new CompletableFuture<>()),
                 nodes,
                 _ -> CompletableFuture.completedStage(null),
                 _ -> Optional.empty(),

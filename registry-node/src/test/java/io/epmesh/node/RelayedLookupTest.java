@@ -243,6 +243,11 @@ class RelayedLookupTest {
                         resolver,
                         () -> mesh.table(1),
                         relay::open,
+                        new UnmappedNodes(
+                                UnmappedNodes.EPMD_TIMEOUT,
+                                _ -> true,
+                                _ -> false,
+                                (_, _) -> new CompletableFuture<>()),
                         nodes,
                         _ -> CompletableFuture.completedStage(null),
                         _ -> Optional.empty(),

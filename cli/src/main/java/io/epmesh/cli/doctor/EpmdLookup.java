@@ -68,12 +68,10 @@ record EpmdLookup(FullName node, int epmdPort, Inspector inspector, CheckResults
                                     .formatted(node.host()));
             case EpmdResult.NotFound() when HostAliases.isAlias(host) ->
                     wrong(
-                            "this peer stands in for the epmd of %s, and knows only the mapped nodes: %s"
+                            "this peer stands in for the epmd of %s, and finds only these nodes: %s"
                                     .formatted(node.host(), otherNodes(epmd)),
-                            "add this one too: 'epmesh add-node %s HOST:PORT'; or, if %s has an epmd,"
-                                            .formatted(node, node.host())
-                                    + " remove the mappings of nodes that have stopped there:"
-                                    + " 'epmesh remove-node NODE'");
+                            "start the node; if it runs, add it: 'epmesh add-node %s HOST:PORT'"
+                                    .formatted(node));
             case EpmdResult.NotFound() ->
                     wrong(
                             "node '%s' is not running on %s; other nodes there: %s"

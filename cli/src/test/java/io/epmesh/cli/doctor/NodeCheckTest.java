@@ -387,7 +387,7 @@ class NodeCheckTest {
         inspector.nodes.clear();
         inspector.ports.put(giveAnAlias(), new EpmdResult.NotFound());
         assertThat(results().toString())
-                .contains("knows only the mapped nodes", "add-node b@h2", "remove-node")
+                .contains("finds only these nodes", "start the node", "add-node b@h2")
                 .doesNotContain("not running");
     }
 

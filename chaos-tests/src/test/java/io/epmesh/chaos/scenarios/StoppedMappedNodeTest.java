@@ -1,0 +1,42 @@
+package io.epmesh.chaos.scenarios;
+
+import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.manual.Recipe;
+import io.epmesh.chaos.manual.RecipeRun;
+import org.junit.jupiter.api.Test;
+
+/// When a mapped node had stopped, the peer stood in for the epmd of its host, and knew only the
+/// mapped nodes. Here h2 has Erlang's epmd, and only mappings give it the name `legacy`.
+final class StoppedMappedNodeTest {
+    @Test
+    void stoppedMappedNode_hidesNoOtherNodeOfItsHost() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            hosts.forgetNames();
+            new RecipeRun(hosts)
+                    .follow(
+                            Recipe.parse(
+"""
+```
+h1$ epmesh start --insecure-gossip
+h2$ erl -sname other@legacy
+h2$ erl -sname stranger@gateway
+h1$ epmesh add-node stopped@legacy 10.0.0.2:9100 && grep legacy data/hosts
+127.… legacy
+h1$ eval "$(epmesh env)"
+h1$ erl -sname a@h1
+a> net_adm:ping(other@legacy).
+pong
+a> lists:sort([Name || {Name, _} <- element(2, net_adm:names(legacy))]).
+["other","stopped"]
+h1$ epmesh doctor other@legacy
+…other@legacy answers there…
+a> erl_epmd:port_please(stranger, legacy).
+noport
+h2$ erl -sname stopped@legacy -start_epmd false -erl_epmd_port 9100
+a> net_adm:ping(stopped@legacy).
+pong
+```
+"""));
+        }
+    }
+}
