@@ -5,7 +5,7 @@ import {h, nodeLink, show} from '/dom.js';
 import {fold, shortLives} from '/fold.js';
 import {address, clock, day, duration, plural} from '/format.js';
 import {histogram} from '/histogram.js';
-import {mesh} from '/mesh.js';
+import {hostOf, loopbackPeer, mesh} from '/mesh.js';
 import {effectWords, predicateOf, subjectOf} from '/words.js';
 
 const GROUPS = {
@@ -170,7 +170,8 @@ const effect = (word) => effectWords(word).replaceAll('-', ' ').replace(/^slow/,
 const effects = (event) =>
   traffic(event.low, event.high, effect(event['low-to-high']), effect(event['high-to-low']));
 
-const node = (event) => h('span', {class: 'node'}, nodeLink(event.node));
+const node = (event) => (loopbackPeer(event) ? h('span', {class: 'mono'}, event.node)
+  : h('span', {class: 'node'}, nodeLink(event.node)));
 
 function sentence(event) {
   const soft = (text) => h('span', {class: 'soft'}, text);
@@ -187,6 +188,7 @@ function sentence(event) {
   if (event.node !== undefined) {
     return [node(event), happened,
       details(event.was && `previously shown as ${event.was}`,
+        loopbackPeer(event) && `listed only on ${hostOf(loopbackPeer(event))}`,
         event.kind === 'orphaned' && 'the peer is not answering',
         event.why === 'unreachable' && 'it has ended or is cut off, and its peer is not answering',
         event.address && address(event.address, event.port), event.by && `done on ${event.by}`,

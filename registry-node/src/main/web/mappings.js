@@ -2,7 +2,7 @@
 
 import {h, nodeLink, show} from '/dom.js';
 import {address, age, count, plural} from '/format.js';
-import {get, mesh} from '/mesh.js';
+import {get, hasLoopbackHost, mesh} from '/mesh.js';
 import {compare} from '/order.js';
 import {rows} from '/rows.js';
 import {confirmDialog, write} from '/write.js';
@@ -10,9 +10,11 @@ import {warning} from '/warning.js';
 
 const TITLES = ['Node', 'Address', 'Notes', 'Added on host', 'Age', 'Action'];
 
+const hasConflicts = (it) => it.conflicts.length > 0;
+
 const notes = (it) => [
   it.override && 'overrides a registration', it.given !== it.address && `given as ${it.given}`,
-  it.conflicts.length > 0 && '◆ ' + plural(it.conflicts.length, 'conflicting mapping'),
+  hasConflicts(it) && '◆ ' + plural(it.conflicts.length, 'conflicting mapping'),
 ].filter(Boolean).join(', ');
 
 export function mappingsView(argument, {search}) {
@@ -66,7 +68,7 @@ export function mappingsView(argument, {search}) {
     try {
       const body = await (await get('/api/v1/mappings', 30000)).json();
       behind.update(body);
-      mappings = body.mappings.sort((a, b) => compare(a.node, b.node));
+      mappings = body.mappings.sort((a, b) => hasConflicts(b) - hasConflicts(a) || compare(a.node, b.node));
       filter();
     } catch {
       total.textContent = 'No answer from the peer, trying again…';
@@ -102,7 +104,7 @@ export function mappingsView(argument, {search}) {
 
   async function remove({node: name, writer}) {
     // Each host has its own localhost names: the peer would remove this host's instead.
-    const isForeign = /@(localhost$|localhost\.|127\.|::1$)/.test(name)
+    const isForeign = hasLoopbackHost(name)
       && mesh.peers.some((it) => !it.self && it.state !== 'left' && it.hosts.includes(writer));
     if (isForeign) {
       show(said, `${name} belongs to ${writer}: remove it there.`);

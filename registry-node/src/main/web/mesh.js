@@ -8,7 +8,10 @@ export const mesh = {
   namesKnown: false,
   /** Oldest first. */
   events: [],
+  /** Each with `unlisted`: how many of its nodes were not among the names when it was fetched. */
   peers: [],
+  /** The names that several hosts have mapped differently. `names` has only the winners. */
+  mappingConflicts: new Set(),
   status: null,
   /** The ids of the peers with a relay, and this peer's name server; null until known. */
   services: null,
@@ -95,6 +98,7 @@ function addEvent(event) {
   changed('events');
   if (event.kind.startsWith('peer-')) [fetchPeers, fetchStatus].forEach(refresh);
   if (/^(cut|slow|fix)/.test(event.kind)) refresh(fetchCables);
+  conflictsAreStale ||= /^(conflict|settled|unmapped)$/.test(event.kind);
 }
 
 let source = null;
@@ -152,9 +156,30 @@ async function fetchPart(part, path, take) {
 }
 
 const fetchPeers = () => Promise.all([
-  fetchPart('peers', '/api/v1/peers', (body) => { mesh.peers = body.peers; }),
+  fetchPart('peers', '/api/v1/peers', applyPeers),
   fetchPart('peers', '/api/v1/services', (body) => { mesh.services = body; })]);
 const fetchStatus = () => fetchPart('status', '/api/v1/status', applyStatus);
+
+function applyPeers({peers}) {
+  const listed = Map.groupBy(mesh.names.values(), (node) => node.peer);
+  for (const peer of peers) {
+    peer.unlisted = mesh.namesKnown ? Math.max(0, peer.names - (listed.get(peer.id)?.length ?? 0)) : 0;
+  }
+  if (peers.length !== mesh.peers.length) changed('events'); // their sentences name peers
+  mesh.peers = peers;
+}
+
+/** The list of mappings may be long, so a poll fetches it only after an event or a failure. */
+let conflictsAreStale = false;
+
+async function fetchConflicts() {
+  const before = mesh.mappingConflicts;
+  conflictsAreStale = false;
+  await fetchPart('conflicts', '/api/v1/mappings', ({mappings}) => {
+    mesh.mappingConflicts = new Set(mappings.filter((it) => it.conflicts.length > 0).map((it) => it.node));
+  });
+  conflictsAreStale ||= mesh.mappingConflicts === before;
+}
 
 /** Whether the last fetch of the cables has failed. If so, the next poll repeats it. */
 let cablesFailed = false;
@@ -236,7 +261,7 @@ function refresh(fetcher) {
 }
 
 function refreshAll() {
-  [fetchPeers, fetchStatus, fetchCables, fetchMetrics].forEach(refresh);
+  [fetchPeers, fetchStatus, fetchCables, fetchMetrics, fetchConflicts].forEach(refresh);
 }
 
 /**
@@ -253,6 +278,7 @@ function poll() {
   if (document.hidden || mesh.link !== 'live') return;
   [fetchPeers, fetchStatus, fetchMetrics].forEach(refresh);
   if (mesh.showsCables || cablesFailed) refresh(fetchCables);
+  if (conflictsAreStale) refresh(fetchConflicts);
 }
 
 export function start() {
@@ -285,6 +311,12 @@ export const anyRelay = () => mesh.peers.some(hasRelay);
 /** A peer asks for the cables of others through its own relay. */
 export const seesCables = () => mesh.peers.some((peer) => peer.self && hasRelay(peer));
 export const unwrittenFiles = () => mesh.status?.unwritten ?? [];
+
+export const hasLoopbackHost = (name) => /@(localhost$|localhost\.|127\.|::1$)/.test(name);
+
+/** The other peer on whose loopback the node of an event runs, if so. Here its name means another node. */
+export const loopbackPeer = (event) => hasLoopbackHost(event.node)
+  && mesh.peers.find((peer) => peer.id === event.peer && !peer.self);
 
 /** The state of a name. The peer calls a mapping up, but does not know whether its node runs. */
 export const stateOf = (node) =>

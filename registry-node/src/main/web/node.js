@@ -5,7 +5,7 @@ import {address, age, count} from '/format.js';
 import {eventList} from '/events.js';
 import {effectOf} from '/cables.js';
 import {cablesNow} from '/conditions.js';
-import {get, hostOf, mesh, stateOf} from '/mesh.js';
+import {get, hostOf, loopbackPeer, mesh, stateOf} from '/mesh.js';
 import {compare, first} from '/order.js';
 import {dnsName} from '/shared.js';
 import {cableState, nodeSource, nodeState} from '/words.js';
@@ -24,7 +24,7 @@ export function nodeView(name) {
     if (['all', 'names'].some((it) => parts.has(it))) fetchConflicts();
     if (['all', 'cables', 'peers', 'status'].some((it) => parts.has(it))) showCables(cables, name);
     if (['all', 'events'].some((it) => parts.has(it))) {
-      const own = mesh.events.filter((event) => event.node === name || event.was === name);
+      const own = mesh.events.filter((event) => (event.node === name && !loopbackPeer(event)) || event.was === name);
       show(history, h('h2', {}, 'History'), own.length ? eventList(own)
         : h('p', {class: 'empty'}, 'No events since this peer started.'));
     }

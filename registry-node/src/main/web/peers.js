@@ -40,8 +40,9 @@ const COLUMNS = [
   {title: 'Host', of: (peer) => [hostOf(peer), peer.self && h('span', {class: 'soft'}, ' this peer')],
     tip: (peer) => peer.hosts.join(', ')},
   {title: 'State', of: (peer) => state(peer.state, peerState)},
-  {title: 'Nodes', of: (peer) => count(peer.names),
-    about: 'Nodes registered at that peer, including those with a loopback name, which other hosts do not see'},
+  {title: 'Nodes', of: nodes,
+    about: 'Nodes registered at that peer. One is not listed here if it has a loopback name, '
+      + 'if it cannot be reached, or if another entry of its name wins'},
   {title: 'Version', of: (peer) => peer.version},
   {title: 'Uptime', of: (peer, answer) => answer.uptimeMs && duration(answer.uptimeMs)},
   {title: 'Round trip', of: (peer, answer) => (peer.self ? null : millis(answer.roundTripMs)),
@@ -58,6 +59,11 @@ const COLUMNS = [
   {title: 'Gossip address', mono: true, of: (peer) => peer.gossipAddress},
   {title: 'Id', mono: true, of: (peer) => peer.id.slice(0, 8), tip: (peer) => peer.id},
 ];
+
+function nodes({names, unlisted}) {
+  return [count(names - unlisted),
+    unlisted > 0 && h('span', {class: 'soft'}, ` (and ${count(unlisted)} not listed here)`)];
+}
 
 function heard(peer) {
   if (peer.self) return null;

@@ -14,7 +14,8 @@ export function strip(element, parts) {
     conflicts = 0;
     for (const node of mesh.names.values()) if (node.conflicting) conflicts++;
   }
-  const figures = [hosts(), names(), agreement(), files(), cuts(), cables(), lookups(), change()].filter(Boolean);
+  const figures = [hosts(), names(), mappings(), agreement(), files(), cuts(), cables(), lookups(), change()]
+    .filter(Boolean);
   const text = JSON.stringify(figures);
   if (text === last) return;
   last = text;
@@ -42,6 +43,12 @@ function names() {
     wrong: conflicts ? `(◆ ${count(conflicts)} with conflicting entries)` : '',
     tip: 'Full names in the mesh: registered nodes and mappings',
   };
+}
+
+function mappings() {
+  const {size} = mesh.mappingConflicts;
+  return size > 0 && {title: 'Mappings', value: `◆ ${count(size)} in conflict`, alarm: true, href: '#/mappings',
+    tip: 'Names that several hosts have mapped differently. To settle one, add the right mapping again'};
 }
 
 const agreement = () => ({title: 'Peers agree', tip: 'Whether all peers have the same data', ...verdict()});

@@ -1,6 +1,7 @@
 package io.epmesh.names;
 
 import io.epmesh.gossip.Finding;
+import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
@@ -27,13 +28,20 @@ record EntryDecoder(PeerId self, Snapshot snapshot, PMap<PeerId, PeerDescription
             return Optional.ofNullable(snapshot.mappings().get(ref.key()))
                     .flatMap(mapping -> mapped(ref, mapping));
         }
-        return Optional.ofNullable(snapshot.owners().get(ref.owner().get()))
-                .filter(owner -> owner.findings().get(ref.key()) != Finding.GONE)
-                .flatMap(owner ->
-                        Optional.ofNullable(owner.entries().get(ref.key()))
-                                .flatMap(value -> NodeRegistration.decode(ref.key(), value))
-                                .flatMap(node -> registered(node, owner)))
+        PeerId owner = ref.owner().get();
+        return registration(owner, ref.key())
+                .filter(entry -> owner.equals(self) || !entry.node().hasLoopbackHost())
                 .map(entry -> new RankedEntry(ref, entry, false, false));
+    }
+
+    /// As [#at], but also for another host's `localhost`.
+    Optional<NodeEntry> registration(PeerId peer, Key key) {
+        return Optional.ofNullable(snapshot.owners().get(peer))
+                .filter(owner -> owner.findings().get(key) != Finding.GONE)
+                .flatMap(owner ->
+                        Optional.ofNullable(owner.entries().get(key))
+                                .flatMap(value -> NodeRegistration.decode(key, value))
+                                .flatMap(node -> registered(node, owner)));
     }
 
     /// Whether an address literal belongs to a peer's host.
@@ -54,7 +62,7 @@ record EntryDecoder(PeerId self, Snapshot snapshot, PMap<PeerId, PeerDescription
 
     private Optional<NodeEntry> registered(NodeRegistration node, OwnerView owner) {
         PeerDescription description = descriptions.get(owner.id());
-        if (description == null || (Hosts.isLoopback(node.host()) && !owner.id().equals(self))) {
+        if (description == null) {
             return Optional.empty();
         }
         return node.entry(

@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Derives events about peers, nodes and mappings from two successive name tables.
@@ -42,7 +44,7 @@ public final class NameEvents {
             changes.mappings().stream()
                     .filter(key -> key.kind() == NodeMapping.KIND)
                     .forEach(events::mapping);
-            events.registrations();
+            events.registrations(changes);
         }
         return events.drafts;
     }
@@ -143,9 +145,9 @@ public final class NameEvents {
 
     /// Adds the events of registrations. Short names are unique per owner, so an entry with a new
     /// host part is still the same registration.
-    private void registrations() {
-        Map<RegistrationId, NodeEntry> old = registrations(before);
-        Map<RegistrationId, NodeEntry> now = registrations(after);
+    private void registrations(Changes changes) {
+        Map<RegistrationId, NodeEntry> old = registrations(before, changes);
+        Map<RegistrationId, NodeEntry> now = registrations(after, changes);
         old.forEach((id, entry) -> {
             if (now.containsKey(id)) {
                 return;
@@ -182,7 +184,7 @@ public final class NameEvents {
                 : NodeRegistration.key(node.name());
     }
 
-    private Map<RegistrationId, NodeEntry> registrations(NameTable table) {
+    private Map<RegistrationId, NodeEntry> registrations(NameTable table, Changes changes) {
         Map<RegistrationId, NodeEntry> byId = new LinkedHashMap<>();
         for (FullName name : after.touched()) {
             table.registrations(name)
@@ -194,7 +196,34 @@ public final class NameEvents {
                                                             peer, key(table, peer, name)),
                                                     entry)));
         }
+        Set<PeerId> owners = new TreeSet<>(changes.owners());
+        owners.addAll(changes.entries().keySet());
+        owners.forEach(owner -> addUnlisted(byId, table, owner, changes));
         return byId;
+    }
+
+    /// Adds the changed nodes of another host that have loopback names. The table omits them, so
+    /// one that was listed under an assumed name would seem to end when it tells its own.
+    private static void addUnlisted(
+            Map<RegistrationId, NodeEntry> byId, NameTable table, PeerId owner, Changes changes) {
+        PeerId self = table.snapshot().self();
+        OwnerView view = table.snapshot().owners().get(owner);
+        if (view == null || owner.equals(self)) {
+            return;
+        }
+        Set<Key> changed = changes.entries().getOrDefault(owner, Set.of());
+        boolean affectsAll =
+                changes.owners().contains(owner) || changed.contains(PeerDescription.KEY);
+        EntryDecoder decoder = new EntryDecoder(self, table.snapshot(), table.descriptions());
+        String peer = owner.toString();
+        for (Key key : affectsAll ? view.entries().keySet() : changed) {
+            byId.computeIfAbsent(
+                    new RegistrationId(peer, key),
+                    _ ->
+                            decoder.registration(owner, key)
+                                    .filter(it -> it.node().hasLoopbackHost())
+                                    .orElse(null));
+        }
     }
 
     private void addConflictEvent(FullName name, int was, int is) {

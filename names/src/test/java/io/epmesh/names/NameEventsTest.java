@@ -95,6 +95,21 @@ class NameEventsTest {
     }
 
     @Test
+    void node_ofAnotherHost_thatTellsALoopbackName_isLostOnlyWhenItEnds() {
+        mesh.describe(2, "10.0.0.2", "h2");
+        mesh.register(2, MeshState.assumed("a@h2", 1));
+        events();
+        mesh.register(2, MeshState.verified("a@localhost", 1));
+        assertThat(events()).containsExactly(node("named", "a@localhost", 1, 2) + " was=a@h2");
+        mesh.register(1, MeshState.verified("a@localhost", 5));
+        assertThat(events()).singleElement().asString().startsWith("registered");
+        assertThat(moves(Phase.ORPHANED)).contains(node("orphaned", "a@localhost", 1, 2));
+        assertThat(moves(Phase.LIVING)).contains(node("returned", "a@localhost", 1, 2));
+        mesh.unregister(2, "a");
+        assertThat(events()).containsExactly(node("lost", "a@localhost", 1, 2));
+    }
+
+    @Test
     void nodes_ofAPeerThatIsSilent_areOrphaned_withdrawn_andReturn() {
         mesh.describe(2, "10.0.0.2", "h2");
         mesh.register(2, MeshState.verified("a@h2", 1));
