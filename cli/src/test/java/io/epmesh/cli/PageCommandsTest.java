@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that tests run every command in the pages' code blocks. `PagesTest`, `RecipesTest` and
 /// `ApplicationsTest` run those after a prompt as they stand; `commands-run-elsewhere.txt` names
@@ -80,6 +82,19 @@ final class PageCommandsTest {
                     .as("%s", row)
                     .contains(row.get(2));
         }
+    }
+
+    /// `packaging/test/compose` runs that file.
+    @ParameterizedTest
+    @ValueSource(strings = {"README.md", "docs/containers.md"})
+    void linesForAnImage_areThoseOfTheComposeExample(String page) throws IOException {
+        var block =
+                Pattern.compile("```yaml\n([^`]+)```")
+                        .matcher(Files.readString(ROOT.resolve(page)));
+        assertThat(block.find()).as("a block of YAML").isTrue();
+        assertThat(ROOT.resolve("examples/compose/compose.yaml"))
+                .content()
+                .contains(block.group(1));
     }
 
     private static Stream<List<String>> list() throws IOException {
