@@ -12,7 +12,7 @@ RUN /src/compile /client
 FROM maven:3.9-eclipse-temurin-25 AS package
 COPY --from=client /client /client
 COPY . /src
-RUN /src/bin/package --client /client --without-deb --without-man && \
+RUN /src/bin/package --client /client --without-deb && \
     mkdir /package && tar -C /package -xzf /src/target/package/epmesh-*-linux-*.tar.gz
 
 # After this COPY, the file is the same as packaging/docker/Dockerfile, which takes a built package.
