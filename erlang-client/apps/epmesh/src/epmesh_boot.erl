@@ -72,7 +72,12 @@ boot_process() ->
 %% Until then a connection lacks the kernel's later processes, and a message is logged twice.
 -spec is_kernel_started() -> boolean().
 is_kernel_started() ->
-    lists:keymember(kernel, 1, application:which_applications(infinity)).
+    try
+        lists:keymember(kernel, 1, application:which_applications(infinity))
+    catch
+        %% Newer releases refuse the question while the node stops.
+        exit:terminating -> false
+    end.
 
 await_kernel(Kernel) ->
     case {is_process_alive(Kernel), is_alive() andalso is_kernel_started()} of

@@ -257,17 +257,13 @@ mix_prunesTheCodePath_nodeStillConnects(Config) ->
     ok = epmesh_world:call(A, {erl_prim_loader, set_path, [Kept]}),
     ?assertEqual(pong, epmesh_world:call(A, {net_adm, ping, [B]})).
 
+%% The filter also prints what is logged after the log's handler has stopped.
 boot_isSilent(_Config) ->
+    Filter = "logger:add_primary_filter(all, {fun(E, _) -> erlang:display(E), E end, []})",
+    Args = ["-sname", "a@localhost", "-eval", Filter, "-s", "init", "stop"],
     Hangs = epmesh_world:listener(fun(Socket) -> gen_tcp:recv(Socket, 1000000) end),
     [
-        ?assertEqual(
-            {0, <<>>},
-            epmesh_world:erl(
-                Port,
-                epmesh_world:flags() ++ ["-sname", "a@localhost", "-s", "init", "stop"],
-                []
-            )
-        )
+        ?assertEqual({0, <<>>}, epmesh_world:erl(Port, epmesh_world:flags() ++ Args, []))
      || Port <- [epmesh_world:free_port(), Hangs]
     ].
 
