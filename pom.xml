@@ -26,10 +26,11 @@
     <module>relay</module>
     <module>names</module>
     <module>registry-node</module>
-    <module>cli</module>
     <module>simulator</module>
     <module>benchmarks</module>
     <module>testkit</module>
+    <!-- After the others, because its IntegrationTagTest reads their compiled tests. -->
+    <module>cli</module>
     <module>chaos-tests</module>
   </modules>
 
@@ -44,6 +45,8 @@
     <doclint>all/protected,-missing</doclint>
     <!-- Two in modules whose tests spend much time waiting. -->
     <test.forks>1</test.forks>
+    <!-- Set by the profile "coverage". -->
+    <test.agent/>
     <!-- The compiler and the collector of a peer. They also halve the processor time of tests. -->
     <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dio.netty.leakDetection.level=paranoid</test.jvm.options>
 
@@ -51,12 +54,14 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.0</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <byte-buddy.version>1.18.17</byte-buddy.version>
     <caffeine.version>3.3.1</caffeine.version>
     <postgresql.version>42.7.15</postgresql.version>
     <errorprone.version>2.50.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <kubernetes.version>27.0.0</kubernetes.version>
     <gson.version>2.14.0</gson.version>
     <gson-fire.version>1.9.0</gson-fire.version>
@@ -68,6 +73,7 @@
     <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <pcollections.version>5.0.0</pcollections.version>
+    <selenium.version>4.53.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <surefire.version>3.5.4</surefire.version>
     <testcontainers.version>2.0.5</testcontainers.version>
@@ -228,6 +234,17 @@
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
       </dependency>
+      <!-- AssertJ and Selenium ask for different versions. -->
+      <dependency>
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy</artifactId>
+        <version>${byte-buddy.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.seleniumhq.selenium</groupId>
+        <artifactId>selenium-chrome-driver</artifactId>
+        <version>${selenium.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.testcontainers</groupId>
         <artifactId>testcontainers</artifactId>
@@ -321,7 +338,11 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.forks}</forkCount>
-            <argLine>${test.jvm.options}</argLine>
+            <argLine>${test.agent} ${test.jvm.options}</argLine>
+            <systemPropertyVariables>
+              <!-- Our rules need only the names of other classes, and reading those takes seconds. -->
+              <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -338,7 +359,7 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.forks}</forkCount>
-            <argLine>${test.jvm.options}</argLine>
+            <argLine>${test.agent} ${test.jvm.options}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -512,6 +533,38 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- What the unit tests of each module cover: mvn -Pcoverage writes target/site/jacoco there.
+         mvn -Pcoverage verify adds the integration tests. -->
+    <profile>
+      <id>coverage</id>
+      <properties>
+        <test.agent>@{jacoco.agent}</test.agent>
+      </properties>
+      <build>
+        <defaultGoal>test jacoco:report</defaultGoal>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                  <goal>report</goal>
+                </goals>
+                <configuration>
+                  <propertyName>jacoco.agent</propertyName>
+                  <includes>
+                    <include>io/epmesh/**</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

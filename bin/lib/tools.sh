@@ -4,7 +4,7 @@
 
 # command=package, for everything that the tests use besides a JDK
 tools="erl=erlang-base rebar3=rebar3 ip=iproute2 iptables=iptables kill=procps unshare=util-linux chromium=chromium"
-tools+=" shellcheck=shellcheck zsh=zsh pandoc=pandoc"
+tools+=" chromedriver=chromium-driver shellcheck=shellcheck zsh=zsh pandoc=pandoc"
 tools+=" dig=bind9-dnsutils dnsmasq=dnsmasq-base"
 
 tools_install() {
