@@ -1,10 +1,10 @@
 package io.epmesh.cli;
 
+import static io.epmesh.node.Polling.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.Event;
-import io.epmesh.node.Await;
 import io.epmesh.node.Samples;
 import io.epmesh.node.mesh.FakeMesh;
 import io.epmesh.node.session.SessionServer;
@@ -61,9 +61,9 @@ class EventsCommandTest {
         CompletableFuture<Integer> exit =
                 CompletableFuture.supplyAsync(
                         () -> run("events", "-f"), Thread.ofPlatform().daemon()::start);
-        Await.until("the first is told", () -> out.toString(UTF_8).contains("-1"));
+        await("the first is told").until(() -> out.toString(UTF_8).contains("-1"));
         mesh.happens(Event.Draft.of(Event.Kind.LOST).with("node", "a@h1"));
-        Await.until("the next is told", () -> out.toString(UTF_8).contains("lost node=a@h1"));
+        await("the next is told").until(() -> out.toString(UTF_8).contains("lost node=a@h1"));
         server.close();
         assertThat(exit.get(60, TimeUnit.SECONDS)).isEqualTo(3);
         assertThat(err.toString(UTF_8)).contains("no answer from ").contains("connection closed");

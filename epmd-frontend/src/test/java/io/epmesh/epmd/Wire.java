@@ -1,5 +1,7 @@
 package io.epmesh.epmd;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -7,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -37,13 +40,14 @@ final class Wire implements AutoCloseable {
     }
 
     /// Waits until the server has accepted its first connection, and has set it up.
-    static void awaitAccepted(EpmdServer server) throws InterruptedException {
-        while (server.statistics().connections() == 0) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException("not accepted in time");
-            }
-            Thread.onSpinWait();
-        }
+    static void awaitAccepted(EpmdServer server) {
+        await("a connection is accepted")
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> server.statistics().connections() > 0);
         CompletableFuture.runAsync(() -> {}, server.executor()).join();
     }
 

@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.AliveConnection;
@@ -75,7 +76,7 @@ class DaemonTest {
         try (AliveConnection _ = ((EpmdResult.Registered) alive).connection();
                 MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, TIMEOUT)) {
             // Lookups find it at once, lists once it is published.
-            Await.until("a is listed", () -> !namesHere(session).isEmpty());
+            await("a is listed").until(() -> !namesHere(session).isEmpty());
             assertThat(lookup("a")).hasValue(9001);
             assertThat(lookup("a@here")).hasValue(9001);
             assertThat(namesHere(session)).extracting(NodeEntry::port).containsExactly(9001);
@@ -84,9 +85,8 @@ class DaemonTest {
             assertThat(lookup("d@elsewhere")).hasValue(8001);
             assertThat(session.status().converged()).isTrue();
             // The ports that were bound; the configuration asked for any free ones.
-            Await.until(
-                    "the gossip port is published",
-                    () -> !session.peers().getFirst().gossipAddress().endsWith(":0"));
+            await("the gossip port is published")
+                    .until(() -> !session.peers().getFirst().gossipAddress().endsWith(":0"));
             assertThat(session.peers().getFirst().epmdPort()).isEqualTo(epmdPort);
             assertThat(get("/readyz")).isEqualTo(200);
             assertThat(get("/api/v1/nodes/a@here")).isEqualTo(200);
@@ -105,9 +105,9 @@ class DaemonTest {
         EpmdResult.OfAlive alive = epmd().alive(new NodeName("a"), PortInfo.ofErlangNode(9001));
         try (MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, TIMEOUT)) {
             try (AliveConnection _ = ((EpmdResult.Registered) alive).connection()) {
-                Await.until("a is listed", () -> !namesHere(session).isEmpty());
+                await("a is listed").until(() -> !namesHere(session).isEmpty());
             }
-            Await.until("a is withdrawn", () -> namesHere(session).isEmpty());
+            await("a is withdrawn").until(() -> namesHere(session).isEmpty());
         }
     }
 
@@ -156,7 +156,7 @@ class DaemonTest {
                     .isEqualTo(first.creation());
             assertThat(lookup("a")).hasValue(9001);
         }
-        Await.until("a is gone", () -> lookup("a").isEmpty());
+        await("a is gone").until(() -> lookup("a").isEmpty());
     }
 
     private static void watch(MeshClient client, BlockingQueue<NameUpdate> updates) {

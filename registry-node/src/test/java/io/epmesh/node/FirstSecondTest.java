@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.AliveConnection;
@@ -65,10 +66,10 @@ class FirstSecondTest {
                                     "true",
                                     ConfigurationKey.JOIN,
                                     join)));
-            Await.until("the gossip port is bound", () -> !gossipAddress().endsWith(":0"));
+            await("the gossip port is bound").until(() -> !gossipAddress().endsWith(":0"));
             join = gossipAddress();
         }
-        Await.until("the peers meet", () -> peers.getLast().get("/api/v1/peers").contains("h1"));
+        await("the peers meet").until(() -> peers.getLast().get("/api/v1/peers").contains("h1"));
     }
 
     private String gossipAddress() throws Exception {
@@ -125,9 +126,8 @@ class FirstSecondTest {
         try (MeshClient client = client(listing)) {
             PortInfo info = PortInfo.ofErlangNode(node.address().getPort());
             EpmdResult.OfAlive result = peers.getFirst().epmd().alive(new NodeName(name), info);
-            Await.until(
-                    "it is listed",
-                    () -> !client.names(Scope.MESH, Optional.of(name + "@*")).isEmpty());
+            await("it is listed")
+                    .until(() -> !client.names(Scope.MESH, Optional.of(name + "@*")).isEmpty());
             return ((EpmdResult.Registered) result).connection();
         }
     }

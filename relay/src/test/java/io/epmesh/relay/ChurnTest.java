@@ -112,7 +112,7 @@ class ChurnTest {
             pair.source().close();
             pair.target().close();
         }
-        await("no cable is left", () -> cables().isEmpty());
+        await("no cable is left").until(() -> cables().isEmpty());
     }
 
     private static String name(int number) {

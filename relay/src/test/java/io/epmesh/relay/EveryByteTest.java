@@ -86,9 +86,10 @@ class EveryByteTest {
         } else {
             assertThat(isWholeForth && isWholeBack).as("all data arrives").isTrue();
         }
-        await(
-                "no cable",
-                () -> get(relays.here.cables()).isEmpty() && get(relays.there.cables()).isEmpty());
+        await("no cable")
+                .until(() ->
+                        get(relays.here.cables()).isEmpty()
+                                && get(relays.there.cables()).isEmpty());
     }
 
     private static Effect effect(SplittableRandom random, boolean mayCut) {

@@ -84,7 +84,7 @@ class HandoverTest {
                     .extracting(it -> it.source() + " " + it.target())
                     .containsExactly("me@laptop x@h2");
         }
-        await("the cable has ended", () -> get(relay.cables()).isEmpty());
+        await("the cable has ended").until(() -> get(relay.cables()).isEmpty());
     }
 
     @Test
@@ -104,7 +104,7 @@ class HandoverTest {
         try (Socket source = Nodes.connect(port)) {
             assertThat(read(source, 100)).isEqualTo("NOT_REACHED");
         }
-        await("the cable has ended", () -> get(relay.cables()).isEmpty());
+        await("the cable has ended").until(() -> get(relay.cables()).isEmpty());
     }
 
     @Test

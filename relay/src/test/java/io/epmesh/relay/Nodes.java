@@ -15,11 +15,11 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /// Stand-ins for Erlang nodes: sockets, and the first message of a handshake.
 final class Nodes {
@@ -161,14 +161,13 @@ final class Nodes {
         server.setSoTimeout((int) PATIENCE.toMillis());
     }
 
-    /// Waits until a condition holds.
-    static void await(String what, Callable<Boolean> holds) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (!holds.call()) {
-            if (System.nanoTime() > end) {
-                throw new AssertionError("not within " + PATIENCE + ": " + what);
-            }
-            LockSupport.parkNanos(1_000_000);
-        }
+    /// Checks at once and then each millisecond, in the caller's thread.
+    static ConditionFactory await(String what) {
+        return Awaitility.await(what)
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(PATIENCE);
     }
 }

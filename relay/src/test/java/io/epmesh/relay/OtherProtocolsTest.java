@@ -61,7 +61,8 @@ class OtherProtocolsTest {
                 new Route(LOOPBACK, "b@h2", place, Optional.of("a@h1"), "?@h1", PortRange.ANY);
         source = Nodes.connect(((OpenResult.Opened) get(here.open(route))).port());
         target = accept(service);
-        await("joined", () -> get(here.cables()).getFirst().state() == CableView.State.JOINED);
+        await("joined")
+                .until(() -> get(here.cables()).getFirst().state() == CableView.State.JOINED);
     }
 
     @AfterEach
@@ -109,7 +110,7 @@ class OtherProtocolsTest {
     @Test
     void tls_waitsForTheGatekeeper_andThenPassesBothWays() throws Exception {
         send(source, clientHello());
-        await("asked", () -> keeper.asked().equals(List.of(address(service))));
+        await("asked").until(() -> keeper.asked().equals(List.of(address(service))));
         assertSilent(target);
         tlsIsAllowed.complete(true);
         assertThat(target.getInputStream().readNBytes(clientHello().length))

@@ -78,7 +78,7 @@ class RelayTest {
         assertThat(read(pair.source(), 4)).isEqualTo("late");
         pair.target().close();
         assertThat(pair.source().getInputStream().read()).isEqualTo(-1);
-        await("no cable", () -> cables().isEmpty());
+        await("no cable").until(() -> cables().isEmpty());
     }
 
     @Test
@@ -92,9 +92,8 @@ class RelayTest {
         reader.join();
         there.join();
         back.join();
-        await(
-                "all counted",
-                () ->
+        await("all counted")
+                .until(() ->
                         cables().getFirst().bytesToSource() == bytes + Nodes.STATUS_OK.length()
                                 && cables().getFirst().bytesToTarget()
                                         == bytes + greeting("a@h1").length);
@@ -118,9 +117,8 @@ class RelayTest {
         pair.source().setSendBufferSize(64 << 10);
         Thread sender = Thread.startVirtualThread(() -> flood(pair.source(), 64 << 20));
         long[] last = {-1};
-        await(
-                "nothing more passes",
-                () -> {
+        await("nothing more passes")
+                .until(() -> {
                     long now = cables().getFirst().bytesToTarget();
                     boolean same = now == last[0] && now > 64 << 10;
                     last[0] = now;
@@ -138,7 +136,7 @@ class RelayTest {
         pair.source().close();
         assertThatThrownBy(() -> pair.target().getInputStream().read())
                 .isInstanceOf(SocketException.class);
-        await("no cable", () -> cables().isEmpty());
+        await("no cable").until(() -> cables().isEmpty());
     }
 
     @Test
@@ -160,12 +158,12 @@ class RelayTest {
         govern(CUT);
         send(pair.source(), "never");
         pair.source().close();
-        await("seen", () -> cables().getFirst().state() == CableView.State.BROKEN);
+        await("seen").until(() -> cables().getFirst().state() == CableView.State.BROKEN);
         assertSilent(pair.target());
         govern(Treatment.OPEN);
         assertThatThrownBy(() -> pair.target().getInputStream().read())
                 .isInstanceOf(SocketException.class);
-        await("no cable", () -> cables().isEmpty());
+        await("no cable").until(() -> cables().isEmpty());
     }
 
     @Test
@@ -174,7 +172,7 @@ class RelayTest {
         govern(CUT);
         pair.target().setSoLinger(true, 0);
         pair.target().close();
-        await("seen", () -> cables().getFirst().state() == CableView.State.BROKEN);
+        await("seen").until(() -> cables().getFirst().state() == CableView.State.BROKEN);
         assertSilent(pair.source());
         govern(Treatment.OPEN);
         assertThatThrownBy(() -> pair.source().getInputStream().read())
@@ -198,7 +196,7 @@ class RelayTest {
         govern(CUT);
         try (Socket source = connect(open("b@h1"))) {
             send(source, greeting("a@h1"));
-            await("waits", () -> state().equals(List.of(CableView.State.WAITING)));
+            await("waits").until(() -> state().equals(List.of(CableView.State.WAITING)));
             assertSilent(target);
             govern(Treatment.OPEN);
             try (Socket reached = accept(target)) {
@@ -213,9 +211,9 @@ class RelayTest {
         govern(CUT);
         try (Socket source = connect(open("b@h1"))) {
             send(source, greeting("a@h1"));
-            await("waits", () -> state().equals(List.of(CableView.State.WAITING)));
+            await("waits").until(() -> state().equals(List.of(CableView.State.WAITING)));
         }
-        await("no cable", () -> cables().isEmpty());
+        await("no cable").until(() -> cables().isEmpty());
     }
 
     @Test
@@ -279,7 +277,7 @@ class RelayTest {
             assertThatThrownBy(() -> source.getInputStream().read())
                     .isInstanceOf(SocketException.class);
         }
-        await("no cable", () -> cables().isEmpty());
+        await("no cable").until(() -> cables().isEmpty());
     }
 
     @Test
@@ -334,9 +332,8 @@ class RelayTest {
                         Nodes.ANY_TLS);
         Pair pair = join();
         int port = pair.source().getPort();
-        await(
-                "listener closed",
-                () -> {
+        await("listener closed")
+                .until(() -> {
                     try (Socket probe = new Socket()) {
                         probe.connect(new InetSocketAddress(LOOPBACK, port), 1_000);
                         return false;

@@ -292,8 +292,7 @@ class StreamTest {
     }
 
     private void awaitNoCables() throws Exception {
-        await(
-                "no cable is left",
-                () -> get(first.cables()).isEmpty() && get(last.cables()).isEmpty());
+        await("no cable is left")
+                .until(() -> get(first.cables()).isEmpty() && get(last.cables()).isEmpty());
     }
 }

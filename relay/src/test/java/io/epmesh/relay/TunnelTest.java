@@ -107,7 +107,7 @@ class TunnelTest {
         assertThat(pair.source().getInputStream().readNBytes(much.length)).isEqualTo(much);
         assertThat(pair.source().getInputStream().read()).isEqualTo(-1);
         sender.join();
-        await("no cable", () -> cables(here).isEmpty() && cables(there).isEmpty());
+        await("no cable").until(() -> cables(here).isEmpty() && cables(there).isEmpty());
     }
 
     @Test
@@ -421,9 +421,8 @@ class TunnelTest {
     /// Repeats the question until the other relay answers in time.
     private static CableListing listing(Relay asking, Relay asked) throws Exception {
         List<CableListing> listings = new ArrayList<>();
-        await(
-                "a listing",
-                () -> {
+        await("a listing")
+                .until(() -> {
                     cablesOf(asking, asked).ifPresent(listings::add);
                     return !listings.isEmpty();
                 });

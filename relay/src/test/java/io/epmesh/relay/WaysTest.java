@@ -92,7 +92,7 @@ class WaysTest {
             source.setSoLinger(true, 0);
         }
         found.complete(Optional.of("a@h1"));
-        await("nothing is left", () -> sources().isEmpty());
+        await("nothing is left").until(() -> sources().isEmpty());
     }
 
     @Test

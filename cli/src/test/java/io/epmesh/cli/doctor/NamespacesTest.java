@@ -1,9 +1,9 @@
 package io.epmesh.cli.doctor;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.epmesh.node.Await;
 import io.epmesh.node.hosts.Inetrc;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -86,9 +86,9 @@ class NamespacesTest {
                     "ready".equals(process.inputReader().readLine()),
                     "this user may make no network namespace");
             Namespaces.Node expected = new Namespaces.Node(process.pid(), "apart");
-            Await.until(
-                    "it is seen",
-                    () -> new Namespaces(Path.of("/proc")).nodesElsewhere().contains(expected));
+            await("it is seen")
+                    .until(() ->
+                            new Namespaces(Path.of("/proc")).nodesElsewhere().contains(expected));
         } finally {
             process.destroy();
         }

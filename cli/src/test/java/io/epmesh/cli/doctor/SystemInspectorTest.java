@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +11,6 @@ import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.PeerEntry;
-import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.handshake.HandshakeResult;
@@ -51,7 +51,7 @@ class SystemInspectorTest {
                                                         new NodeName("a"),
                                                         PortInfo.ofErlangNode(9_100)))
                                 .connection()) {
-            Await.until("a is shown", () -> inspector.isKnown(peer.epmdPort(), "a@h1"));
+            await("a is shown").until(() -> inspector.isKnown(peer.epmdPort(), "a@h1"));
             assertThat(inspector.isKnown(peer.epmdPort(), "a")).isTrue();
             assertThat(inspector.isKnown(peer.epmdPort(), "b")).isFalse();
             assertThat(inspector.isKnown(peer.epmdPort(), "no name")).isFalse();
@@ -114,13 +114,12 @@ class SystemInspectorTest {
                                 "127.0.0.1"))) {
             InetSocketAddress gossip = gossip(peer);
             // Asks again if a busy machine answers too late.
-            Await.until(
-                    "same", () -> inspector.checkKey(gossip, Optional.of(key)) == KeyResult.SAME);
-            Await.until(
-                    "other",
-                    () -> inspector.checkKey(gossip, Optional.of(other)) == KeyResult.OTHER);
-            Await.until(
-                    "none", () -> inspector.checkKey(gossip, Optional.empty()) == KeyResult.OTHER);
+            await("same")
+                    .until(() -> inspector.checkKey(gossip, Optional.of(key)) == KeyResult.SAME);
+            await("other")
+                    .until(() -> inspector.checkKey(gossip, Optional.of(other)) == KeyResult.OTHER);
+            await("none")
+                    .until(() -> inspector.checkKey(gossip, Optional.empty()) == KeyResult.OTHER);
         }
         assertThat(
                         inspector.checkKey(
@@ -146,9 +145,8 @@ class SystemInspectorTest {
     /// Waits for the real port: the first one reported may be the configured 0.
     private InetSocketAddress gossip(RunningPeer peer) {
         InetSocketAddress[] found = new InetSocketAddress[1];
-        Await.until(
-                "the gossip port is bound",
-                () -> {
+        await("the gossip port is bound")
+                .until(() -> {
                     if (inspector.atPort(peer.epmdPort()) instanceof PortOccupant.Peer told) {
                         String address = told.peers().getFirst().gossipAddress();
                         int port =

@@ -1,5 +1,6 @@
 package io.epmesh.gossip.runtime;
 
+import static io.epmesh.gossip.runtime.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.Bytes;
@@ -294,10 +295,8 @@ class JournalWriterTest {
         assertThat(writer.needsRewrite()).isTrue();
     }
 
-    private void awaitRoom() throws InterruptedException {
-        while (!local(9, "room")) {
-            Thread.onSpinWait();
-        }
+    private void awaitRoom() {
+        await("the queue has room").until(() -> local(9, "room"));
     }
 
     private String report() throws InterruptedException {

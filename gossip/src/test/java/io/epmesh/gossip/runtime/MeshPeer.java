@@ -125,18 +125,15 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
 
     /// Standings that include an answer of `other`. Asks again if an answer took longer than a
     /// survey waits.
-    Map<PeerId, Optional<Standing>> standingsWith(MeshPeer other) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (true) {
-            Map<PeerId, Optional<Standing>> standings = await(gossip.standings(Reach.MESH));
-            Optional<Standing> standing = standings.getOrDefault(other.id, Optional.empty());
-            if (standing.flatMap(Standing::measurement).isPresent()) {
-                return standings;
-            }
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError("standings at last: " + standings);
-            }
-        }
+    Map<PeerId, Optional<Standing>> standingsWith(MeshPeer other) {
+        return Polling.await("an answer of " + other.id)
+                .atMost(PATIENCE)
+                .until(
+                        () -> await(gossip.standings(Reach.MESH)),
+                        all ->
+                                all.getOrDefault(other.id, Optional.empty())
+                                        .flatMap(Standing::measurement)
+                                        .isPresent());
     }
 
     static <T> T await(CompletionStage<T> stage) throws Exception {

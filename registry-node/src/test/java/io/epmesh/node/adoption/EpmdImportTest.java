@@ -1,5 +1,6 @@
 package io.epmesh.node.adoption;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -7,7 +8,6 @@ import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
-import io.epmesh.node.Await;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
@@ -46,7 +46,7 @@ class EpmdImportTest {
             Process epmd = startEpmd(port);
             try {
                 EpmdClient client = client(port);
-                Await.until("epmd answers", () -> client.names() instanceof EpmdResult.Listed);
+                await("epmd answers").until(() -> client.names() instanceof EpmdResult.Listed);
                 var _ = client.alive(new NodeName("a"), PortInfo.ofErlangNode(node.getLocalPort()));
 
                 assertThat(run(port)).isZero();
@@ -75,7 +75,7 @@ class EpmdImportTest {
         int port = freePort();
         Process epmd = startEpmd(port);
         try {
-            Await.until("epmd answers", () -> client(port).names() instanceof EpmdResult.Listed);
+            await("epmd answers").until(() -> client(port).names() instanceof EpmdResult.Listed);
             assertThat(run(port, Map.of(ConfigurationKey.TAKEOVER, "true"))).isZero();
             assertThat(epmd.waitFor(60, TimeUnit.SECONDS)).isTrue();
         } finally {
@@ -94,7 +94,7 @@ class EpmdImportTest {
         int port = freePort();
         Process epmd = startEpmd(port);
         try (FileChannel _ = DataDirectory.lock(directory)) {
-            Await.until("epmd answers", () -> client(port).names() instanceof EpmdResult.Listed);
+            await("epmd answers").until(() -> client(port).names() instanceof EpmdResult.Listed);
             assertThat(run(port)).isEqualTo(1);
         } finally {
             epmd.destroyForcibly();

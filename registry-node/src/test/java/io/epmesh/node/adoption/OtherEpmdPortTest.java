@@ -1,5 +1,6 @@
 package io.epmesh.node.adoption;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.KernelBoot;
@@ -7,7 +8,6 @@ import io.epmesh.epmd.AliveConnection;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
-import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.local.SelfDescription;
@@ -48,7 +48,7 @@ class OtherEpmdPortTest {
         RunningPeer first = start(port);
         EpmdResult.OfAlive alive = first.epmd().alive(NAME, PortInfo.ofErlangNode(node.port()));
         try (AliveConnection _ = ((EpmdResult.Registered) alive).connection()) {
-            Await.until("the node is known", () -> first.get("/api/v1/names").contains("verified"));
+            await("the node is known").until(() -> first.get("/api/v1/names").contains("verified"));
             first.close();
         }
         Files.delete(directory.resolve("epmd-port")); // `epmesh import` does not write it

@@ -1,5 +1,6 @@
 package io.epmesh.node.adoption;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -17,7 +18,6 @@ import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.epmd.Registration;
 import io.epmesh.epmd.StartResult;
-import io.epmesh.node.Await;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.local.SelfDescription;
 import java.io.File;
@@ -90,7 +90,7 @@ class TakeoverTest {
         command.command().addAll(List.of(flags));
         command.environment().remove("ERL_EPMD_RELAXED_COMMAND_CHECK");
         Process epmd = command.start();
-        Await.until("epmd answers", () -> client(port).names() instanceof EpmdResult.Listed);
+        await("epmd answers").until(() -> client(port).names() instanceof EpmdResult.Listed);
         return epmd;
     }
 
@@ -112,9 +112,8 @@ class TakeoverTest {
 
                 assertThat(takeover.end().orElseThrow()).contains("/proc").doesNotContain("root");
             }
-            Await.until(
-                    "the node is gone",
-                    () ->
+            await("the node is gone")
+                    .until(() ->
                             client(port).names() instanceof EpmdResult.Listed(int _, var names)
                                     && names.isEmpty());
             assertThat(takeover.end()).isEmpty();
@@ -197,7 +196,7 @@ class TakeoverTest {
         try {
             assumeShareable(epmd);
             assertThat(takeover(port).shareSockets(List.of())).isNotEmpty();
-            Await.until("suspended", () -> status(epmd, "State").startsWith("T"));
+            await("suspended").until(() -> status(epmd, "State").startsWith("T"));
         } finally {
             epmd.destroyForcibly();
         }
@@ -217,7 +216,7 @@ class TakeoverTest {
                 long before = switches(epmd);
                 FutureTask<Optional<String>> end = new FutureTask<>(() -> shareAndEnd(port));
                 Thread.ofPlatform().start(end);
-                Await.until("several checks", () -> end.isDone() || switches(epmd) > before + 8);
+                await("several checks").until(() -> end.isDone() || switches(epmd) > before + 8);
                 client.getOutputStream().write(LOOKUP, early, LOOKUP.length - early);
 
                 assertThat(client.getInputStream().readAllBytes()).containsExactly(119, 1);
@@ -270,8 +269,8 @@ class TakeoverTest {
         Holder holder = new Holder(epmd.pid(), "epmd");
         Set<Long> before = SocketHolders.descriptors(holder).keySet();
         Socket client = new Socket(ListeningNode.LOOPBACK, port);
-        Await.until(
-                "accepted", () -> !before.containsAll(SocketHolders.descriptors(holder).keySet()));
+        await("accepted")
+                .until(() -> !before.containsAll(SocketHolders.descriptors(holder).keySet()));
         return client;
     }
 
@@ -302,7 +301,7 @@ class TakeoverTest {
                 long before = switches(epmd);
                 FutureTask<Optional<String>> end = new FutureTask<>(() -> shareAndEnd(port));
                 Thread thread = Thread.ofPlatform().start(end);
-                Await.until("a check", () -> switches(epmd) > before + 2);
+                await("a check").until(() -> switches(epmd) > before + 2);
                 thread.interrupt();
                 assertThatThrownBy(end::get).hasCauseInstanceOf(InterruptedException.class);
             }

@@ -1,5 +1,6 @@
 package io.epmesh.node.cables;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Effect;
@@ -19,7 +20,6 @@ import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.RuleResult.Remark;
 import io.epmesh.names.rules.RuleResult.Remark.Kind;
 import io.epmesh.names.rules.Sides;
-import io.epmesh.node.Await;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.mesh.FakeNetwork;
 import io.epmesh.node.mesh.Replication;
@@ -109,7 +109,7 @@ class MeshRulesTest {
         awaitTreatment("a@h1", "b@h2", Treatment.OPEN);
         done(rules.cut(requestFor(Duration.ofMinutes(2))));
         pass(Duration.ofMinutes(2));
-        Await.until("the cut is over", () -> events.size() == 5);
+        await("the cut is over").until(() -> events.size() == 5);
 
         assertThat(events)
                 .extracting(draft -> draft.kind() + " " + text(draft))
@@ -305,7 +305,7 @@ class MeshRulesTest {
                 IntStream.rangeClosed(0, Limits.CHANGES + 1).mapToObj(i -> stored(i)).toList();
         outcome(replication.running().write(many.subList(0, 2)));
         outcome(replication.running().write(many.subList(2, many.size())));
-        Await.until("all are known", () -> rules.entries().size() == many.size());
+        await("all are known").until(() -> rules.entries().size() == many.size());
 
         done(fix("a@h1", "n0@h2"));
         done(rules.fix(Optional.empty()));
@@ -354,7 +354,7 @@ class MeshRulesTest {
         relay.governs = new CountDownLatch(1);
         int governed = relay.governed.get();
         CompletionStage<RuleResult> first = cut("a@h1", "b@h2");
-        Await.until("the thread is busy", () -> relay.governed.get() > governed);
+        await("the thread is busy").until(() -> relay.governed.get() > governed);
         CompletionStage<RuleResult> second = fix("a@h1", "b@h2");
         rules.close();
         relay.governs.countDown();
@@ -368,7 +368,7 @@ class MeshRulesTest {
         int governed = relay.governed.get();
         relay.governs = new CountDownLatch(1);
         CompletionStage<RuleResult> first = fix("a@h1", "b@h2");
-        Await.until("the thread is busy", () -> relay.governed.get() > governed);
+        await("the thread is busy").until(() -> relay.governed.get() > governed);
         List<CompletionStage<WriteOutcome>> writes =
                 IntStream.range(0, 100)
                         .mapToObj(i -> replication.running().write(List.of(stored(i))))
@@ -448,9 +448,8 @@ class MeshRulesTest {
     }
 
     private void awaitTreatment(String source, String target, Treatment treatment) {
-        Await.until(
-                source + " to " + target + ": " + treatment,
-                () -> relay.between(source, target).equals(treatment));
+        await(source + " to " + target + ": " + treatment)
+                .until(() -> relay.between(source, target).equals(treatment));
     }
 
     private static List<Remark> done(CompletionStage<RuleResult> result) {

@@ -1,5 +1,6 @@
 package io.epmesh.node.cables;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +13,6 @@ import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
-import io.epmesh.node.Await;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
@@ -364,9 +364,8 @@ class PeerRelayTest {
     /// Repeats the question until all relays answer in time.
     private static MeshCables cablesOfAll(CableControl control) throws Exception {
         List<MeshCables> whole = new ArrayList<>();
-        Await.until(
-                "nobody is silent",
-                () -> {
+        await("nobody is silent")
+                .until(() -> {
                     MeshCables cables = control.meshCables().toCompletableFuture().join();
                     if (cables.silent().isEmpty()) {
                         whole.add(cables);

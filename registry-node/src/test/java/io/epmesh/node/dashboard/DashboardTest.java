@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
 /// Tests the dashboard of a mesh of three peers in a real browser.
 ///
@@ -49,7 +50,7 @@ class DashboardTest {
 
     @BeforeAll
     static void start() throws Exception {
-        browser = Browser.startOrSkip(temp);
+        browser = Browser.startOrSkip();
         mesh = new MeshOfThree(temp);
         for (String node : List.of("a@h1", "b@h2", "c@h3", "d@h1", "e@h2", "f@h3")) {
             mesh.register(node);
@@ -118,7 +119,7 @@ class DashboardTest {
         show("h2", "/");
         browser.awaitText("#strip dl", "Peers agree");
         browser.eval("document.activeElement.blur()");
-        browser.press("/");
+        browser.type("/");
         browser.type("@h2");
         browser.awaitText("h1", "Names");
         browser.awaitText(".bar [role=status]", "2 of ");
@@ -128,7 +129,7 @@ class DashboardTest {
         assertThat(browser.eval("document.querySelector('th').getAttribute('aria-sort')"))
                 .isEqualTo("descending");
         browser.eval("[...document.querySelectorAll('th button')][0].click()");
-        browser.press("Escape");
+        browser.type(Keys.ESCAPE);
         browser.until("document.getElementById('search').value === ''");
     }
 
@@ -183,7 +184,7 @@ class DashboardTest {
             browser.awaitText("ol.events .what", HOSTILE);
             browser.eval(
                     "location.hash = '#/node/' + encodeURIComponent(%s)"
-                            .formatted(Json.quote(node)));
+                            .formatted(Browser.quote(node)));
             browser.awaitText("h1.name", HOSTILE);
             assertThat(browser.eval("document.querySelectorAll('img').length")).isEqualTo(0.0);
             assertThat(browser.eval("window.pwned ?? 'no'")).isEqualTo("no");
@@ -377,7 +378,7 @@ class DashboardTest {
             browser.until(left + "?.includes('left')");
             browser.eval("document.querySelector('.rules button').focus()");
             Object before = browser.eval(left);
-            browser.until(left + " !== " + Json.quote(String.valueOf(before)));
+            browser.until(left + " !== " + Browser.quote(String.valueOf(before)));
             assertThat(browser.eval("document.activeElement.textContent")).isEqualTo("fix");
         } finally {
             session(it -> it.fix(Optional.empty()));

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
 /// Tests the dashboard with more hosts than a test can start. One peer serves the page, and
 /// [Scripts#FLEET] answers its requests.
@@ -29,7 +30,7 @@ class LargeMeshTest {
 
     @BeforeAll
     static void start() throws Exception {
-        browser = Browser.startOrSkip(temp);
+        browser = Browser.startOrSkip();
         peer = RunningPeer.start(temp.resolve("data"), Map.of());
         browser.load(peer, "/events");
         browser.awaitText("#strip dl", "Names0");
@@ -246,12 +247,12 @@ class LargeMeshTest {
     void group_opensByKeyboard_andItsHostsAndNodesCanBeChosen() throws Exception {
         show("/", FORTY);
         browser.eval("document.querySelector('.map [aria-expanded=false]').focus()");
-        browser.press("Enter");
+        browser.type(Keys.ENTER);
         assertThat(browser.texts(".map .title")).startsWith("mq-1|29 hosts|mq-2|mq-3|");
         browser.click("#pick-mq-10");
         browser.click("[id='pick-rabbit@mq-2']");
         browser.click("[id='pick-rabbit@mq-2']");
-        browser.press(" ");
+        browser.type(" ");
         assertCards("mq-1|29 hosts|10 hosts");
         assertThat(browser.texts(".map .folded .badgetext")).isEqualTo("A|B");
         browser.click("#give");
@@ -316,6 +317,20 @@ class LargeMeshTest {
         browser.click("th:nth-child(7) button");
         assertThat(rows()).isEqualTo("b@h|a@h");
         browser.click("th button"); // the page remembers the column
+    }
+
+    /// The other tests rely on this when they find no complaints.
+    @Test
+    void errorsAndWarningsOfThePage_areComplaints() {
+        browser.eval(
+                """
+                import('/fold.js').then(({fold}) => new Promise((done) => {
+                  console.warn('a warning');
+                  setTimeout(fold);
+                  setTimeout(done);
+                }))
+                """);
+        assertThat(browser.complaints()).asString().contains("a warning", "Uncaught TypeError");
     }
 
     @Test

@@ -31,7 +31,7 @@ class MappingsPageTest {
                         RunningPeer.start(
                                 temp.resolve("data"),
                                 Map.of(ConfigurationKey.OPERATOR_FILE, token.toString()));
-                Browser browser = Browser.startOrSkip(temp)) {
+                Browser browser = Browser.startOrSkip()) {
             browser.open("http://127.0.0.1:%d/#/mappings".formatted(peer.httpPort()));
             awaitText(browser, "0 mappings");
             add(browser, "70000");
@@ -75,7 +75,7 @@ class MappingsPageTest {
                                         "127.0.0.1",
                                         ConfigurationKey.JOIN,
                                         "127.0.0.1:" + silent.getLocalPort()));
-                Browser browser = Browser.startOrSkip(temp)) {
+                Browser browser = Browser.startOrSkip()) {
             browser.open("http://127.0.0.1:%d/#/mappings".formatted(peer.httpPort()));
             awaitText(browser, "Warning: this peer has not caught up");
 
@@ -91,7 +91,7 @@ class MappingsPageTest {
     @Test
     void names_whileAPeerIsDown_warn() throws Exception {
         try (MeshOfThree mesh = MeshOfThree.plain(temp);
-                Browser browser = Browser.startOrSkip(temp)) {
+                Browser browser = Browser.startOrSkip()) {
             browser.open("http://127.0.0.1:%d/#/names".formatted(mesh.peer(0).httpPort()));
             try (RunningPeer _ = mesh.another("h4", Map.of())) {
                 browser.eval("location.hash = '#/peers'");
@@ -112,7 +112,7 @@ class MappingsPageTest {
     }
 
     private static void click(Browser browser, String selector) throws Exception {
-        String element = "document.querySelector(%s)".formatted(Json.quote(selector));
+        String element = "document.querySelector(%s)".formatted(Browser.quote(selector));
         browser.until(element);
         browser.eval(element + ".click()");
     }
@@ -120,6 +120,6 @@ class MappingsPageTest {
     private static void awaitText(Browser browser, String text) {
         browser.until(
                 "document.querySelector('main')?.innerText.includes(%s)"
-                        .formatted(Json.quote(text)));
+                        .formatted(Browser.quote(text)));
     }
 }

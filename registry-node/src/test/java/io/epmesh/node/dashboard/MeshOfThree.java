@@ -1,10 +1,11 @@
 package io.epmesh.node.dashboard;
 
+import static io.epmesh.node.Polling.await;
+
 import io.epmesh.epmd.AliveConnection;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
-import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.session.RegisteringClient;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -80,7 +82,9 @@ final class MeshOfThree implements AutoCloseable {
 
     private static String gossipAddress(RunningPeer peer) {
         Matcher found = GOSSIP.matcher("");
-        Await.until("the gossip port is bound", 30, () -> found.reset(peers(peer)).find());
+        await("the gossip port is bound")
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> found.reset(peers(peer)).find());
         return found.group(1);
     }
 
@@ -130,7 +134,9 @@ final class MeshOfThree implements AutoCloseable {
         if (listener == null) {
             throw new IllegalArgumentException(target);
         }
-        Await.until("%s knows %s".formatted(source, target), 30, () -> knows(source, target));
+        await("%s knows %s".formatted(source, target))
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> knows(source, target));
         RegisteringClient client = new RegisteringClient(peerOf(source).epmdPort(), source);
         Socket near = client.connectTo(target);
         return new Connection(client::close, near, shakeHands(source, near, listener));

@@ -37,7 +37,7 @@ class PlainMeshTest {
 
     @BeforeAll
     static void start() throws Exception {
-        browser = Browser.startOrSkip(temp);
+        browser = Browser.startOrSkip();
         mesh = MeshOfThree.plain(temp);
         for (String node : List.of("rabbit@h1", "rabbit@h2", "rabbit@h3", "web@h2")) {
             mesh.register(node);

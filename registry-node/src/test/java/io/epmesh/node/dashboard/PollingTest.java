@@ -40,7 +40,7 @@ class PollingTest {
 
     @BeforeAll
     static void start() throws Exception {
-        browser = Browser.startOrSkip(temp);
+        browser = Browser.startOrSkip();
         mesh = new MeshOfThree(temp);
     }
 
@@ -76,7 +76,8 @@ class PollingTest {
             mesh.register("busy%d@h3".formatted(i));
             letPass(1);
         }
-        double seconds = number("(performance.now() - since) / 1000");
+        double seconds =
+                number("window.counted = [...requests]; (performance.now() - since) / 1000");
 
         assertThat(count("/api/v1/status")).isBetween(1.0, seconds / 3 + 2);
         assertThat(count("/metrics")).isBetween(1.0, seconds / 3 + 1);
@@ -141,7 +142,7 @@ class PollingTest {
     }
 
     private static double count(String path) throws Exception {
-        return number("requests.filter((it) => it === %s).length".formatted(Json.quote(path)));
+        return number("counted.filter((it) => it === %s).length".formatted(Browser.quote(path)));
     }
 
     private static double number(String script) throws Exception {

@@ -1,9 +1,10 @@
 package io.epmesh.node.dashboard;
 
+import static io.epmesh.node.Polling.await;
+
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
-import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.session.MeshClient;
 import java.awt.image.BufferedImage;
@@ -53,10 +54,7 @@ public final class Screenshots {
         List<MeshOfThree.Connection> cables = new ArrayList<>();
         try (MeshOfThree mesh = new MeshOfThree(temp);
                 ServerSocket batch = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
-                Browser browser =
-                        new Browser(
-                                Browser.find().orElseThrow(),
-                                Files.createDirectory(temp.resolve("chromium")))) {
+                Browser browser = Browser.startOrSkip()) {
             for (String node : NODES) {
                 mesh.register(node);
             }
@@ -94,10 +92,7 @@ public final class Screenshots {
     /// Takes the pictures of a healthy mesh without relays: on a desktop, and on a phone.
     private static void plain(Path to, Path temp) throws Exception {
         try (MeshOfThree mesh = MeshOfThree.plain(temp);
-                Browser browser =
-                        new Browser(
-                                Browser.find().orElseThrow(),
-                                Files.createDirectory(temp.resolve("chromium")));
+                Browser browser = Browser.startOrSkip();
                 MeshClient session =
                         MeshClient.connect(
                                 "127.0.0.1", mesh.peer(0).epmdPort(), Duration.ofSeconds(20))) {
@@ -135,7 +130,9 @@ public final class Screenshots {
         RunningPeer fourth = mesh.another("h4", Map.of());
         EpmdResult.OfAlive alive =
                 fourth.epmd().alive(new NodeName("batch"), PortInfo.ofErlangNode(port));
-        Await.until("batch@h4 is known", 30, () -> knows(mesh, "batch@h4"));
+        await("batch@h4 is known")
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> knows(mesh, "batch@h4"));
         fourth.close();
         ((EpmdResult.Registered) alive).connection().close();
     }

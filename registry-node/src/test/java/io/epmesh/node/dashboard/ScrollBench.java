@@ -1,7 +1,7 @@
 package io.epmesh.node.dashboard;
 
-import io.epmesh.node.Await;
-import java.io.IOException;
+import static io.epmesh.node.Polling.await;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,13 +33,9 @@ public final class ScrollBench {
         int frames = Integer.parseInt(arguments[0]);
         Path temp = Files.createTempDirectory("scroll");
         try (MeshOfThree mesh = new MeshOfThree(temp);
-                Browser browser =
-                        new Browser(
-                                Browser.find()
-                                        .orElseThrow(() -> new IOException("no chromium here")),
-                                Files.createDirectory(temp.resolve("chromium")))) {
+                Browser browser = Browser.startOrSkip()) {
             mesh.register("a@h1");
-            Await.until("a@h1 is shown", () -> knows(mesh));
+            await("a@h1 is shown").until(() -> knows(mesh));
             System.out.printf(
                     "| %,d names | processor time of a frame, mean | frame, median | p99 | worst |"
                             + " above 16.7 ms |%n|---|---|---|---|---|---|%n",

@@ -1,11 +1,11 @@
 package io.epmesh.node.dns;
 
+import static io.epmesh.node.Polling.await;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.base.network.Addresses;
-import io.epmesh.node.Await;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.HostFacts;
@@ -43,7 +43,7 @@ class PeerDnsTest {
                         .extracting(Setting::value)
                         .containsExactly("off");
                 Path inetrc = directory.resolve("inetrc");
-                Await.until("the inetrc is written", () -> Files.exists(inetrc));
+                await("the inetrc is written").until(() -> Files.exists(inetrc));
                 assertThat(inetrc)
                         .content()
                         .contains("hosts_file")
@@ -59,9 +59,8 @@ class PeerDnsTest {
         Path inetrc = Files.writeString(directory.resolve("inetrc"), "old");
         Files.setPosixFilePermissions(inetrc, PosixFilePermissions.fromString("rw-r-----"));
         try (PeerDns _ = start(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0"))) {
-            Await.until(
-                    "all may read the inetrc",
-                    () -> Files.getPosixFilePermissions(inetrc).contains(OTHERS_READ));
+            await("all may read the inetrc")
+                    .until(() -> Files.getPosixFilePermissions(inetrc).contains(OTHERS_READ));
         }
         assertThat(inetrc).content().contains(directory.resolve("hosts").toString());
         assertThat(Files.getPosixFilePermissions(directory.resolve("hosts"))).contains(OTHERS_READ);
@@ -73,14 +72,13 @@ class PeerDnsTest {
         Path hosts = directory.resolve("hosts");
         Path answers = Files.writeString(directory.resolve("hosts.system"), "10.0.0.9 db");
         try (PeerDns _ = start(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0"))) {
-            Await.until("both are written", () -> Files.exists(inetrc) && Files.exists(hosts));
+            await("both are written").until(() -> Files.exists(inetrc) && Files.exists(hosts));
             Files.delete(inetrc);
             Files.delete(answers);
             Files.setPosixFilePermissions(hosts, PosixFilePermissions.fromString("rw-------"));
 
-            Await.until(
-                    "all are back",
-                    () ->
+            await("all are back")
+                    .until(() ->
                             Files.exists(answers)
                                     && Files.exists(inetrc)
                                     && Files.getPosixFilePermissions(hosts).contains(OTHERS_READ));

@@ -1,5 +1,6 @@
 package io.epmesh.node.handshake;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -157,18 +158,10 @@ final class RealNodeTest {
         }
     }
 
-    private static void awaitListening(int port) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
-        while (true) {
-            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                assertThat(socket.isConnected()).isTrue();
-                return;
-            } catch (IOException notYet) {
-                if (System.nanoTime() > end) {
-                    throw notYet;
-                }
-                Thread.onSpinWait();
-            }
-        }
+    private static void awaitListening(int port) {
+        await("the node listens on " + port)
+                .atMost(Duration.ofSeconds(START_SECONDS))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
     }
 }

@@ -1,11 +1,11 @@
 package io.epmesh.node.hosts;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
-import io.epmesh.node.Await;
 import io.epmesh.node.local.HostAliases;
 import io.epmesh.node.lookup.FakeView;
 import java.util.List;
@@ -61,7 +61,7 @@ class HostsKeeperTest {
 
         keeper.changed();
 
-        Await.until("a second selection", () -> written.size() == 2);
+        await("a second selection").until(() -> written.size() == 2);
         assertThat(written.getLast().pending()).contains("h2");
         assertThat(onThread(() -> keeper.state().peers())).hasSize(2);
     }
@@ -120,7 +120,7 @@ class HostsKeeperTest {
                 });
 
         assertThat(firstBatch).isEqualTo(16);
-        Await.until("further batches", () -> startedChecks.size() == BackgroundChecks.MAX_RUNNING);
+        await("further batches").until(() -> startedChecks.size() == BackgroundChecks.MAX_RUNNING);
     }
 
     private HostsFile tick() throws Exception {

@@ -1,5 +1,6 @@
 package io.epmesh.node.local;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -7,7 +8,6 @@ import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.Registration;
 import io.epmesh.names.PeerDescription;
-import io.epmesh.node.Await;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.adoption.ListeningNode;
 import io.epmesh.node.handshake.DistributionHandshake;
@@ -67,8 +67,8 @@ class NodeInspectionTest {
             Process erl = new ProcessBuilder(command.split(" ", -1)).start();
             try {
                 NodeName name = new NodeName("a");
-                Await.until(
-                        "it registers", () -> epmd.epmd().lookup(name) instanceof EpmdResult.Found);
+                await("it registers")
+                        .until(() -> epmd.epmd().lookup(name) instanceof EpmdResult.Found);
 
                 register(((EpmdResult.Found) epmd.epmd().lookup(name)).info().port());
 
@@ -101,6 +101,6 @@ class NodeInspectionTest {
     }
 
     private void awaitRealName() {
-        Await.until("it is a@box", () -> nodes.find("a").orElseThrow().node().host().equals("box"));
+        await("it is a@box").until(() -> nodes.find("a").orElseThrow().node().host().equals("box"));
     }
 }

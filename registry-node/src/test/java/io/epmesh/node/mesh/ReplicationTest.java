@@ -1,5 +1,6 @@
 package io.epmesh.node.mesh;
 
+import static io.epmesh.node.Polling.await;
 import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +10,6 @@ import io.epmesh.gossip.journal.Identity;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
-import io.epmesh.node.Await;
 import io.epmesh.node.local.LocalNodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ class ReplicationTest {
         nodes.registered(node(1, "a", 9001));
         replication.running().ownChanged();
 
-        Await.until("a is published", () -> isKnown(replication, "a@h1"));
+        await("a is published").until(() -> isKnown(replication, "a@h1"));
     }
 
     @Test
@@ -112,7 +112,7 @@ class ReplicationTest {
 
         Files.delete(directory);
 
-        Await.until("writes", () -> write(replication) instanceof WriteOutcome.Done);
+        await("writes").until(() -> write(replication) instanceof WriteOutcome.Done);
         assertThat(Identity.storedPeer(directory)).hasValue(replication.identity().peer());
         assertThat(known).containsOnly(true);
     }
@@ -129,16 +129,15 @@ class ReplicationTest {
         nodes.registered(node(1, "a", 9001)); // during the change
         replication.running().ownChanged();
 
-        Await.until("a new identity", () -> !replication.identity().peer().equals(first.peer()));
-        Await.until("the mapping is kept", () -> isKnown(replication, "d@elsewhere"));
-        Await.until("the node is published", () -> isKnown(replication, "a@h1"));
-        Await.until("the new network", () -> network(replication).calls.contains("start"));
+        await("a new identity").until(() -> !replication.identity().peer().equals(first.peer()));
+        await("the mapping is kept").until(() -> isKnown(replication, "d@elsewhere"));
+        await("the node is published").until(() -> isKnown(replication, "a@h1"));
+        await("the new network").until(() -> network(replication).calls.contains("start"));
         assertThat(replication.table().snapshot().self()).isEqualTo(replication.identity().peer());
         assertThat(replication.table().snapshot().owners()).hasSize(1);
         assertThat(firstNetwork.isClosed()).isTrue();
-        Await.until(
-                "mappings are written again",
-                () -> write(replication) instanceof WriteOutcome.Done);
+        await("mappings are written again")
+                .until(() -> write(replication) instanceof WriteOutcome.Done);
     }
 
     /// The table was once empty between the two identities, and lookups of short names failed.
@@ -153,8 +152,8 @@ class ReplicationTest {
 
         replication.identityTaken();
 
-        Await.until("a new identity", () -> !replication.identity().peer().equals(first.peer()));
-        Await.until("the new network", () -> network(replication).calls.contains("start"));
+        await("a new identity").until(() -> !replication.identity().peer().equals(first.peer()));
+        await("the new network").until(() -> network(replication).calls.contains("start"));
         assertThat(known).containsExactly(true);
     }
 
@@ -166,8 +165,8 @@ class ReplicationTest {
 
         replication.identityTaken();
 
-        Await.until("a new identity", () -> !replication.identity().peer().equals(first.peer()));
-        Await.until("the new network", () -> network(replication).calls.contains("start"));
+        await("a new identity").until(() -> !replication.identity().peer().equals(first.peer()));
+        await("the new network").until(() -> network(replication).calls.contains("start"));
     }
 
     /// A second writer once opened the journal while the first still used it.
@@ -197,16 +196,16 @@ class ReplicationTest {
 
         replication.identityTaken();
 
-        Await.until("a new identity", () -> !replication.identity().peer().equals(first.peer()));
-        Await.until("its network", () -> network(replication).calls.contains("start"));
+        await("a new identity").until(() -> !replication.identity().peer().equals(first.peer()));
+        await("its network").until(() -> network(replication).calls.contains("start"));
         assertThat(replication.identity().persistent()).isFalse();
         assertThat(isKnown(replication, "a@h1")).isTrue();
         assertThat(write(replication)).isInstanceOf(WriteOutcome.Refused.class);
 
         disk.countDown();
-        Await.until("the directory", () -> replication.identity().persistent());
-        Await.until("the mapping is back", () -> isKnown(replication, "d@elsewhere"));
-        Await.until("writes", () -> write(replication) instanceof WriteOutcome.Done);
+        await("the directory").until(() -> replication.identity().persistent());
+        await("the mapping is back").until(() -> isKnown(replication, "d@elsewhere"));
+        await("writes").until(() -> write(replication) instanceof WriteOutcome.Done);
     }
 
     private static void awaitQuietly(CountDownLatch latch) {
