@@ -79,11 +79,11 @@ public final class ListeningNode implements AutoCloseable {
     }
 
     /// Stops answering until it is thawed.
-    void freeze() {
+    public void freeze() {
         thawed.acquireUninterruptibly();
     }
 
-    void thaw() {
+    public void thaw() {
         thawed.release();
     }
 

@@ -1,0 +1,158 @@
+package io.epmesh.node.dashboard;
+
+import static io.epmesh.node.Polling.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.epmd.EpmdResult;
+import io.epmesh.epmd.NodeName;
+import io.epmesh.epmd.PortInfo;
+import io.epmesh.node.RunningPeer;
+import io.epmesh.node.adoption.ListeningNode;
+import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.local.SelfDescription;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.RegisteringClient;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests in a real browser that the dashboard reports what is wrong, and only while it is wrong.
+@Tag("integration")
+class NoticesTest {
+    @TempDir private static Path temp;
+
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static MeshOfThree mesh;
+
+    @SuppressWarnings("NullAway.Init") // set before all tests
+    private static Browser browser;
+
+    @BeforeAll
+    static void start() throws Exception {
+        browser = Browser.startOrSkip();
+        mesh = new MeshOfThree(temp);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (browser != null) {
+            browser.close();
+        }
+        if (mesh != null) {
+            mesh.close();
+        }
+    }
+
+    @AfterEach
+    void nothingWasComplainedOf() {
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    /// Other hosts list a node under an assumed name, until it turns out to have a loopback name.
+    @Test
+    void loopbackNodeOfAnotherHost_endsOnlyWhenItEnds() throws Exception {
+        browser.load(mesh.peerOf("h1"), "/events");
+        browser.awaitText("#strip dl", "Hosts3 up");
+        try (ListeningNode node =
+                ListeningNode.at(
+                        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
+                        new SelfDescription("solo", "localhost", 7))) {
+            node.freeze();
+            PortInfo port = PortInfo.ofErlangNode(node.address().getPort());
+            var alive = mesh.peerOf("h2").epmd().alive(new NodeName("solo"), port);
+            await("h1 lists the assumed name")
+                    .until(() -> mesh.peerOf("h1").get("/api/v1/names").contains("solo@h2"));
+            node.thaw();
+
+            browser.awaitText("ol.events li", "previously shown as solo@h2, listed only on h2");
+            assertThat(browser.texts("ol.events li")).doesNotContain("lostsolo");
+            ((EpmdResult.Registered) alive).connection().close();
+        }
+        browser.until(
+                "/lostsolo@localhost|short-lived nodes?: solo@localhost/.test(main.textContent)");
+        browser.go("/node/solo@localhost");
+        assertThat(browser.texts("section[aria-label=History]")).contains("No events");
+    }
+
+    @Test
+    void peersAndMap_countTheSameNodes() throws Exception {
+        mesh.register("a@h3");
+        try (RegisteringClient node = new RegisteringClient(mesh.peerOf("h3").epmdPort())) {
+            node.register("b@127.0.0.1", mesh.closedPort(), Optional.empty(), Optional.empty());
+            browser.load(mesh.peerOf("h2"), "/");
+            browser.awaitText(".map title", "h3, 1 node");
+            browser.go("/peers");
+            browser.awaitText("td[data-title=Nodes]", "1 (and 1 not listed here)");
+        }
+    }
+
+    @Test
+    void conflictOfMappings_showsOnEachTab_untilItIsSettled() throws Exception {
+        try (RunningPeer apart = mesh.another("h4", Map.of(ConfigurationKey.JOIN, "none"))) {
+            map(apart, "db@far", 9001);
+            map(apart, "mq@far", 9001);
+        }
+        RunningPeer peer = mesh.peerOf("h3");
+        for (String node : List.of("app@far", "db@far", "mq@far")) {
+            map(peer, node, 9002);
+        }
+        browser.load(peer, "/");
+        browser.awaitText(".map .title", "far");
+        RunningPeer joined = mesh.another("h4", Map.of());
+        try (MeshClient session = session(joined)) {
+            for (String view : List.of("/names", "/peers", "/events", "/")) {
+                browser.go(view);
+                browser.awaitText("#strip .alarm", "◆ 2 in conflict");
+            }
+            browser.click("#strip .alarm a");
+            browser.awaitTexts("tr:not([hidden]) td.node", "db@far|mq@far|app@far");
+            browser.go("/names");
+
+            map(peer, "db@far", 9003);
+            browser.awaitText("#strip .alarm", "◆ 1 in conflict");
+            try (MeshClient here = session(peer)) {
+                here.removeMapping("mq@far");
+            }
+            browser.until("!document.querySelector('#strip a[href$=mappings]')");
+            session.leave();
+        }
+        joined.awaitEnd();
+    }
+
+    @Test
+    void errorOfAFailedFix_goesAway() throws Exception {
+        browser.load(mesh.peerOf("h1"), "/");
+        browser.click("#pick-h1");
+        browser.eval(
+                """
+                const real = window.fetch;
+                window.fetch = (path, options) => (path.endsWith('/fix')
+                  ? Promise.reject(new TypeError('no network')) : real(path, options));
+                undefined
+                """);
+        browser.click("#fix");
+        browser.awaitText("#said", "Error: no answer from the peer");
+        browser.eval("void (Date.now = () => new Date().getTime() + 60000)");
+        browser.awaitTexts("#said", "");
+    }
+
+    private static void map(RunningPeer peer, String node, int port) throws Exception {
+        try (MeshClient session = session(peer)) {
+            session.addMapping(node, Optional.of("127.0.0.1"), port);
+        }
+    }
+
+    private static MeshClient session(RunningPeer peer) throws Exception {
+        return MeshClient.connect("127.0.0.1", peer.epmdPort(), Duration.ofMinutes(1));
+    }
+}
