@@ -228,20 +228,25 @@ final class ContainerRoutesTest {
     }
 
     @Test
-    void replicas_afterARestartOfAPeer_connectAgain() throws Exception {
+    void replicas_thatPartWhileAPeerIsDown_connectAgain() throws Exception {
         assumeTrue(Boolean.getBoolean("epmesh.remote.long"), "runs with bin/verify --long");
         ErlangNode near = replica(container(1), "app@aaa");
         ErlangNode far = replica(container(2), "app@bbb");
+        awaitCluster(far, "[app@aaa]");
         awaitCluster(near, "[app@bbb]");
 
         peers.get(1).kill();
         try {
+            assertThat(far.eval("disconnect_node(app@aaa)."))
+                    .as("still connected")
+                    .isEqualTo("true");
             awaitCluster(far, "[]");
             assertThat(diagnosis(far, "app@aaa")).contains("no peer answers there");
         } finally {
             peers.get(1).restart();
             peers.get(1).awaitHttp();
         }
+        awaitCluster(far, "[app@aaa]");
         awaitCluster(near, "[app@bbb]");
     }
 
