@@ -21,6 +21,8 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// Tests which node a connection belongs to, and where its target may be.
 class WaysTest {
@@ -93,6 +95,20 @@ class WaysTest {
         }
         found.complete(Optional.of("a@h1"));
         await("nothing is left").until(() -> sources().isEmpty());
+    }
+
+    /// epoll reports the end although nothing is read, and only once, so a cable would never end.
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void connection_thatClosesWhileItsNodeIsLookedFor_becomesNoCable() throws Exception {
+        try (Socket source = connect(open(address(target)))) {
+            send(source, HELLO_OF_TLS);
+            get(asked);
+            source.shutdownOutput();
+            assertThat(source.getInputStream().read()).isEqualTo(-1);
+        }
+        found.complete(Optional.of("a@h1"));
+        assertThat(sources()).isEmpty();
     }
 
     @Test
