@@ -13,7 +13,9 @@ const TITLES = ['Node', 'Address', 'Notes', 'Added on host', 'Age', 'Action'];
 const hasConflicts = (it) => it.conflicts.length > 0;
 
 const notes = (it) => [
-  it.override && 'overrides a registration', it.given !== it.address && `given as ${it.given}`,
+  it.override && 'overrides a registration',
+  it.given && it.given !== it.address && `given as ${it.given}`,
+  mesh.names.get(it.node)?.conflicting && '◆ conflicts with a registration',
   hasConflicts(it) && '◆ ' + plural(it.conflicts.length, 'conflicting mapping'),
 ].filter(Boolean).join(', ');
 
@@ -47,7 +49,7 @@ export function mappingsView(argument, {search}) {
   function fill(cells, it) {
     cells[4].textContent = age(it.when);
     // A row that is filled again would lose the focus.
-    const key = JSON.stringify(it);
+    const key = JSON.stringify([it, notes(it)]);
     if (cells[0].dataset.key === key) return;
     cells[0].dataset.key = key;
     [nodeLink(it.node), address(it.address, it.port), notes(it), it.writer]

@@ -130,6 +130,24 @@ class NoticesTest {
     }
 
     @Test
+    void notesOfMappings_nameOnlyWhatIsThere() throws Exception {
+        mesh.register("both@h1");
+        try (MeshClient session = session(mesh.peerOf("h1"))) {
+            session.addMapping("both@h1", Optional.of("127.0.0.1"), mesh.closedPort());
+            session.addMapping("plain@localhost", Optional.empty(), 9001);
+            try {
+                browser.load(mesh.peerOf("h1"), "/mappings");
+                browser.awaitText("td.node", "plain@localhost");
+                assertThat(browser.texts("td")).doesNotContain("undefined");
+                browser.awaitText("td", "◆ conflicts with a registration");
+            } finally {
+                session.removeMapping("both@h1");
+                session.removeMapping("plain@localhost");
+            }
+        }
+    }
+
+    @Test
     void errorOfAFailedFix_goesAway() throws Exception {
         browser.load(mesh.peerOf("h1"), "/");
         browser.click("#pick-h1");
