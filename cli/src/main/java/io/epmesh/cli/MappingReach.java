@@ -59,7 +59,7 @@ record MappingReach(
                         ? MODULE + ", because this peer has no DNS port"
                         : "ordinary nodes need 'epmesh env'. Unless %s has an epmd, they connect"
                                         .formatted(host)
-                                + " through their peer, and lose the connection when it ends");
+                                + " through their peer, and lose the connection if the peer stops");
     }
 
     private String setting(String key) {

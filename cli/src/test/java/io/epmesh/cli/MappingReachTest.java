@@ -40,7 +40,7 @@ class MappingReachTest {
         "x@h2, 10.0.0.9, for all others h2 is 10.0.0.2",
         "x@known, 10.0.0.9, for all others known is 10.0.0.8",
         "x@10.0.0.7, 10.0.0.7, unless an epmd at 10.0.0.7",
-        "x@h3, 10.0.0.3, lose the connection when it ends"
+        "x@h3, 10.0.0.3, lose the connection if the peer stops"
     })
     void remark_saysWhoCanUseIt(String node, String address, String expected) {
         assertThat(reach.limitation(FullName.parse(node), address).orElse("all nodes"))

@@ -86,7 +86,7 @@ record HostLookup(String host, Inspector inspector, CheckResults results) {
                         "ordinary nodes need 'epmesh env'"
                                 + (HostAliases.isAlias(found.get())
                                         ? "; they connect through this peer, and lose the"
-                                                + " connection when it ends"
+                                                + " connection if the peer stops"
                                         : ""));
         return new Finding<>(result, found);
     }
