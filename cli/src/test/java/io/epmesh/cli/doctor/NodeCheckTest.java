@@ -370,7 +370,7 @@ class NodeCheckTest {
     void run_aliasWhereThePeerDoesNotListen_namesTheKey() {
         map();
         giveAnAlias();
-        assertThat(results().toString()).contains("epmesh env", "when it ends", "epmd-address");
+        assertThat(results().toString()).contains("epmesh env", "peer stops", "epmd-address");
     }
 
     @Test
