@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// Owns a registration without a connection. It lasts until its node registers again, until it is
 /// dropped, or until its name is claimed and the node does not prove to be alive. Confined to the
 /// event loop.
+///
+/// It checks one claim at a time, and then only the newest of those that came meanwhile. A refused
+/// node tries again, so checks that are slower than the grace would otherwise pile up.
 final class AdoptedOwner implements RegistrationHolder {
     private static final System.Logger LOG = System.getLogger(AdoptedOwner.class.getName());
 
@@ -17,6 +20,8 @@ final class AdoptedOwner implements RegistrationHolder {
     private final Adoptions adoptions;
     private final Claims claims;
     private final Executor loop;
+    private boolean isChecking;
+    private @Nullable Runnable nextCheck;
 
     AdoptedOwner(Registration registration, Adoptions adoptions, Claims claims, Executor loop) {
         this.registration = registration;
@@ -42,10 +47,29 @@ final class AdoptedOwner implements RegistrationHolder {
 
     @Override
     public void contested(Alive2 claim, InetAddress source, RegistrationHolder newcomer) {
+        if (isChecking) {
+            nextCheck = () -> contested(claim, source, newcomer);
+            return;
+        }
+        isChecking = true;
         var _ =
                 adoptions
                         .contested(registration, claim.info(), source)
-                        .whenCompleteAsync((holder, bug) -> decide(holder, bug, newcomer), loop);
+                        .whenCompleteAsync(
+                                (holder, bug) -> {
+                                    decide(holder, bug, newcomer);
+                                    checkNext();
+                                },
+                                loop);
+    }
+
+    private void checkNext() {
+        Runnable check = nextCheck;
+        nextCheck = null;
+        isChecking = false;
+        if (check != null) {
+            check.run();
+        }
     }
 
     private void decide(

@@ -149,12 +149,28 @@ class AdoptedOwnerTest {
         RecordingOwner same = new RecordingOwner();
         claim(newcomer);
         claim(same);
-        say(1, Holder.SAME_NODE);
         say(0, Holder.LIVES);
+        say(1, Holder.SAME_NODE);
         assertThat(same.granted).hasSize(1);
         pass(200);
         assertThat(newcomer.granted).isEmpty();
         assertThat(newcomer.refusals).containsExactly("taken");
+    }
+
+    /// On a starved host, each check ended after its claim was refused, and the retries queued
+    /// more.
+    @Test
+    void claims_repeatedDuringASlowCheck_causeOneMoreCheck() {
+        for (int i = 0; i < 50; i++) {
+            claim(new RecordingOwner());
+            pass(200);
+        }
+        claim(newcomer);
+        assertThat(verdicts.asked.size()).isEqualTo(1);
+        say(0, Holder.SAME_NODE);
+        say(1, Holder.SAME_NODE);
+        assertThat(verdicts.asked).hasSize(2);
+        assertThat(newcomer.granted).hasSize(1);
     }
 
     @Test

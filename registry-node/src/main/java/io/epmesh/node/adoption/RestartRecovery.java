@@ -23,8 +23,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -189,11 +192,23 @@ public final class RestartRecovery implements AutoCloseable {
     }
 
     private AdoptedNodes adoptedNodes(List<RecordedNode> proven) {
-        return new AdoptedNodes(
-                proven,
-                prover,
-                task -> Thread.ofVirtual().name("contest").start(task),
-                this::handedOver);
+        return new AdoptedNodes(proven, prover, contestThreads(), this::handedOver);
+    }
+
+    /// Not virtual: to read the kernel's tables would keep the carriers from all other virtual
+    /// threads. The queue has one task for each name at most. Idle threads end.
+    private static Executor contestThreads() {
+        int count = Runtime.getRuntime().availableProcessors();
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(
+                        count,
+                        count,
+                        10,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        Thread.ofPlatform().name("contest").daemon().factory());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /// Called on the EPMD event loop.
