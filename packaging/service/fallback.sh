@@ -122,7 +122,9 @@ fail_after_start() {
     mark_failure "$1"
     give_back
     if has_systemd; then
-        journalctl --no-pager -o cat -n 20 -u epmesh.service -u epmesh.socket >&2 || :
+        # After mark_failure, a waiting node fills the log with failed assertions, which hide the cause.
+        journalctl --no-pager -o cat -n 1000 -u epmesh.service -u epmesh.socket |
+            grep -v -e '^Assertion failed for' -e 'asserts failed' | tail -n 20 >&2
     else
         tail -n 5 /var/log/epmesh/epmesh.log >&2 || :
     fi
