@@ -112,7 +112,7 @@ public final class TlsMesh implements AutoCloseable {
         return launch(host, otp, ENV, flags);
     }
 
-    /// @param setup shell commands to run before `erl`
+    /// Launches a node after the shell commands in `setup`.
     public ErlangNode launch(int host, Otp otp, String setup, String flags) throws IOException {
         return ErlangNode.shell(
                 Workplace.of(host(host)),

@@ -24,12 +24,14 @@ public record Recipe(List<Step> steps) {
             Pattern.compile("\\(?(\\w+)(?:@\\w+\\)\\d+)?([$>]) (.+)");
 
     /// What a step does.
-    enum Kind {
+    public enum Kind {
         COMMAND,
         EXPRESSION,
         FILE
     }
 
+    /// One line of a page to run, or one file to write.
+    ///
     /// @param where host, short name of a node, or name of a file
     /// @param text of command, expression or file
     /// @param shown parts of the expected output, each of consecutive lines

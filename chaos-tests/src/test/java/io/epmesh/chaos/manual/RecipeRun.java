@@ -57,7 +57,7 @@ public final class RecipeRun {
     /// What `eval` has exported on each host, as shell code.
     private final Map<Host, String> exported = new HashMap<>();
 
-    /// @param hosts each has a [Workplace]
+    /// Each of the hosts must have a [Workplace].
     public RecipeRun(Hosts hosts) {
         this.hosts = hosts;
     }

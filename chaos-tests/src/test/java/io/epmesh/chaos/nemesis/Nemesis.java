@@ -44,7 +44,7 @@ public final class Nemesis {
     /// Hosts whose nodes stay away until [#populate].
     private final Set<Host> deserted = new HashSet<>();
 
-    /// @param quiet held while nobody may write
+    /// It holds `quiet` while nobody may write.
     public Nemesis(Cluster cluster, History history, Lock quiet) {
         this.quiet = quiet;
         this.cluster = cluster;
