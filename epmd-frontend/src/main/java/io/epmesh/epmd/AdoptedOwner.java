@@ -4,6 +4,8 @@ import io.epmesh.epmd.Adoptions.Holder;
 import io.epmesh.epmd.EpmdRequest.Alive2;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ final class AdoptedOwner implements RegistrationHolder {
     private final Adoptions adoptions;
     private final Claims claims;
     private final Executor loop;
+    private final List<Runnable> refusals = new ArrayList<>(); // empty unless it is checking
     private boolean isChecking;
     private @Nullable Runnable nextCheck;
 
@@ -63,12 +66,27 @@ final class AdoptedOwner implements RegistrationHolder {
                                 loop);
     }
 
+    /// A claim with the same port is probably the node's own, so it gets its verdict however busy
+    /// the host is.
+    @Override
+    public void outwaited(Alive2 claim, Runnable refusal) {
+        if (isChecking && claim.info().port() == registration.info().port()) {
+            refusals.add(refusal);
+        } else {
+            refusal.run();
+        }
+    }
+
     private void checkNext() {
         Runnable check = nextCheck;
         nextCheck = null;
         isChecking = false;
         if (check != null) {
             check.run();
+        } else {
+            List<Runnable> due = List.copyOf(refusals);
+            refusals.clear();
+            due.forEach(Runnable::run);
         }
     }
 

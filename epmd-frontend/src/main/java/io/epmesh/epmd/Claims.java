@@ -85,9 +85,7 @@ final class Claims {
     private void await(Alive2 request, InetAddress source, RegistrationHolder owner) {
         Future<?> endOfGrace =
                 loop.schedule(
-                        () -> outwaited(request.name(), owner),
-                        grace.toNanos(),
-                        TimeUnit.NANOSECONDS);
+                        () -> outwaited(request, owner), grace.toNanos(), TimeUnit.NANOSECONDS);
         waiting.computeIfAbsent(request.name(), _ -> new ArrayDeque<>())
                 .addLast(new Waiting(request, source, owner, endOfGrace));
         registrations
@@ -95,7 +93,8 @@ final class Claims {
                 .ifPresent(holder -> holder.contested(request, source, owner));
     }
 
-    private void outwaited(NodeName name, RegistrationHolder newcomer) {
+    private void outwaited(Alive2 request, RegistrationHolder newcomer) {
+        NodeName name = request.name();
         Optional<RegistrationHolder> holder = registrations.owner(name);
         Optional<RegistrationHolder.Connection> connection =
                 holder.flatMap(RegistrationHolder::connection);
@@ -108,6 +107,8 @@ final class Claims {
                         }
                         refuse(name, newcomer);
                     });
+        } else if (holder.isPresent()) {
+            holder.get().outwaited(request, () -> refuse(name, newcomer));
         } else {
             refuse(name, newcomer);
         }

@@ -62,6 +62,11 @@ public interface RegistrationHolder {
     /// @param newcomer the owner that waits
     default void contested(Alive2 claim, InetAddress source, RegistrationHolder newcomer) {}
 
+    /// The grace of a claim is over. An owner without a connection may put off its refusal.
+    default void outwaited(Alive2 claim, Runnable refusal) {
+        refusal.run();
+    }
+
     /// The host part of the node's full name, if known. EPMD's request does not have it.
     ///
     /// @return the part after the `@`

@@ -162,8 +162,10 @@ class AdoptedOwnerTest {
     @Test
     void claims_repeatedDuringASlowCheck_causeOneMoreCheck() {
         for (int i = 0; i < 50; i++) {
-            claim(new RecordingOwner());
+            RecordingOwner impatient = new RecordingOwner();
+            claim(impatient);
             pass(200);
+            claims.withdraw(A.name(), impatient);
         }
         claim(newcomer);
         assertThat(verdicts.asked.size()).isEqualTo(1);
@@ -193,8 +195,21 @@ class AdoptedOwnerTest {
     }
 
     @Test
-    void claim_verdictAfterTheGrace_changesNothingForIt() {
+    void claim_atTheSamePort_waitsForASlowVerdict() {
+        RecordingOwner same = new RecordingOwner();
         claim(newcomer);
+        claim(same);
+        pass(1_000);
+        say(0, Holder.LIVES);
+        say(1, Holder.SAME_NODE);
+        assertThat(same.granted).hasSize(1);
+        assertThat(same.refusals).isEmpty();
+        assertThat(newcomer.refusals).containsExactly("taken");
+    }
+
+    @Test
+    void claim_atAnotherPort_verdictAfterTheGrace_changesNothingForIt() {
+        claims.claim(new Alive2(A.name(), PortInfo.ofErlangNode(2)), HERE, newcomer);
         pass(200);
         say(0, Holder.SAME_NODE);
         assertThat(newcomer.granted).isEmpty();
