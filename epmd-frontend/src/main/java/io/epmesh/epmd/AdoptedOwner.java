@@ -66,11 +66,11 @@ final class AdoptedOwner implements RegistrationHolder {
                                 loop);
     }
 
-    /// A claim with the same port is probably the node's own, so it gets its verdict however busy
-    /// the host is.
+    /// On a busy host a check takes longer than the grace, and the claim must still get its
+    /// verdict.
     @Override
-    public void outwaited(Alive2 claim, Runnable refusal) {
-        if (isChecking && claim.info().port() == registration.info().port()) {
+    public void outwaited(Runnable refusal) {
+        if (isChecking) {
             refusals.add(refusal);
         } else {
             refusal.run();

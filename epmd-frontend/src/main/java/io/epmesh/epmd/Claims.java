@@ -85,7 +85,9 @@ final class Claims {
     private void await(Alive2 request, InetAddress source, RegistrationHolder owner) {
         Future<?> endOfGrace =
                 loop.schedule(
-                        () -> outwaited(request, owner), grace.toNanos(), TimeUnit.NANOSECONDS);
+                        () -> outwaited(request.name(), owner),
+                        grace.toNanos(),
+                        TimeUnit.NANOSECONDS);
         waiting.computeIfAbsent(request.name(), _ -> new ArrayDeque<>())
                 .addLast(new Waiting(request, source, owner, endOfGrace));
         registrations
@@ -93,8 +95,7 @@ final class Claims {
                 .ifPresent(holder -> holder.contested(request, source, owner));
     }
 
-    private void outwaited(Alive2 request, RegistrationHolder newcomer) {
-        NodeName name = request.name();
+    private void outwaited(NodeName name, RegistrationHolder newcomer) {
         Optional<RegistrationHolder> holder = registrations.owner(name);
         Optional<RegistrationHolder.Connection> connection =
                 holder.flatMap(RegistrationHolder::connection);
@@ -108,7 +109,7 @@ final class Claims {
                         refuse(name, newcomer);
                     });
         } else if (holder.isPresent()) {
-            holder.get().outwaited(request, () -> refuse(name, newcomer));
+            holder.get().outwaited(() -> refuse(name, newcomer));
         } else {
             refuse(name, newcomer);
         }

@@ -63,7 +63,7 @@ public interface RegistrationHolder {
     default void contested(Alive2 claim, InetAddress source, RegistrationHolder newcomer) {}
 
     /// The grace of a claim is over. An owner without a connection may put off its refusal.
-    default void outwaited(Alive2 claim, Runnable refusal) {
+    default void outwaited(Runnable refusal) {
         refusal.run();
     }
 

@@ -208,13 +208,12 @@ class AdoptedOwnerTest {
     }
 
     @Test
-    void claim_atAnotherPort_verdictAfterTheGrace_changesNothingForIt() {
+    void claim_ofASuccessor_waitsForASlowVerdict() {
         claims.claim(new Alive2(A.name(), PortInfo.ofErlangNode(2)), HERE, newcomer);
-        pass(200);
-        say(0, Holder.SAME_NODE);
-        assertThat(newcomer.granted).isEmpty();
-        assertThat(newcomer.refusals).containsExactly("taken");
-        assertThat(registrations.find(A.name())).contains(ADOPTED);
+        pass(1_000);
+        say(0, Holder.GONE);
+        assertThat(newcomer.granted).hasSize(1);
+        assertThat(newcomer.refusals).isEmpty();
     }
 
     @Test
