@@ -55,19 +55,21 @@ final class AdoptedOwner implements RegistrationHolder {
             return;
         }
         isChecking = true;
+        List<Runnable> due = takeRefusals();
         var _ =
                 adoptions
                         .contested(registration, claim.info(), source)
                         .whenCompleteAsync(
                                 (holder, bug) -> {
                                     decide(holder, bug, newcomer);
+                                    due.forEach(Runnable::run);
                                     checkNext();
                                 },
                                 loop);
     }
 
     /// On a busy host a check takes longer than the grace, and the claim must still get its
-    /// verdict.
+    /// verdict. It waits for the running check, and for the next one at most.
     @Override
     public void outwaited(Runnable refusal) {
         if (isChecking) {
@@ -84,10 +86,14 @@ final class AdoptedOwner implements RegistrationHolder {
         if (check != null) {
             check.run();
         } else {
-            List<Runnable> due = List.copyOf(refusals);
-            refusals.clear();
-            due.forEach(Runnable::run);
+            takeRefusals().forEach(Runnable::run);
         }
+    }
+
+    private List<Runnable> takeRefusals() {
+        List<Runnable> taken = List.copyOf(refusals);
+        refusals.clear();
+        return taken;
     }
 
     private void decide(

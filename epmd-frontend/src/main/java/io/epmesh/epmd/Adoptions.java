@@ -51,7 +51,7 @@ public interface Adoptions {
     /// @param holder the adopted registration
     /// @param newcomer what the claim says about its node
     /// @param source the address from which the claim came
-    /// @return completes on any thread; after the grace it is too late for this claim
+    /// @return completes on any thread; the claim waits for it
     CompletionStage<Holder> contested(Registration holder, PortInfo newcomer, InetAddress source);
 
     /// A node has come back. Called on the event loop instead of [Directory#unregistered] and

@@ -18,11 +18,12 @@ import java.util.function.LongFunction;
 /// Decides who gets a name, and tells the [Directory]. Owned by the event loop.
 ///
 /// **Taken names.** A restarted node may register before the end of its last run has arrived
-/// (erlang/otp#11083). So a newcomer waits for at most the grace, and gets the name as soon as the
-/// holder's connection ends. After the grace, the system is asked whether the client has closed
-/// that connection, since its FIN may be lost; if not, the newcomer is refused. An open connection
+/// (erlang/otp#11083). So a newcomer waits for the grace, and gets the name as soon as the holder's
+/// connection ends. After the grace, the system is asked whether the client has closed that
+/// connection, since its FIN may be lost; if not, the newcomer is refused. An open connection
 /// always keeps its name, whatever the node's port does: EPMD has no other proof of life. A holder
-/// without one, an adopted registration, must prove that it is alive when a newcomer waits.
+/// without one, an adopted registration, must prove that it is alive when a newcomer waits, which
+/// may take longer than the grace.
 final class Claims {
     private record Waiting(
             Alive2 request, InetAddress source, RegistrationHolder owner, Future<?> endOfGrace) {}

@@ -176,6 +176,18 @@ class AdoptedOwnerTest {
     }
 
     @Test
+    void claim_whileOthersKeepArriving_isRefused() {
+        claim(newcomer);
+        for (int check = 0; check < 2; check++) {
+            pass(200);
+            claim(new RecordingOwner());
+            say(check, Holder.LIVES);
+        }
+
+        assertThat(newcomer.refusals).containsExactly("taken");
+    }
+
+    @Test
     void claim_holderLives_isRefusedAfterTheGrace() {
         claim(newcomer);
         say(0, Holder.LIVES);
