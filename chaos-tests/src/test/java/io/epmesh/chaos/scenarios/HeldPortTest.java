@@ -15,6 +15,7 @@ import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.SocketUnit;
 import io.epmesh.chaos.hosts.TcpSocket;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -55,6 +56,7 @@ final class HeldPortTest {
         Outcome outcome;
         try (ConstantLookups lookups = ConstantLookups.start(host, targets(nodes))) {
             for (int cycle = 1; cycle <= CYCLES; cycle++) {
+                awaitSaved(host, nodes);
                 unit.killPeer();
                 // Started the usual way: it would start an epmd if that could have the port.
                 ErlangNode fresh =
@@ -97,6 +99,16 @@ final class HeldPortTest {
             Path program = Path.of("/proc", pid, "comm");
             assertThat(program).as("no epmd had the port").content().isNotEqualTo("epmd\n");
         }
+    }
+
+    /// A peer answers a registration before it saves it. Each name follows its length there.
+    private static void awaitSaved(Host host, List<ErlangNode> nodes) {
+        Path journal = host.directory().resolve("data/registrations.journal");
+        List<String> names =
+                nodes.stream().map(it -> "\0" + (char) it.name().length() + it.name()).toList();
+        within(Mesh.SETTLED)
+                .untilAsserted(() ->
+                        assertThat(journal).content(StandardCharsets.ISO_8859_1).contains(names));
     }
 
     private static List<ConstantLookups.Target> targets(List<ErlangNode> nodes) {
