@@ -2,7 +2,7 @@
 %% that nothing was lost. The tuples for AMQP are the records of RabbitMQ's own client.
 -module(load).
 
--export([mnesia/1, publish/0, finish/0]).
+-export([mnesia/1, publish/0, round_trip/0, finish/0]).
 
 -define(PAUSE_MS, 20).
 -define(QUEUE, <<"q">>).
@@ -45,6 +45,12 @@ take(Channel) ->
     {_, {amqp_msg, _, <<N:32, _/bits>>}} =
         amqp_channel:call(Channel, {'basic.get', 0, ?QUEUE, true}),
     N.
+
+%% Fails unless all connected nodes answer.
+-spec round_trip() -> ok.
+round_trip() ->
+    {_, []} = rpc:multicall(nodes(), erlang, node, [], 5000),
+    ok.
 
 %% Ends the load. The result is {whole, Writes, Resumptions}, or what went wrong.
 -spec finish() -> term().

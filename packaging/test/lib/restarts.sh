@@ -45,8 +45,13 @@ restart_both_peers() {
     restart_peer h2 "$1" && wait $!
 }
 
-# The databases are one pair, and the third broker has two others.
-cables_are_back() { (($(epmesh h2 cables | grep -cE 'db@db-h|rabbit@mq3') >= 3)); }
+# The databases are one pair, and the third broker has two others. Each pair must have talked, or
+# its outages would add up to a tick timeout.
+cables_are_back() {
+    (($(epmesh h2 cables | grep -cE 'db@db-h|rabbit@mq3') >= 3)) && in_database round_trip &&
+        compose h2 exec -T broker3 rabbitmqctl eval \
+            '{[ok, ok, ok], []} = rpc:multicall(load, round_trip, []).'
+}
 
 test_restarts() {
     local how host
