@@ -90,10 +90,17 @@ final class TunnelPort extends ChannelInitializer<Channel> {
                 .ifPresent(Cable::seekTarget);
     }
 
+    /// The asker takes the listing as proof that its rule is in force here, also for new cables.
     private void list(Channel channel) {
+        channel.pipeline().addLast(new Deadline(REQUEST_NANOS));
+        cables.policy()
+                .changesApplied()
+                .thenRunAsync(() -> sendListing(channel), channel.eventLoop());
+    }
+
+    private void sendListing(Channel channel) {
         ByteBuf listing = channel.alloc().buffer();
         ListingCodec.encode(cables.views(), listing);
-        channel.pipeline().addLast(new Deadline(REQUEST_NANOS)); // time to read it
         var _ = channel.writeAndFlush(listing).addListener(ChannelFutureListener.CLOSE);
     }
 

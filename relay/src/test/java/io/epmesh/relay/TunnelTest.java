@@ -367,6 +367,22 @@ class TunnelTest {
     }
 
     @Test
+    void listing_waitsForChangesOfPolicy() throws Exception {
+        record Outdated(CompletableFuture<Void> changesApplied) implements Policy {
+            @Override
+            public Treatment between(String source, String target, Span span) {
+                return Treatment.RESET;
+            }
+        }
+        Outdated policy = new Outdated(new CompletableFuture<>());
+        get(there.govern(policy));
+        assertThat(cablesOf(here, there)).isEmpty();
+
+        policy.changesApplied().complete(null);
+        assertThat(listing(here, there).cables()).isEmpty();
+    }
+
+    @Test
     void relay_thatIsGone_hasNoListing() throws Exception {
         InetSocketAddress tunnel = tunnel(there);
         there.close();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The output of a step of a [Replica]. The caller handles it in this order: append, send, publish,
-/// answer.
+/// answer. A step with `remoteRecords` is published before it is sent.
 ///
 /// @param batch local writes, to be made durable and reported by [Replica#durable],
 ///   [Replica#refused] or [Replica#failed]

@@ -404,8 +404,22 @@ public final class Gossip implements AutoCloseable {
             }
             ready.batch().ifPresent(batch -> toDisk(disk, batch));
         });
-        // Sent before this peer shows it, since others get it a hop later.
-        for (Packet packet : ready.packets()) {
+        if (ready.remoteRecords().isEmpty()) {
+            send(ready.packets()); // first, since others get it a hop later
+            ready.publication().ifPresent(this::publish);
+        } else {
+            ready.publication().ifPresent(this::publish);
+            send(ready.packets()); // last, since a packet may confirm the write to its author
+        }
+        ready.answers().forEach(this::answer);
+        if (ready.identityTaken()) {
+            listener.identityTaken();
+            stopped = true;
+        }
+    }
+
+    private void send(List<Packet> packets) {
+        for (Packet packet : packets) {
             sent.count(packet.bytes().unsafeArray());
             switch (packet) {
                 case Packet.To to -> network.send(to.peer(), to.bytes().unsafeArray());
@@ -415,19 +429,14 @@ public final class Gossip implements AutoCloseable {
                         network.sendToVacantAddresses(to.bytes().unsafeArray());
             }
         }
-        ready.publication()
-                .ifPresent(publication -> {
-                    snapshot = publication.snapshot();
-                    if (!publication.changes().owners().isEmpty()) {
-                        network.view(snapshot.livingOthers());
-                    }
-                    listener.published(publication.snapshot(), publication.changes());
-                });
-        ready.answers().forEach(this::answer);
-        if (ready.identityTaken()) {
-            listener.identityTaken();
-            stopped = true;
+    }
+
+    private void publish(Publication publication) {
+        snapshot = publication.snapshot();
+        if (!publication.changes().owners().isEmpty()) {
+            network.view(snapshot.livingOthers());
         }
+        listener.published(publication.snapshot(), publication.changes());
     }
 
     private void answer(Writes.Answer answer) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +76,31 @@ class GossipTest {
         two.await(shown -> shown.mappings().containsKey(A));
         two.close(); // writes of others are synced within half a second, or on close
         assertThat(onDisk(2).byKey()).containsOnlyKeys(A);
+    }
+
+    @Test
+    void standings_writeAndQuestionInOneStep_noAnswerBeforeTheWriteIsShown() throws Exception {
+        MeshPeer one = peer(1, 1).start();
+        MeshPeer two = peer(2, 1).start();
+        met(one, two);
+        Semaphore mayShow = new Semaphore(0);
+        two.beforeShowing = _ -> mayShow.acquireUninterruptibly();
+        try {
+            await(one.gossip.put(A, V));
+            Polling.await("the second peer is busy").until(mayShow::hasQueuedThreads);
+            await(one.gossip.remove(A));
+            var standings = one.gossip.standings(Reach.MESH);
+            await(one.gossip.remove(A)); // changes nothing, but returns after the question is sent
+            mayShow.release();
+
+            assertThat(
+                            await(standings)
+                                    .getOrDefault(two.id, Optional.empty())
+                                    .flatMap(Standing::measurement))
+                    .isEmpty();
+        } finally {
+            mayShow.release(1_000);
+        }
     }
 
     @Test

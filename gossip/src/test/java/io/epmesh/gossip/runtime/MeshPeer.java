@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -30,6 +31,10 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
 
     final PeerId id;
     final Gossip gossip;
+
+    /// Runs on the gossip thread, which it may hold up.
+    volatile Consumer<Snapshot> beforeShowing = _ -> {};
+
     private volatile PMap<Key, Bytes> own = HashTreePMap.empty();
     private Optional<Snapshot> shown = Optional.empty();
     private Optional<Throwable> bug = Optional.empty();
@@ -141,7 +146,12 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
     }
 
     @Override
-    public synchronized void published(Snapshot snapshot, Changes changes) {
+    public void published(Snapshot snapshot, Changes changes) {
+        beforeShowing.accept(snapshot);
+        show(snapshot);
+    }
+
+    private synchronized void show(Snapshot snapshot) {
         shown = Optional.of(snapshot);
         notifyAll();
     }

@@ -443,7 +443,13 @@ public final class MeshRules implements Rules, AutoCloseable {
     }
 
     RulePolicy policy() {
-        return new RulePolicy(table, this::isSlowedElsewhere, names);
+        return new RulePolicy(table, this::isSlowedElsewhere, names, this::changesApplied);
+    }
+
+    /// Completes when the relay follows all that is published now; never if this peer has stopped.
+    private CompletionStage<Void> changesApplied() {
+        return CompletableFuture.supplyAsync(() -> governed, this::run)
+                .thenCompose(Function.identity());
     }
 
     /// Whether a node's host has its own relay, which then delays what that node sends.

@@ -8,6 +8,7 @@ import io.epmesh.relay.Policy;
 import io.epmesh.relay.Policy.Span;
 import io.epmesh.relay.Treatment;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -17,7 +18,12 @@ import java.util.function.Supplier;
 /// @param slowedElsewhere whether the relay on the sender's own host delays its data. A cable
 ///   between two hosts is in both relays, and only one may delay it
 /// @param names supplies the current name table
-record RulePolicy(RuleTable table, Predicate<FullName> slowedElsewhere, Supplier<NameTable> names)
+/// @param caughtUp implements [#changesApplied]
+record RulePolicy(
+        RuleTable table,
+        Predicate<FullName> slowedElsewhere,
+        Supplier<NameTable> names,
+        Supplier<CompletionStage<Void>> caughtUp)
         implements Policy {
     @Override
     public Treatment between(String source, String target, Span span) {
@@ -28,6 +34,11 @@ record RulePolicy(RuleTable table, Predicate<FullName> slowedElsewhere, Supplier
         }
         return new Treatment(
                 effect(from.get(), to.get(), span), effect(to.get(), from.get(), span));
+    }
+
+    @Override
+    public CompletionStage<Void> changesApplied() {
+        return caughtUp.get();
     }
 
     private Effect effect(FullName sender, FullName receiver, Span span) {

@@ -374,7 +374,10 @@ class MeshRulesTest {
                         .mapToObj(i -> replication.running().write(List.of(stored(i))))
                         .toList();
         writes.forEach(MeshRulesTest::outcome);
+        CompletionStage<Treatment> applied =
+                relay.policy.changesApplied().thenApply(_ -> relay.between("a@h1", "n99@h2"));
         relay.governs.countDown();
+        assertThat(outcome(applied)).isEqualTo(STALLED);
         done(first);
         for (int i = 0; i < 100; i++) {
             awaitTreatment("a@h1", "n" + i + "@h2", STALLED);

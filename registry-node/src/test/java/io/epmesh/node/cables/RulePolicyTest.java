@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class RulePolicyTest {
@@ -35,7 +36,8 @@ class RulePolicyTest {
             new RulePolicy(
                     table("a@h1", "b@h2", SLOW),
                     sender -> sender.name().equals("a"),
-                    () -> new MeshState().table(1));
+                    () -> new MeshState().table(1),
+                    CompletableFuture::new);
 
     @Test
     void cableThroughATunnel_isSlowedOnceEachWay() {
@@ -74,7 +76,11 @@ class RulePolicyTest {
     }
 
     private static RulePolicy resetBetweenH1AndH2(MeshState mesh) {
-        return new RulePolicy(table("h1", "h2", Effect.reset()), _ -> false, () -> mesh.table(1));
+        return new RulePolicy(
+                table("h1", "h2", Effect.reset()),
+                _ -> false,
+                () -> mesh.table(1),
+                CompletableFuture::new);
     }
 
     private static RuleTable table(String one, String other, Effect effect) {
