@@ -3,7 +3,9 @@
 
 -export([listen/0, send_to/1, problems/0, received/0]).
 
--define(PAUSE_MS, 20).
+%% Of all nodes together. They share one machine: at a fixed rate for each pair, a large cluster
+%% leaves its peers too little processor time to restart within the tick time.
+-define(MESSAGES_PER_SECOND, 300).
 -define(MAX_BYTES, 8000).
 -define(ANSWER_MS, 30000).
 
@@ -20,7 +22,9 @@ listen() ->
 -spec send_to([node()]) -> ok.
 send_to(Nodes) ->
     persistent_term:put(?MODULE, Nodes),
-    lists:foreach(fun(Node) -> spawn(fun() -> sender(Node, 1) end) end, Nodes).
+    Senders = length(Nodes) * (length(Nodes) + 1),
+    PauseMs = 1000 * Senders div ?MESSAGES_PER_SECOND,
+    lists:foreach(fun(Node) -> spawn(fun() -> sender(Node, 1, PauseMs) end) end, Nodes).
 
 %% What went wrong since the last call. A node that does not answer counts too.
 -spec problems() -> [tuple()].
@@ -38,11 +42,11 @@ ask(Question) ->
         {Question, Answer} -> Answer
     end.
 
-sender(Node, Number) ->
+sender(Node, Number, PauseMs) ->
     Bytes = rand:bytes(rand:uniform(?MAX_BYTES)),
     {?MODULE, Node} ! {message, node(), Number, Bytes, erlang:crc32(Bytes)},
-    timer:sleep(?PAUSE_MS),
-    sender(Node, Number + 1).
+    timer:sleep(PauseMs),
+    sender(Node, Number + 1, PauseMs).
 
 receiver(Last, Problems) ->
     receive
