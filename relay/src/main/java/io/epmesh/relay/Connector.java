@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetSocketAddress;
@@ -36,6 +37,7 @@ final class Connector {
     private final TunnelClient tunnels;
     private final Gatekeeper keeper;
     private final long deadlineNanos;
+    private final ResumeQueue resumptions = new ResumeQueue();
 
     /// @param bootstrap with group, channel and options
     /// @param deadlineNanos how long another relay may take to answer
@@ -126,12 +128,17 @@ final class Connector {
     }
 
     private void far(Cable cable, InetSocketAddress tunnel, Purpose purpose, Listener listener) {
-        tunnels.call(
-                tunnel,
-                new TunnelRequest.Join(cable.source(), cable.target(), purpose),
-                deadlineNanos,
-                () -> new Answered(cable, tunnel, purpose, listener),
-                () -> fail(cable, TunnelAnswer.NOT_REACHED, listener));
+        TunnelRequest.Join request =
+                new TunnelRequest.Join(cable.source(), cable.target(), purpose);
+        Supplier<ChannelHandler> answer = () -> new Answered(cable, tunnel, purpose, listener);
+        Runnable refuse = () -> fail(cable, TunnelAnswer.NOT_REACHED, listener);
+        Supplier<CompletionStage<Boolean>> call =
+                () -> tunnels.call(tunnel, request, deadlineNanos, answer, refuse);
+        if (purpose == Purpose.RESUME_STREAM) {
+            resumptions.add(tunnel, request, new ResumeQueue.Attempt(call, refuse));
+        } else {
+            var _ = call.get();
+        }
     }
 
     private static void join(

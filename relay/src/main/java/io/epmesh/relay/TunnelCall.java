@@ -11,6 +11,9 @@ import java.util.List;
 final class TunnelCall extends ByteToMessageDecoder {
     /// Receives the outcome.
     interface Caller {
+        /// The request has been sent, so the handshake of TLS is over.
+        void sent();
+
         /// The reader of the answer, from its first byte on.
         ChannelHandler answered();
 
@@ -38,7 +41,15 @@ final class TunnelCall extends ByteToMessageDecoder {
     public void channelActive(ChannelHandlerContext context) {
         ByteBuf bytes = context.alloc().buffer();
         TunnelCodec.encode(request, version, bytes);
-        var _ = context.writeAndFlush(bytes, context.voidPromise());
+        var _ =
+                context.writeAndFlush(bytes)
+                        .addListener(written -> {
+                            if (written.isSuccess()) {
+                                caller.sent();
+                            } else {
+                                var _ = context.close();
+                            }
+                        });
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -56,13 +57,16 @@ final class TunnelClient {
     ///   from the pipeline
     /// @param answer creates the reader of the answer, from its first byte on
     /// @param failed called if there is no answer
-    void call(
+    /// @return whether the request was sent, which is known before the answer
+    CompletionStage<Boolean> call(
             InetSocketAddress tunnel,
             TunnelRequest request,
             long deadlineNanos,
             Supplier<ChannelHandler> answer,
             Runnable failed) {
-        new Call(tunnel, request, deadlineNanos, answer, failed).connect(versions.highest());
+        Call call = new Call(tunnel, request, deadlineNanos, answer, failed);
+        call.connect(versions.highest());
+        return call.isSent;
     }
 
     /// Asks another relay for its cables.
@@ -99,6 +103,7 @@ final class TunnelClient {
         private final long deadlineNanos;
         private final Supplier<ChannelHandler> answer;
         private final Runnable failed;
+        private final CompletableFuture<Boolean> isSent = new CompletableFuture<>();
         private int version;
         private boolean over;
 
@@ -144,6 +149,11 @@ final class TunnelClient {
         }
 
         @Override
+        public void sent() {
+            isSent.complete(true);
+        }
+
+        @Override
         public ChannelHandler answered() {
             over = true;
             return answer.get();
@@ -169,6 +179,7 @@ final class TunnelClient {
 
         @Override
         public void unanswered() {
+            isSent.complete(false);
             if (!over) {
                 over = true;
                 failed.run();

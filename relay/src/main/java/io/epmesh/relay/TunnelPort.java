@@ -95,7 +95,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
         channel.pipeline().addLast(new Deadline(REQUEST_NANOS));
         cables.policy()
                 .changesApplied()
-                .thenRunAsync(() -> sendListing(channel), channel.eventLoop());
+                .thenRun(() -> channel.eventLoop().execute(() -> sendListing(channel)));
     }
 
     private void sendListing(Channel channel) {

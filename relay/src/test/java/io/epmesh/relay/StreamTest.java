@@ -20,12 +20,14 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -201,6 +203,38 @@ class StreamTest {
             govern(last, Treatment.RESET);
             assertThat(read(connect(other, Purpose.RESUME_STREAM), 100)).isEqualTo("ENDED");
         }
+    }
+
+    @Test
+    void resume_manyAtASlowRelay_beginsOnlyAFewHandshakes(@TempDir Path keys) throws Exception {
+        Optional<TunnelSettings.Tls> tls = Optional.of(TunnelKeys.make(keys, "mesh"));
+        place = new Place.Far(Nodes.address(distribution));
+        try (Relay other =
+                Relay.startWithoutTunnel(
+                        () -> tls, RelayLimits.DEFAULTS, SourceFinder.NONE, Nodes.ANY_TLS)) {
+            for (int i = 0; i < 20; i++) {
+                connect(other, Purpose.RESUME_STREAM);
+            }
+
+            for (int i = 0; i < ResumeQueue.MAX_CONNECTING; i++) {
+                accept(distribution);
+            }
+            assertSilent(distribution);
+        }
+    }
+
+    @Test
+    void resume_ofNodesThatDoNotAnswer_holdsUpNoOther() throws Exception {
+        Socket oldest = connect(Purpose.RESUME_STREAM);
+        Socket itsTarget = answer(2, "");
+        for (int i = 0; i < 8; i++) {
+            connect(Purpose.RESUME_STREAM);
+            answer(2, "");
+        }
+
+        send(itsTarget, ACCEPTED);
+
+        assertThat(read(oldest, 6)).isEqualTo("STREAM");
     }
 
     @Test
