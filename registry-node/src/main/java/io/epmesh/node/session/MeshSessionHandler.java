@@ -157,7 +157,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
         inFlight++;
         Runnable known =
                 () -> {
-                    if (!ended) {
+                    if (!ended && ctx.channel().isOpen()) {
                         start(ctx, frame, request);
                     }
                     answered(ctx);

@@ -104,7 +104,7 @@ final class SessionOutput {
 
     /// Returns whether the answer fitted into a frame. If not, an error was sent instead.
     boolean write(Frame request, Answer answer) {
-        if (ended) {
+        if (ended || !channel.isOpen()) {
             return true;
         }
         Frame frame = MeshCodec.encodeAnswer(request.type(), request.request(), answer);

@@ -2,11 +2,15 @@ package io.epmesh.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.threads.IoThread;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.mesh.FakeMesh;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -76,6 +80,27 @@ class UnreadSessionTest {
         assertThat(client.isOpen()).isTrue();
         pass(1);
         assertThat(client.isOpen()).isFalse();
+    }
+
+    /// Netty closes a socket some tasks before it tells the session.
+    @Test
+    void answer_toASocketThatHasJustClosed_isDropped() {
+        IoThread thread = new IoThread("closed");
+        try {
+            Channel channel =
+                    thread.tcpClient()
+                            .handler(new ChannelInboundHandlerAdapter())
+                            .register()
+                            .syncUninterruptibly()
+                            .channel();
+            channel.close().syncUninterruptibly();
+            SessionOutput output =
+                    new SessionOutput(channel, new SendScheduler(1_000), SessionHello.of(""));
+
+            assertThat(output.write(frame(), new Answer.Done())).isTrue();
+        } finally {
+            thread.stop(Duration.ofSeconds(2));
+        }
     }
 
     @Test
