@@ -299,8 +299,9 @@ enrol(Registry, #state{ends = Ends} = State) ->
     State#state{registry = Registry}.
 
 inquire(#state{ends = Ends, far = Far, quiet = Quiet, inquiry = Inquiry} = State) ->
+    IsDue = State#state.ticks rem (?HEARTBEAT_TICKS * epmesh_resume:slowdown(Ends)) =:= 0,
     case is_waiting(State) of
-        true when Inquiry =:= undefined ->
+        true when IsDue, Inquiry =:= undefined ->
             State#state{inquiry = start(inquire, [Ends, Far =:= none, Quiet * ?TICK_MS])};
         true ->
             State;
@@ -308,11 +309,12 @@ inquire(#state{ends = Ends, far = Far, quiet = Quiet, inquiry = Inquiry} = State
             State#state{ends = epmesh_resume:locate(Ends)}
     end.
 
-retry(#state{retry = Timer, attempts = Attempts} = State) ->
+retry(#state{retry = Timer, attempts = Attempts, ends = Ends} = State) ->
     case Timer =:= undefined andalso is_waiting(State) of
         true ->
             ok = epmesh_session:hurry(),
-            attempt(State#state{retry = erlang:start_timer(pause_ms(Attempts), self(), retry)});
+            PauseMs = pause_ms(Attempts) * epmesh_resume:slowdown(Ends),
+            attempt(State#state{retry = erlang:start_timer(PauseMs, self(), retry)});
         false ->
             State
     end.

@@ -2,7 +2,7 @@
 %% That takes time, so epmesh_carrier runs it in processes whose exit reason is the result.
 -module(epmesh_resume).
 
--export([locate/1, run/2]).
+-export([locate/1, slowdown/1, run/2]).
 
 -export_type([ends/0]).
 
@@ -10,6 +10,11 @@
 -define(ASK_MS, 1000).
 %% Inquiries, a second apart, in which a running node finds its restarted peer and registers.
 -define(MOST_MISSES, 8).
+%% Each question costs a connection. Hundreds of streams at full rate would take the processor from
+%% the peer that they wait for.
+-define(STREAMS_AT_FULL_RATE, 8).
+-define(FULL_RATE_MS, 2000).
+-define(MOST_SLOWDOWN, 4).
 
 -type ends() :: #{
     role := caller | target,
@@ -22,12 +27,14 @@
     creation => non_neg_integer(),
     %% Where the other node was last registered, and how often it has been missed there since.
     peer => binary(),
-    misses => non_neg_integer()
+    misses => non_neg_integer(),
+    slowdown => pos_integer()
 }.
 
 %% Notes where the other node is registered. To be called while the stream flows.
 -spec locate(ends()) -> ends().
-locate(#{other := Other} = Ends) ->
+locate(#{other := Other} = Before) ->
+    Ends = maps:remove(slowdown, Before),
     case epmesh_names:info(Other) of
         #{source := live, peer := Peer, creation := Creation} when is_binary(Peer) ->
             case maps:get(creation, Ends, Creation) of
@@ -37,6 +44,11 @@ locate(#{other := Other} = Ends) ->
         _ ->
             Ends#{misses => 0}
     end.
+
+%% By this factor the pauses between dials, and between inquiries, are longer.
+-spec slowdown(ends()) -> pos_integer().
+slowdown(#{misses := Misses}) when Misses > 0 -> 1;
+slowdown(Ends) -> maps:get(slowdown, Ends, 1).
 
 -spec run(dial | inquire, [term()]) -> no_return().
 run(dial, [Ends, Carrier]) -> exit(dial(Ends, Carrier));
@@ -72,9 +84,15 @@ verdict(_) -> later.
 inquire(Ends, IsBroken, QuietMs) ->
     case QuietMs > patience_ms() orelse (IsBroken andalso is_reset(Ends)) of
         true -> ended;
-        false when IsBroken -> look_for(Ends);
-        false -> later
+        false when IsBroken -> look_for(slow_down(Ends, QuietMs));
+        false -> {waiting, slow_down(Ends, QuietMs)}
     end.
+
+slow_down(Ends, QuietMs) when QuietMs < ?FULL_RATE_MS ->
+    Ends;
+slow_down(Ends, _QuietMs) ->
+    Others = max(0, maps:get(streams, epmesh_streams:info()) - 1),
+    Ends#{slowdown => min(?MOST_SLOWDOWN, 1 + Others div ?STREAMS_AT_FULL_RATE)}.
 
 %% Distribution gives up first. This ends a stream that is too full to see that, or that cannot
 %% deliver its end.
@@ -105,8 +123,8 @@ look_for(#{other := Other, peer := Peer, misses := Misses} = Ends) ->
                 false -> {waiting, Ends#{misses := 0}}
             end
     end;
-look_for(_NeverRegistered) ->
-    later.
+look_for(NeverRegistered) ->
+    {waiting, NeverRegistered}.
 
 is_missing(#{source := Source}) -> Source =:= static;
 is_missing(Entry) -> Entry =:= not_found.

@@ -18,6 +18,7 @@ long() ->
     [
         network_resetOrSilent_isUnnoticed,
         ends_duringAnOutage_areSeenAfterIt,
+        manyStreams_askLessOften,
         refusedNamesake_doesNotWinARestart
     ].
 
@@ -264,6 +265,21 @@ streams_beyondTheLimit_arePlain(Config) ->
     until(fun() -> maps:get(streams, info(Full)) =:= 1024 end),
     lists:foreach(fun traffic/1, [{A, Full}, {Full, C}]),
     ?assertEqual([0, 1024, 0], [maps:get(streams, info(Node)) || Node <- [A, Full, C]]).
+
+manyStreams_askLessOften(Config) ->
+    {A, _} = Pair = traffic({node(h1, Config), node(h2, Config)}),
+    ok = call(A, {epmesh_traffic, fill, [40]}),
+    stop_peer(h1, "KILL", Config),
+    timer:sleep(6000),
+    Questions = {epmesh_resume, run, 2},
+    {Micros, {call_count, Count}} = timer:tc(fun() ->
+        1 = call(A, {erlang, trace_pattern, [Questions, true, [call_count]]}),
+        timer:sleep(4000),
+        call(A, {erlang, trace_info, [Questions, call_count]})
+    end),
+    start_peer(h1, "127.0.0.1", Config),
+    flows(Pair),
+    ?assertMatch(PerSecond when PerSecond < 2.5, Count / (Micros / 1000000)).
 
 %% Peers. They end with the process that has started them, so one process does that for all cases.
 
