@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -206,6 +207,7 @@ class StreamTest {
     }
 
     @Test
+    @Tag("integration")
     void resume_manyAtASlowRelay_beginsOnlyAFewHandshakes(@TempDir Path keys) throws Exception {
         Optional<TunnelSettings.Tls> tls = Optional.of(TunnelKeys.make(keys, "mesh"));
         place = new Place.Far(Nodes.address(distribution));
