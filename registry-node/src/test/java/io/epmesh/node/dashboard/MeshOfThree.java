@@ -47,6 +47,9 @@ final class MeshOfThree implements AutoCloseable {
     private final Map<String, ServerSocket> listeners = new HashMap<>();
     private final Socket closed = new Socket();
 
+    /// Peers go on dialling a stopped member, whose port may go to a test in another process.
+    private final String meshName = "test" + ProcessHandle.current().pid();
+
     /// Peers with relays.
     MeshOfThree(Path directory) throws Exception {
         this(directory, Map.of(ConfigurationKey.RELAY, "all"));
@@ -73,6 +76,7 @@ final class MeshOfThree implements AutoCloseable {
     /// Starts a peer that joins the mesh. The caller must stop it.
     RunningPeer another(String host, Map<ConfigurationKey, String> settings) throws Exception {
         Map<ConfigurationKey, String> all = new HashMap<>(common);
+        all.put(ConfigurationKey.MESH_NAME, meshName);
         all.put(ConfigurationKey.HOST_NAME, host);
         all.put(ConfigurationKey.GOSSIP_ADDRESS, "127.0.0.1");
         all.put(ConfigurationKey.JOIN, peers.isEmpty() ? "none" : gossipAddress(peers.getFirst()));
