@@ -15,7 +15,6 @@ import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.SocketUnit;
 import io.epmesh.chaos.hosts.TcpSocket;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -56,7 +55,7 @@ final class HeldPortTest {
         Outcome outcome;
         try (ConstantLookups lookups = ConstantLookups.start(host, targets(nodes))) {
             for (int cycle = 1; cycle <= CYCLES; cycle++) {
-                awaitSaved(host, nodes);
+                Mesh.awaitSaved(host, nodes);
                 unit.killPeer();
                 // Started the usual way: it would start an epmd if that could have the port.
                 ErlangNode fresh =
@@ -99,16 +98,6 @@ final class HeldPortTest {
             Path program = Path.of("/proc", pid, "comm");
             assertThat(program).as("no epmd had the port").content().isNotEqualTo("epmd\n");
         }
-    }
-
-    /// A peer answers a registration before it saves it. Each name follows its length there.
-    private static void awaitSaved(Host host, List<ErlangNode> nodes) {
-        Path journal = host.directory().resolve("data/registrations.journal");
-        List<String> names =
-                nodes.stream().map(it -> "\0" + (char) it.name().length() + it.name()).toList();
-        within(Mesh.SETTLED)
-                .untilAsserted(() ->
-                        assertThat(journal).content(StandardCharsets.ISO_8859_1).contains(names));
     }
 
     private static List<ConstantLookups.Target> targets(List<ErlangNode> nodes) {

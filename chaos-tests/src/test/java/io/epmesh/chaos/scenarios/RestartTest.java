@@ -74,7 +74,7 @@ final class RestartTest {
     void restart_nodesThatCannotRegisterAgain_areAnsweredAtOnceAndHandedOver() throws Exception {
         Peer peer = startPeer();
         List<ErlangNode> nodes = startNodes(3);
-        awaitSource(nodes, "live");
+        awaitSaved(nodes);
         signal("STOP", nodes);
         List<String> listed = host.epmdOf("127.0.0.1").names();
 
@@ -102,7 +102,7 @@ final class RestartTest {
     void restart_afterAReboot_nothingIsAdopted() throws Exception {
         Peer peer = startPeer();
         List<ErlangNode> nodes = startNodes(2);
-        awaitSource(nodes, "live");
+        awaitSaved(nodes);
         signal("STOP", nodes);
 
         peer.kill();
@@ -120,7 +120,7 @@ final class RestartTest {
     void restart_portHasAnotherNode_formerNodeIsNotAnswered() throws Exception {
         Peer peer = startPeer();
         List<ErlangNode> nodes = startNodes(2);
-        awaitSource(nodes, "live");
+        awaitSaved(nodes);
         signal("STOP", nodes);
 
         peer.kill();
@@ -137,7 +137,7 @@ final class RestartTest {
     void claim_ofAnAdoptedName_isGrantedOnlyOnceItsNodeHasEnded() throws Exception {
         Peer peer = startPeer();
         List<ErlangNode> nodes = startNodes(1);
-        awaitSource(nodes, "live");
+        awaitSaved(nodes);
         signal("STOP", nodes);
         peer.kill();
         restart(peer);
@@ -157,7 +157,7 @@ final class RestartTest {
     void adopted_nodeEnds_isDropped() throws Exception {
         Peer peer = startPeer();
         List<ErlangNode> nodes = startNodes(2);
-        awaitSource(nodes, "live");
+        awaitSaved(nodes);
         signal("STOP", nodes);
         peer.kill();
         restart(peer);
@@ -202,7 +202,7 @@ final class RestartTest {
     void takeover_ofTheEpmdThatANodeStartedInTheGap_allAreAnswered() throws Exception {
         Peer peer = startPeer();
         List<ErlangNode> nodes = startNodes(2);
-        awaitSource(nodes, "live");
+        awaitSaved(nodes);
 
         peer.kill();
         host.process("erl", "-noinput", "-sname", "fresh").start();
@@ -293,8 +293,9 @@ final class RestartTest {
         }
     }
 
-    private void awaitSource(List<ErlangNode> nodes, String source) {
-        within(SETTLED).untilAsserted(() -> checkSource(nodes, source));
+    private void awaitSaved(List<ErlangNode> nodes) {
+        within(SETTLED).untilAsserted(() -> checkSource(nodes, "live"));
+        Mesh.awaitSaved(host, nodes);
     }
 
     private void checkSource(List<ErlangNode> nodes, String source) {
