@@ -22,8 +22,10 @@ release_bootsJoinsAndAnswers(Config) ->
     Env = fun(Name) -> [{"ERL_EPMD_PORT", integer_to_list(Port)}, {"NAME", Name}] end,
     Names = ["mesh_example1", "mesh_example2"],
     Do = fun(Name, Command) -> run(Script ++ " " ++ Command, [{env, Env(Name)}]) end,
-    %% One at a time, because the script rewrites vm.args at each command.
-    Releases = [foreground(Script, Env(Name), fun() -> Do(Name, "ping") end) || Name <- Names],
+    Releases = [
+        foreground(Script, Env(Name), filename:join(Built, Name), fun() -> Do(Name, "ping") end)
+     || Name <- Names
+    ],
     {ok, Host} = inet:gethostname(),
     Expected = io_lib:format("{mesh_example1@~s, [mesh_example2@~s]}\n", [Host, Host]),
     epmesh_world:until(fun() ->
@@ -47,10 +49,13 @@ release_bootsJoinsAndAnswers(Config) ->
      || Release <- Releases
     ].
 
-foreground(Script, Env, Ping) ->
-    Release = open_port(
-        {spawn_executable, Script}, [{args, ["foreground"]}, {env, Env}, exit_status]
-    ),
+%% Each command of the script empties vm.args and writes it again, also "ping" while the node reads
+%% it. So the node gets its own copy, in Dir.
+foreground(Script, Env, Dir, Ping) ->
+    ok = file:make_dir(Dir),
+    Release = open_port({spawn_executable, Script}, [
+        {args, ["foreground"]}, {env, [{"RELX_OUT_FILE_PATH", Dir} | Env]}, exit_status
+    ]),
     epmesh_world:until(fun() -> Ping() =:= {0, <<"pong\n">>} end),
     Release.
 
