@@ -11,11 +11,13 @@ import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.Workplace;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// What `doctor` can only learn from the processes of its host.
+/// What `doctor` says about the processes of its host.
 @SuppressWarnings("NullAway.Init")
 final class DoctorAdviceTest {
     private static Hosts hosts;
@@ -54,6 +56,23 @@ final class DoctorAdviceTest {
                 assertThat(c.reaches("b@h1")).isTrue();
                 assertThat(host.epmesh("doctor", "b@h1").orFail().out()).contains("note  name:");
             }
+        }
+    }
+
+    /// A calling node would wait for it too.
+    @Test
+    void nodeThatAnswersAfterFourSeconds_isNotWrong() throws Exception {
+        try (ErlangNode busy = node("-sname", "busy@h1")) {
+            host.signal("STOP", busy.process());
+            CompletableFuture<Void> resumed =
+                    CompletableFuture.runAsync(
+                            () -> host.signal("CONT", busy.process()),
+                            CompletableFuture.delayedExecutor(4, TimeUnit.SECONDS));
+
+            String report = host.epmesh("doctor", "busy@h1").out();
+
+            resumed.join();
+            assertThat(report).contains("busy@h1 answers there").doesNotContain("WRONG");
         }
     }
 

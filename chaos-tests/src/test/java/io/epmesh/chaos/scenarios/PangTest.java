@@ -233,7 +233,8 @@ final class PangTest {
         void filteredPort() throws Exception {
             hosts.there().dropPort(9200);
             hosts.here().epmesh("add-node", "filtered@h2", "9200").orFail();
-            assertThat(wrong(doctor("filtered@h2", "chaos"))).contains("no connection within");
+            assertThat(wrong(doctor("filtered@h2", "chaos")))
+                    .contains("no connection within 2000 ms");
         }
 
         @Test

@@ -47,8 +47,8 @@ final class SystemInspector implements Inspector, AutoCloseable {
     private static final InetAddress LOOPBACK = OwnAddresses.loopback();
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /// The first handshake also loads the code of TLS, on both sides.
-    private static final Duration TLS_TIMEOUT = Duration.ofSeconds(5);
+    /// As long as a calling node waits, by the default of `net_setuptime`.
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(7);
 
     private static final int TIMEOUT_MILLIS = Math.toIntExact(TIMEOUT.toMillis());
 
@@ -69,9 +69,7 @@ final class SystemInspector implements Inspector, AutoCloseable {
 
     private SystemInspector(Optional<SslContext> nodeTls) {
         this.nodeTls = nodeTls;
-        handshake =
-                new DistributionHandshake(
-                        nodeTls.isPresent() ? TLS_TIMEOUT : TIMEOUT, () -> nodeTls);
+        handshake = new DistributionHandshake(HANDSHAKE_TIMEOUT, () -> nodeTls);
     }
 
     /// An inspector that uses the node certificate in a data directory, if this user can read one.

@@ -16,6 +16,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -56,6 +57,10 @@ public final class DistributionHandshake implements AutoCloseable {
     /// The time from the first packet to the challenge. A node on the same host needs less than a
     /// millisecond.
     public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(2);
+
+    /// The kernel accepts a connection even for a busy node, so a longer deadline need not be spent
+    /// on a port that a firewall hides.
+    private static final int CONNECT_MILLIS = 2_000;
 
     /// Far more than the handshakes that ever run with one node at the same time.
     static final int NAME_POOL_SIZE = 1_024;
@@ -227,7 +232,9 @@ public final class DistributionHandshake implements AutoCloseable {
         }
         Channel channel = connecting.channel();
         connecting.addListener(connected -> {
-            if (!connected.isSuccess()) {
+            if (connected.cause() instanceof ConnectTimeoutException) {
+                result.complete(noConnection(CONNECT_MILLIS));
+            } else if (!connected.isSuccess()) {
                 result.complete(new Refused(reason(connected.cause())));
             }
         });
@@ -245,7 +252,7 @@ public final class DistributionHandshake implements AutoCloseable {
         return new Bootstrap()
                 .group(group)
                 .channelFactory(sockets)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .handler(
                         new ChannelInitializer<>() {
                             @Override
@@ -257,11 +264,12 @@ public final class DistributionHandshake implements AutoCloseable {
     }
 
     private void timeOut(Channel channel, CompletableFuture<HandshakeResult> result) {
-        result.complete(
-                channel.isActive()
-                        ? new Accepts()
-                        : new Refused("no connection within " + deadline.toMillis() + " ms"));
+        result.complete(channel.isActive() ? new Accepts() : noConnection(deadline.toMillis()));
         Future<?> _ = channel.close();
+    }
+
+    private static Refused noConnection(long millis) {
+        return new Refused("no connection within " + millis + " ms");
     }
 
     private String nextName() {
