@@ -119,7 +119,9 @@ final class PortCheck {
                             "port %d accepts connections, but does not answer like a node"
                                     .formatted(port),
                             "the node there is suspended or overloaded, or another program is using"
-                                    + " the port ('ss -ltnp sport = :%d' there)".formatted(port));
+                                    + " the port ('ss -ltnp sport = :%d' there)".formatted(port)
+                                    + "; if that is a peer, it only relays: look for a cut, and"
+                                    + " check the node's own port");
             case HandshakeResult.OutOfSockets(String reason) ->
                     results.failed(
                             step,
@@ -270,7 +272,10 @@ final class PortCheck {
             case UNKNOWN ->
                     results.failed(
                             COOKIE,
-                            "not checked, since " + obstacle,
+                            "not checked, since "
+                                    + (hasAnswered()
+                                            ? "the node did not finish the handshake"
+                                            : obstacle),
                             "correct that, or run epmesh:diagnose/1 on the node that cannot"
                                     + " connect");
         }

@@ -10,6 +10,7 @@ import io.epmesh.node.handshake.HandshakeResult;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +26,7 @@ final class RouteFinder {
     private final Optional<Cookie> cookie;
     private final Inspector inspector;
     private final Set<InetSocketAddress> tried = new HashSet<>();
+    private final List<EpmdResult.OfLookup> lookups = new ArrayList<>();
 
     /// The full name of another node that answered instead.
     private Optional<String> other = Optional.empty();
@@ -95,8 +97,10 @@ final class RouteFinder {
     }
 
     private Optional<InetSocketAddress> byEpmd(InetAddress host) {
-        if (!(inspector.port(new InetSocketAddress(host, epmdPort), node.name())
-                instanceof EpmdResult.Found(_, var info))) {
+        EpmdResult.OfLookup lookup =
+                inspector.port(new InetSocketAddress(host, epmdPort), node.name());
+        lookups.add(lookup);
+        if (!(lookup instanceof EpmdResult.Found(_, var info))) {
             return Optional.empty();
         }
         isBeam &= info.isBeam();
@@ -146,7 +150,12 @@ final class RouteFinder {
         if (other.isPresent()) {
             return new NodeRoute.Missing("%s answers instead of %s".formatted(other.get(), node));
         }
-        return new NodeRoute.Missing(
-                (entry.isPresent() ? "%s does not answer" : "node %s not found").formatted(node));
+        if (entry.isPresent() || !tried.isEmpty()) {
+            return new NodeRoute.Missing("%s does not answer".formatted(node));
+        }
+        if (!lookups.isEmpty() && !lookups.contains(new EpmdResult.NotFound())) {
+            return new NodeRoute.Missing("no epmd answers on the host of %s".formatted(node));
+        }
+        return new NodeRoute.Missing("node %s not found".formatted(node));
     }
 }

@@ -307,6 +307,13 @@ class NodeCheckTest {
         assertThat(results()).last().asString().contains("cable-ports");
     }
 
+    @Test
+    void run_silenceBehindARelay_advisesToLookPastThePeer() {
+        inspector.nodes.put("b@h2", entry(9200, NodeEntry.State.UP));
+        inspector.handshakes.put(PORT, new HandshakeResult.Accepts());
+        assertThat(results()).last().asString().contains("the node's own port", "cut");
+    }
+
     /// The node listens on its own loopback, and the epmd here leads to it through the relay.
     @Test
     void run_nodeBehindTheRelay_isOk() {

@@ -47,6 +47,13 @@ final class PortCheckTest {
     }
 
     @Test
+    void cookie_nodeGivesOnlyItsName_saysThatTheHandshakeDidNotFinish() throws IOException {
+        inspector.handshakes.put(PORT, NODE);
+        assertThat(wrong())
+                .containsExactly("not checked, since the node did not finish the handshake");
+    }
+
+    @Test
     void refused_nodeAnswersInTheOtherFamily_saysSo() throws IOException {
         InetSocketAddress six = FakeInspector.at("2001:db8::2", 9100);
         inspector.hosts.put("h2", six.getAddress());

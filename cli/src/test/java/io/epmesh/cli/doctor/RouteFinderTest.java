@@ -112,6 +112,26 @@ class RouteFinderTest {
                 .isEqualTo(new NodeRoute.Missing("node a@h1 not found"));
     }
 
+    @Test
+    void find_silentNodeThatOnlyEpmdKnows_doesNotAnswer() {
+        system.hosts.put("h1", ORDINARY.getAddress());
+        epmdLeadsTo(ORDINARY);
+
+        assertThat(finder(Samples.LIVE).find(Optional.empty()))
+                .isEqualTo(new NodeRoute.Missing("a@h1 does not answer"));
+    }
+
+    @Test
+    void find_outsideTheMesh_tellsASilentEpmdFromAnUnknownNode() {
+        system.hosts.put("h1", ORDINARY.getAddress());
+        assertThat(finder(Samples.LIVE).find(Optional.empty()))
+                .isEqualTo(new NodeRoute.Missing("no epmd answers on the host of a@h1"));
+
+        system.ports.put(at("10.9.0.1", EPMD), new EpmdResult.NotFound());
+        assertThat(finder(Samples.LIVE).find(Optional.empty()))
+                .isEqualTo(new NodeRoute.Missing("node a@h1 not found"));
+    }
+
     private NodeRoute find(NodeEntry entry) {
         return finder(entry).find(Optional.of(entry));
     }
