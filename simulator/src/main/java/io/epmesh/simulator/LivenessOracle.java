@@ -19,7 +19,7 @@ final class LivenessOracle {
     private static final long EVERY = 250 * MILLI;
 
     /// The protocol's times, restated so that a change of the core does not move the bounds.
-    private static final long PERIOD = 1_500 * MILLI;
+    static final long PERIOD = 1_500 * MILLI;
 
     private static final long TIMEOUT = 500 * MILLI;
     private static final long LONGEST_DIAL_PAUSE = 6 * SECOND;

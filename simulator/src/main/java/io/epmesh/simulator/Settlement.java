@@ -23,18 +23,25 @@ final class Settlement {
     /// By then the last messages of a lost host have arrived and aged.
     private static final long UNDER_WAY = 5 * SECOND + QUIET;
 
+    /// An answer that a fault has delayed arrives this long after the fault at the latest.
+    private static final long LATE_ANSWERS = 2_500 * MILLI;
+
+    /// Late answers may raise a multiplier to 8. From there each probe lowers it by one.
+    private static final long HEALTHY_WITHIN = LATE_ANSWERS + 7 * LivenessOracle.PERIOD;
+
     private final SimulatedMesh mesh;
     private final List<SimulatedPeer> peers;
+    private final long began;
 
     /// @param peers those that run and can reach each other
     Settlement(SimulatedMesh mesh, List<SimulatedPeer> peers) {
         this.mesh = mesh;
         this.peers = peers;
+        this.began = mesh.now();
     }
 
     /// Lets time pass until all of them are equal, and returns how many nanoseconds that took.
     long await(long bound) {
-        long began = mesh.now();
         while (!isSettled()) {
             if (mesh.now() - began > bound) {
                 throw new Violation(
@@ -155,9 +162,9 @@ final class Settlement {
         }
     }
 
-    /// Checks that all timeouts are at their shortest. Call it after [#checkQuiet], which takes
-    /// long enough for that.
+    /// Checks that all timeouts are at their shortest, once the protocol has had the time for that.
     void checkHealthy() {
+        mesh.run(Math.max(0, began + HEALTHY_WITHIN - mesh.now()));
         for (SimulatedPeer peer : peers) {
             int multiplier = peer.awake().orElseThrow().membershipStatistics().healthMultiplier();
             if (multiplier > 1) {

@@ -60,6 +60,11 @@ class SeedRunTest {
     }
 
     @Test
+    void run_whoseLateAnswersOutlastTheFaults_holds() {
+        assertThat(SeedRun.of(recipe(241)).violation()).isEmpty();
+    }
+
+    @Test
     void schedule_ofEachSeed_isLargeEnough() {
         LongStream.rangeClosed(1, 500)
                 .forEach(seed -> {
