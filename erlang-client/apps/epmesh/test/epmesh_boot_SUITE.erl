@@ -129,33 +129,10 @@ epmd_hasTheName_nodeFails(Config) ->
     epmesh_world:stop_epmd(Epmd).
 
 epmd_hasTheName_nodeWithPortOfItsOwnStarts(Config) ->
-    Port = epmesh_world:free_port(),
-    Epmd = epmesh_world:c_epmd(Port),
-    _ = starts_in_time(Config, Port),
-    Own = integer_to_list(epmesh_world:free_port()),
-    ?assertEqual(
-        {0, <<>>},
-        epmesh_world:erl(
-            Port,
-            epmesh_world:flags() ++
-                ["-erl_epmd_port", Own, "-sname", "a@localhost", "-s", "init", "stop"],
-            []
-        )
-    ),
-    epmesh_world:stop_epmd(Epmd).
+    starts_beside_namesake(Config, ["-erl_epmd_port"]).
 
-%% The node starts although its name is taken, listens at the port, and expects others there.
 nodeListenPort_isTheOtherSpellingOfErlEpmdPort(Config) ->
-    Port = epmesh_world:free_port(),
-    Epmd = epmesh_world:c_epmd(Port),
-    _ = starts_in_time(Config, Port),
-    Own = integer_to_list(epmesh_world:free_port()),
-    Check =
-        "{ok, _} = gen_tcp:connect({127, 0, 0, 1}, " ++ Own ++ ", []),"
-        "{port, " ++ Own ++ ", _} = epmesh_epmd:port_please(b, {127, 0, 0, 1}), halt().",
-    Flags = ["-kernel", "erl_epmd_node_listen_port", Own, "-sname", "a@localhost", "-eval", Check],
-    ?assertEqual({0, <<>>}, epmesh_world:erl(Port, epmesh_world:flags() ++ Flags, [])),
-    epmesh_world:stop_epmd(Epmd).
+    starts_beside_namesake(Config, ["-kernel", "erl_epmd_node_listen_port"]).
 
 epmd_restarts_nodeRegistersAgain(Config) ->
     Port = epmesh_world:free_port(),
@@ -293,6 +270,26 @@ starts_in_time(Config, Port) ->
     ct:pal("started in ~b ms", [Micros div 1000]),
     ?assert(Micros div 1000 < ?IN_TIME_MS),
     Node.
+
+%% The node listens at the flag's port, expects others there, and logs only that its name is taken.
+starts_beside_namesake(Config, PortFlag) ->
+    Port = epmesh_world:free_port(),
+    Epmd = epmesh_world:c_epmd(Port),
+    _ = starts_in_time(Config, Port),
+    Own = epmesh_world:free_port(),
+    Node = epmesh_world:node(?config(dir, Config), a, #{
+        port => Port, args => PortFlag ++ [integer_to_list(Own)]
+    }),
+    {ok, _} = gen_tcp:connect({127, 0, 0, 1}, Own, []),
+    ?assertMatch(
+        {port, Own, _}, epmesh_world:call(Node, {epmesh_epmd, port_please, [b, {127, 0, 0, 1}]})
+    ),
+    epmesh_world:until(fun() -> epmesh_world:log(Node) =/= <<>> end),
+    ?assertMatch(
+        [<<"=WARNING", _/binary>>, <<"epmesh: the name a@localhost is taken", _/binary>>],
+        string:lexemes(epmesh_world:log(Node), "\n")
+    ),
+    epmesh_world:stop_epmd(Epmd).
 
 names(Node) ->
     epmesh_world:call(Node, {net_adm, names, ["localhost"]}).
