@@ -2,12 +2,13 @@ package io.epmesh.gossip.replica;
 
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.membership.Broadcast;
-import io.epmesh.gossip.wire.Arrival;
 import io.epmesh.gossip.wire.Message.Poll;
 import io.epmesh.gossip.wire.Message.PollAnswer;
 import io.epmesh.gossip.wire.Outbox;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// Carries a survey over existing connections, also to members that its origin cannot reach. The
@@ -22,7 +23,8 @@ final class Polls {
 
     private record Id(PeerId origin, long question) {}
 
-    private record Arrival(PeerId from, long at) {}
+    /// @param answered the members whose answers have been sent back
+    private record Arrival(PeerId from, long at, Set<PeerId> answered) {}
 
     Polls(PeerId self, Broadcast broadcast, Outbox outbox) {
         this.self = self;
@@ -45,7 +47,7 @@ final class Polls {
         Id id = new Id(poll.origin(), poll.question());
         boolean isNew =
                 !poll.origin().equals(self)
-                        && seen.putIfAbsent(id, new Arrival(sender, now)) == null;
+                        && seen.putIfAbsent(id, new Arrival(sender, now, new HashSet<>())) == null;
         if (isNew) {
             broadcast.spread(poll, poll.origin());
         }
@@ -53,11 +55,16 @@ final class Polls {
         return isNew && poll.asked().contains(self);
     }
 
-    /// Sends an answer one hop towards its origin.
+    /// Sends an answer one hop towards its origin, but only once. The path can be a loop: a peer
+    /// that restarts forgets the poll, and may get it again from one to which it had passed it on.
     void sendBack(PollAnswer answer) {
         answer.summary()
                 .question()
                 .map(question -> seen.get(new Id(answer.origin(), question)))
-                .ifPresent(arrival -> outbox.send(arrival.from(), answer));
+                .ifPresent(arrival -> {
+                    if (arrival.answered().add(answer.member())) {
+                        outbox.send(arrival.from(), answer);
+                    }
+                });
     }
 }
