@@ -39,6 +39,8 @@ enum Invariant {
     CUTS_END,
     /// Peers that have converged no longer send each other state.
     QUIET,
+    /// Messages do not multiply, as they would in a loop whose links duplicate them.
+    NO_STORM,
     /// Once all answers are prompt again, no peer keeps stretched timeouts.
     HEALTHY,
     /// The core throws no exception, and runs of one seed are equal.

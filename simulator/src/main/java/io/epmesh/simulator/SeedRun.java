@@ -11,6 +11,9 @@ import java.util.SplittableRandom;
 
 /// Runs one seed: carries out its schedule on a mesh while all oracles check it.
 final class SeedRun {
+    /// On average. More is a storm, which would fill the heap before another check fails.
+    private static final long IN_FLIGHT_PER_LINK = 500;
+
     /// A silent owner is orphaned after 5 s; some rounds of summaries follow.
     private static final long CONVERGED_WITHIN = 20 * SECOND;
 
@@ -101,6 +104,7 @@ final class SeedRun {
         mesh.peers.forEach(peer -> mesh.own(peer, Users.description(peer)));
         new Verification(mesh, new Streams(recipe.seed()).of("verification")).start();
         new LivenessOracle(mesh).start();
+        mesh.network.maxInFlight = IN_FLIGHT_PER_LINK * mesh.peers.size() * mesh.peers.size();
         mesh.run(WARM_UP);
         schedule.operations().forEach(o -> mesh.time.after(o.at(), () -> users.carryOut(o)));
         schedule.faults().forEach(f -> mesh.time.after(f.at(), () -> nemesis.strike(f)));

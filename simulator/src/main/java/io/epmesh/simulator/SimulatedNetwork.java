@@ -26,6 +26,9 @@ final class SimulatedNetwork {
     double loss;
     double duplication;
 
+    long maxInFlight = Long.MAX_VALUE;
+    private long inFlight;
+
     /// Longest delay of a message now, and the longest so far.
     private long maxDelay = USUAL_DELAY;
 
@@ -81,6 +84,9 @@ final class SimulatedNetwork {
     }
 
     void carry(int from, int to, byte[] message, long distance, Arrival arrival) {
+        if (inFlight > maxInFlight) {
+            throw new Violation(Invariant.NO_STORM, "%d messages are in flight", inFlight);
+        }
         traffic.sent(message);
         int copies = duplication > 0 && random.nextDouble() < duplication ? 2 : 1;
         if (copies == 2) {
@@ -90,9 +96,11 @@ final class SimulatedNetwork {
             if (loss > 0 && random.nextDouble() < loss) {
                 traffic.hit("lost message");
             } else {
+                inFlight++;
                 time.after(
                         distance + LEAST_DELAY + random.nextLong(maxDelay),
                         () -> {
+                            inFlight--;
                             if (carries(from, to)) {
                                 arrival.arrived();
                             } else {
