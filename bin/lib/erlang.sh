@@ -105,7 +105,7 @@ erlang_compile() {
         end,
         halt(length([F || F <- Files, Compile(F) =:= error])).' \
         -extra "$2" "$root"/erlang-client/apps/*/src/*.erl \
-        "$helpers"/epmesh_{booting,listener,lookups}.erl $(find "$2" -name peer.erl)
+        "$helpers"/epmesh_{booting,listener,lookups,stopping}.erl $(find "$2" -name peer.erl)
 }
 
 erlang_line() {

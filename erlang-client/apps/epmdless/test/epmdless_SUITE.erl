@@ -14,6 +14,7 @@ all() ->
         staticPort_isThatOfEveryNode,
         protoDist_takesItsPort,
         protoDist_takesItsTransport,
+        protoDist_whileAnApplicationStops_connects,
         withoutPeer_addNodeSaysSo
     ].
 
@@ -170,6 +171,14 @@ protoDist_takesItsTransport(Config) ->
     Plain = start(Config, Port, c, epmdless_client, [], proto()),
     ?assertEqual(pong, ping(A, 'b@localhost')),
     ?assertEqual(pang, ping(Plain, 'b@localhost')).
+
+protoDist_whileAnApplicationStops_connects(Config) ->
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    A = start(Config, Port, a, epmdless_client, [], proto() ++ ["-pa", epmesh_world:tests()]),
+    _ = start(Config, Port, b, epmdless_client, []),
+    Ping = {net_adm, ping, ['b@localhost']},
+    ?assertEqual(pong, epmesh_world:call(A, {epmesh_stopping, apply_in_stop, [Ping]})).
 
 proto() ->
     ["-proto_dist", "epmdless_proto"].

@@ -9,6 +9,7 @@
 -export([is_configured/0, connect/0, resume/0, is_kernel_started/0, skips/1]).
 
 -define(POLL_MS, 5).
+-define(CONTROLLER_MS, 100).
 
 %% Whether the variable takes the place of the application's setting.
 -spec is_configured() -> boolean().
@@ -70,11 +71,14 @@ boot_process() ->
     ].
 
 %% Until then a connection lacks the kernel's later processes, and a message is logged twice.
+%% Also false while that is unknown, so ask again.
 -spec is_kernel_started() -> boolean().
 is_kernel_started() ->
     try
-        lists:keymember(kernel, 1, application:which_applications(infinity))
+        lists:keymember(kernel, 1, application:which_applications(?CONTROLLER_MS))
     catch
+        %% The application controller is silent during a stop, which may wait for the caller.
+        exit:{timeout, _} -> false;
         %% Newer releases refuse the question while the node stops.
         exit:terminating -> false
     end.

@@ -10,6 +10,7 @@
 -export_type([failure/0]).
 
 -define(MOST_BYTES, 4096).
+-define(LOAD_MS, 2000).
 
 %% The file cannot be read, or holds no token.
 -type failure() :: {operator_file, file:name_all(), file:posix() | no_token}.
@@ -44,8 +45,7 @@ with_token(File, Do) ->
 file() ->
     case os:getenv("EPMESH_OPERATOR_FILE", "") of
         "" ->
-            %% The environment is only known once the application is loaded.
-            _ = application:load(epmesh),
+            _ = ensure_loaded(),
             case application:get_env(epmesh, operator_file) of
                 {ok, File} -> {ok, File};
                 undefined -> none
@@ -53,6 +53,12 @@ file() ->
         File ->
             {ok, File}
     end.
+
+%% The setting is only known once the application is loaded. Loading waits while any application
+%% stops, and that stop may wait for the caller. A peer that wants the token then refuses the write.
+ensure_loaded() ->
+    application:get_key(epmesh, vsn) =/= undefined orelse
+        rpc:call(node(), application, load, [epmesh], ?LOAD_MS).
 
 token(File) ->
     case file:open(File, [read, raw, binary]) of

@@ -14,6 +14,7 @@ all() ->
         start_tlsAndLongNames_connects,
         start_peerHasNotJoined_waitsAndSaysSo,
         application_restartedUnderDistribution_registersAgain,
+        application_stoppedWhileItConnects_stops,
         dial_failure_onlyARefusalLengthensThePause,
         outage_isLoggedOnce,
         crash_atEachStart_isLoggedOnceAndTheNodeWorks,
@@ -79,6 +80,11 @@ application_restartedUnderDistribution_registersAgain(Config) ->
     B = start(Config, b, #{}),
     until(fun() -> element(1, call(B, {epmesh, lookup, [a@localhost]})) =:= ok end),
     until(fun() -> call(B, {erlang, nodes, []}) =:= [a@localhost] end).
+
+application_stoppedWhileItConnects_stops(Config) ->
+    Env = [{"EPMESH_AUTO_CONNECT", "true"}, {"EPMESH_WAIT_SECONDS", "15"}],
+    A = start(Config, undefined, #{env => Env}),
+    ?assertEqual(ok, call(A, {epmesh_stopping, stop_in_auto_connect, [a@localhost]})).
 
 dial_failure_onlyARefusalLengthensThePause(Config) ->
     [A, B] = [start(Config, Name, #{}) || Name <- [a, b]],

@@ -14,6 +14,8 @@ all() ->
         subscriber_isToldOfEachChange,
         badInput_isAnErrorTerm,
         writes_needTheTokenOfTheOperator,
+        write_whileAnApplicationStops_works,
+        firstWrite_whileAnApplicationStops_works,
         takenName_nodeFails,
         hiddenNode_isRegisteredAndFound,
         longNames_work,
@@ -218,6 +220,21 @@ writes_needTheTokenOfTheOperator(Config) ->
         epmesh_world:call(C, {epmesh, info, []})
     ),
     ?assertEqual([], lists:flatmap(fun epmesh_world:crashes/1, [A, B, C])).
+
+write_whileAnApplicationStops_works(Config) ->
+    A = start(Config, a),
+    assert_removes_in_stop(A, A).
+
+%% Nothing has loaded the application on b.
+firstWrite_whileAnApplicationStops_works(Config) ->
+    assert_removes_in_stop(start(Config, a), start(Config, b)).
+
+assert_removes_in_stop(Adder, Remover) ->
+    Before = epmesh_world:call(Adder, {epmesh, list_nodes, []}),
+    ok = epmesh_world:call(Adder, {epmesh, add_node, ['leaving@localhost', 8002]}),
+    Remove = {epmesh, remove_node, ['leaving@localhost']},
+    ?assertEqual(ok, epmesh_world:call(Remover, {epmesh_stopping, apply_in_stop, [Remove]})),
+    ?assertEqual(Before, epmesh_world:call(Adder, {epmesh, list_nodes, []})).
 
 takenName_nodeFails(Config) ->
     _ = start(Config, a),
