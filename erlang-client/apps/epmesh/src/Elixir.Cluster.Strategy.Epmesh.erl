@@ -31,7 +31,8 @@ start_link([#{config := Config, list_nodes := ListNodes} = State | _]) ->
             _ -> "*"
         end,
     Connect = {?MODULE, connect, ['Elixir.Cluster.Strategy', State]},
-    epmesh_autoconnect:start_supervised(Patterns, #{connect => Connect, list_nodes => ListNodes}).
+    Dialler = #{connect => Connect, list_nodes => ListNodes},
+    epmesh_autoconnect:await(epmesh_autoconnect:start_supervised(Patterns, Dialler)).
 
 %% libcluster logs the result, and reports it to telemetry.
 -spec connect(module(), state(), node()) -> boolean().

@@ -4,8 +4,9 @@
 
 -behaviour(gen_server).
 
--export([start_configured/0, start/1, start_supervised/2, start_link/2, longest_start_ms/0]).
--export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
+-export([start_configured/0, start/1, start_supervised/2, start_link/2]).
+-export([await/1, longest_start_ms/0]).
+-export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 %% How long the start waits for nodes that do not answer.
 -define(START_MS, 5000).
@@ -41,14 +42,14 @@
 start_configured() ->
     case {epmesh_boot:is_configured(), application:get_env(epmesh, auto_connect, false)} of
         {true, _} ->
-            ok = epmesh_boot:resume(),
+            _ = await(epmesh_boot:resume()),
             ignore;
         {false, false} ->
             ignore;
         {false, true} ->
-            start("*");
+            await(start("*"));
         {false, Patterns} ->
-            start(Patterns)
+            await(start(Patterns))
     end.
 
 %% Like start_supervised/2, and dials with net_kernel.
@@ -64,7 +65,20 @@ longest_start_ms() ->
     {_, Seconds} = wait_seconds(),
     1000 * Seconds + 2 * ?START_MS.
 
-%% Starts under an epmesh_restarter, and returns when the known nodes have been tried.
+%% Returns the result of a start when the known nodes have been tried. The start itself does not
+%% wait, because a supervisor cannot stop while it starts a child.
+-spec await(Started) -> Started.
+await({ok, Restarter} = Started) ->
+    try gen_server:call(epmesh_restarter:server(Restarter), await, infinity) of
+        ok -> Started
+    catch
+        %% It was stopped, or the restarter logs its crash.
+        exit:_ -> Started
+    end;
+await(NotStarted) ->
+    NotStarted.
+
+%% Starts under an epmesh_restarter.
 -spec start_supervised(Patterns :: term(), epmesh_dial:dialler()) -> {ok, pid()} | {error, term()}.
 start_supervised(Given, Dialler) ->
     case epmesh_pattern:compile(Given) of
@@ -76,18 +90,18 @@ start_supervised(Given, Dialler) ->
 
 -spec start_link(epmesh_pattern:patterns(), epmesh_dial:dialler()) -> {ok, pid()} | {error, term()}.
 start_link(Patterns, Dialler) ->
-    case gen_server:start_link(?MODULE, #state{patterns = Patterns, dialler = Dialler}, []) of
-        {ok, Pid} -> gen_server:call(Pid, start, infinity);
-        Error -> Error
-    end.
+    gen_server:start_link(?MODULE, #state{patterns = Patterns, dialler = Dialler}, []).
 
 init(State) ->
-    {ok, State}.
+    {ok, State, {continue, start}}.
 
-handle_call(start, _From, State) ->
+handle_continue(start, State) ->
     _ = is_alive() andalso await_peer(),
     Deadline = now_ms() + ?START_MS,
-    {reply, {ok, self()}, await_attempts(Deadline, tick(refresh(State)))}.
+    {noreply, await_attempts(Deadline, tick(refresh(State)))}.
+
+handle_call(await, _From, State) ->
+    {reply, ok, State}.
 
 handle_cast(_, State) ->
     {noreply, State}.

@@ -33,10 +33,12 @@ connect() ->
     ok.
 
 %% Called by the application, whose last run may have taken the client's processes with it.
--spec resume() -> ok.
+-spec resume() -> {ok, pid()} | ignore.
 resume() ->
-    _ = is_wanted() andalso start_child(),
-    ok.
+    case is_wanted() of
+        true -> start_child();
+        false -> ignore
+    end.
 
 is_wanted() ->
     is_configured() andalso variable() =/= "false" andalso
@@ -53,7 +55,9 @@ start_holding(Kernel) ->
 hold(Kernel) ->
     lists:foreach(fun erlang:suspend_process/1, boot_process()),
     Kernel ! {self(), holds},
-    {_, Monitor} = spawn_monitor(fun() -> await_kernel(Kernel) andalso start_child() end),
+    {_, Monitor} = spawn_monitor(fun() ->
+        await_kernel(Kernel) andalso epmesh_autoconnect:await(start_child())
+    end),
     receive
         {'DOWN', Monitor, process, _, _} -> ok
     after epmesh_autoconnect:longest_start_ms() -> ok
@@ -99,7 +103,8 @@ start_child() ->
                 "epmesh: ~ts has a loopback name, which other hosts cannot find, so "
                 "EPMESH_AUTO_CONNECT leaves it out. Put the container's host name after the @.",
                 [node()]
-            );
+            ),
+            ignore;
         false ->
             start_autoconnect()
     end.
@@ -107,8 +112,8 @@ start_child() ->
 start_autoconnect() ->
     Child = #{id => epmesh_autoconnect, start => {epmesh_autoconnect, start, [patterns()]}},
     case supervisor:start_child(epmesh_sup, Child) of
-        {ok, _} -> ok;
-        {error, {already_started, _}} -> ok
+        {ok, Restarter} -> {ok, Restarter};
+        {error, {already_started, Restarter}} -> {ok, Restarter}
     end.
 
 patterns() ->

@@ -1,7 +1,7 @@
-%% What this node is: its name and port, and whether it is only a tool.
+%% What this node is: its name and port, whether it is only a tool, and whether it is stopping.
 -module(epmesh_own).
 
--export([remember/1, listener/0, is_tool/0]).
+-export([remember/1, listener/0, is_stopping/0, is_tool/0]).
 
 -export_type([listener/0]).
 
@@ -27,6 +27,10 @@ listener() ->
         {Kernel, Listener} -> Listener;
         _ -> undefined
     end.
+
+-spec is_stopping() -> boolean().
+is_stopping() ->
+    element(1, init:get_status()) =:= stopping.
 
 %% Whether this VM serves a command such as rpc or rabbitmqctl. It inherits the variables that are
 %% meant for the application's node, and scripts read its output.

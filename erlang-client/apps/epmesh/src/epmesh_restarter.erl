@@ -6,7 +6,7 @@
 
 -behaviour(gen_server).
 
--export([child_spec/1, start_link/2, exit_quietly/1]).
+-export([child_spec/1, start_link/2, server/1, exit_quietly/1]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -define(FIRST_PAUSE_MS, 100).
@@ -31,6 +31,11 @@ child_spec(Module) ->
 start_link(Module, Args) ->
     gen_server:start_link(?MODULE, #state{module = Module, args = Args}, []).
 
+%% undefined in the pause after a crash.
+-spec server(Restarter :: pid()) -> pid() | undefined.
+server(Restarter) ->
+    gen_server:call(Restarter, server, infinity).
+
 %% For a server's terminate/2. The signal ends the server before gen_server and proc_lib write
 %% their reports, which they would repeat at each crash.
 -spec exit_quietly(Reason :: term()) -> true.
@@ -41,6 +46,8 @@ init(State) ->
     process_flag(trap_exit, true),
     {ok, start(State)}.
 
+handle_call(server, _From, State) ->
+    {reply, State#state.server, State};
 handle_call(_, _From, State) ->
     {reply, {error, badarg}, State}.
 

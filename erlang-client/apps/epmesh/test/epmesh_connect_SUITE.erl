@@ -14,7 +14,10 @@ all() ->
         start_tlsAndLongNames_connects,
         start_peerHasNotJoined_waitsAndSaysSo,
         application_restartedUnderDistribution_registersAgain,
-        application_stoppedWhileItConnects_stops,
+        application_stoppedUnderDistribution_nodeStaysInTheMesh,
+        application_stoppedInTheWaitForThePeer_stops,
+        distribution_restartedInTheWaitForThePeer_registers,
+        standing_whileAnApplicationStops_answers,
         dial_failure_onlyARefusalLengthensThePause,
         outage_isLoggedOnce,
         crash_atEachStart_isLoggedOnceAndTheNodeWorks,
@@ -77,14 +80,42 @@ application_restartedUnderDistribution_registersAgain(Config) ->
     until(fun() -> logged(A, "typo matches no node") =:= 1 end),
     ok = call(A, {application, stop, [epmesh]}),
     ok = call(A, {application, start, [epmesh]}),
-    B = start(Config, b, #{}),
-    until(fun() -> element(1, call(B, {epmesh, lookup, [a@localhost]})) =:= ok end),
-    until(fun() -> call(B, {erlang, nodes, []}) =:= [a@localhost] end).
+    await_listed_and_connected(start(Config, b, #{}), a@localhost).
 
-application_stoppedWhileItConnects_stops(Config) ->
-    Env = [{"EPMESH_AUTO_CONNECT", "true"}, {"EPMESH_WAIT_SECONDS", "15"}],
+application_stoppedUnderDistribution_nodeStaysInTheMesh(Config) ->
+    A = start(Config, undefined, #{env => [{"EPMESH_AUTO_CONNECT", "b@*"}]}),
+    ok = call(A, {application, start, [epmesh]}),
+    {ok, _} = call(A, {net_kernel, start, [[a@localhost, shortnames]]}),
+    ok = call(A, {application, stop, [epmesh]}),
+    await_listed_and_connected(start(Config, b, #{}), a@localhost).
+
+application_stoppedInTheWaitForThePeer_stops(Config) ->
+    A = start_waiting(Config, [epmesh]),
+    ?assertEqual(ok, call(A, {application, stop, [epmesh]})).
+
+distribution_restartedInTheWaitForThePeer_registers(Config) ->
+    A = start_waiting(Config, []),
+    ok = call(A, {net_kernel, stop, []}),
+    {ok, _} = call(A, {net_kernel, start, [[renamed@localhost, shortnames]]}),
+    _ = epmesh_world:peer(?config(priv_dir, Config), ?config(port, Config)),
+    await_listed_and_connected(start(Config, b, #{}), renamed@localhost).
+
+%% The report of the bad pattern shows that the wait begins.
+start_waiting(Config, Applications) ->
+    epmesh_world:kill(?config(peer, Config)),
+    Env = [{"EPMESH_AUTO_CONNECT", "typo, b@*"}, {"EPMESH_WAIT_SECONDS", "600"}],
     A = start(Config, undefined, #{env => Env}),
-    ?assertEqual(ok, call(A, {epmesh_stopping, stop_in_auto_connect, [a@localhost]})).
+    [ok = call(A, {application, start, [Application]}) || Application <- Applications],
+    {ok, _} = call(A, {net_kernel, start, [[a@localhost, shortnames]]}),
+    until(fun() -> logged(A, "typo matches no node") =:= 1 end),
+    A.
+
+await_listed_and_connected(Observer, Name) ->
+    until(fun() -> element(1, call(Observer, {epmesh, lookup, [Name]})) =:= ok end),
+    until(fun() -> call(Observer, {erlang, nodes, []}) =:= [Name] end).
+
+standing_whileAnApplicationStops_answers(Config) ->
+    ?assert(call(start(Config, undefined, #{}), {epmesh_stopping, belongs_in_stop, []})).
 
 dial_failure_onlyARefusalLengthensThePause(Config) ->
     [A, B] = [start(Config, Name, #{}) || Name <- [a, b]],

@@ -16,6 +16,7 @@ all() ->
         writes_needTheTokenOfTheOperator,
         write_whileAnApplicationStops_works,
         firstWrite_whileAnApplicationStops_works,
+        firstWrites_whileTheNodeStops_allArrive,
         takenName_nodeFails,
         hiddenNode_isRegisteredAndFound,
         longNames_work,
@@ -228,6 +229,18 @@ write_whileAnApplicationStops_works(Config) ->
 %% Nothing has loaded the application on b.
 firstWrite_whileAnApplicationStops_works(Config) ->
     assert_removes_in_stop(start(Config, a), start(Config, b)).
+
+firstWrites_whileTheNodeStops_allArrive(Config) ->
+    A = start(Config, a),
+    B = start(Config, b, #{args => ["-shutdown_time", "15000"]}),
+    Before = epmesh_world:call(A, {epmesh, list_nodes, []}),
+    Names = [lists:concat([leaving, N, "@localhost"]) || N <- lists:seq(1, 10)],
+    [ok = epmesh_world:call(A, {epmesh, add_node, [Name, 8002]}) || Name <- Names],
+    Remove = {lists, foreach, [fun epmesh:remove_node/1, Names]},
+    ok = epmesh_world:call(B, {epmesh_stopping, start_application, [Remove]}),
+    ok = epmesh_world:signal(B, "TERM"),
+    epmesh_world:gone(B),
+    ?assertEqual(Before, epmesh_world:call(A, {epmesh, list_nodes, []})).
 
 assert_removes_in_stop(Adder, Remover) ->
     Before = epmesh_world:call(Adder, {epmesh, list_nodes, []}),

@@ -5,37 +5,36 @@
 -behaviour(application).
 -behaviour(supervisor).
 
--export([apply_in_stop/1, stop_in_auto_connect/1]).
+-export([start_application/1, apply_in_stop/1, belongs_in_stop/0]).
 -export([start/2, stop/1, init/1]).
 
-%% Returns the result of a call that an application makes in its stop/1.
+%% Starts an application that makes this call in its stop/1.
+-spec start_application({module(), atom(), [term()]}) -> ok.
+start_application(Call) ->
+    ok = application:load({application, ?MODULE, [{mod, {?MODULE, {self(), Call}}}]}),
+    ok = application:start(?MODULE).
+
+%% Also stops it, and returns the call's result.
 -spec apply_in_stop({module(), atom(), [term()]}) -> term().
 apply_in_stop(Call) ->
-    ok = application:load({application, ?MODULE, [{mod, {?MODULE, {self(), Call}}}]}),
-    ok = application:start(?MODULE),
+    ok = start_application(Call),
     ok = application:stop(?MODULE),
     receive
         {?MODULE, Result} -> Result
     end.
 
-%% Stops the client while EPMESH_AUTO_CONNECT starts, and waits behind epmesh_standing's first
-%% check.
--spec stop_in_auto_connect(node()) -> ok | {error, term()}.
-stop_in_auto_connect(Name) ->
+%% Asks epmesh_standing during a stop, right after its first check.
+-spec belongs_in_stop() -> boolean().
+belongs_in_stop() ->
     ok = application:start(epmesh),
-    ok = sys:suspend(epmesh_standing),
-    await_messages(epmesh_standing, 1),
-    {ok, _} = net_kernel:start([Name, shortnames]),
-    await_messages(epmesh_standing, 2),
-    Stop = erpc:send_request(node(), application, stop, [epmesh]),
-    await_messages(epmesh_sup, 1),
-    ok = sys:resume(epmesh_standing),
-    erpc:receive_response(Stop).
-
-await_messages(Name, Count) ->
-    epmesh_world:until(fun() ->
-        process_info(whereis(Name), message_queue_len) =:= {message_queue_len, Count}
-    end).
+    Standing = whereis(epmesh_standing),
+    ok = sys:suspend(Standing),
+    epmesh_world:until(fun() -> process_info(Standing, messages) =:= {messages, [check]} end),
+    Ask = fun() ->
+        ok = sys:resume(Standing),
+        epmesh_standing:belongs()
+    end,
+    apply_in_stop({erlang, apply, [Ask, []]}).
 
 start(_Type, State) ->
     {ok, Supervisor} = supervisor:start_link(?MODULE, []),
