@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -255,10 +256,8 @@ public final class LocalNodes {
     /// Records that a node has refused to give its name, so that no peer asks it again. An adopted
     /// node may have registered again meanwhile, so its name and port identify it.
     public void declined(Registration registration) {
-        Node node = state.get().nodes().get(NodeRegistration.key(name(registration)));
-        if (node != null
-                && node.registration().port() == registration.info().port()
-                && update(node.registration().key(), node.id(), NodeRegistration::asDeclined)) {
+        Predicate<Node> samePort = it -> it.registration().port() == registration.info().port();
+        if (update(name(registration), samePort, NodeRegistration::asDeclined)) {
             listener.changed();
             listener.identified();
         }
@@ -299,18 +298,21 @@ public final class LocalNodes {
 
     /// Returns whether the node is still registered.
     private boolean update(Registration registration, UnaryOperator<NodeRegistration> change) {
-        return update(NodeRegistration.key(name(registration)), registration.id(), change);
+        return update(name(registration), node -> node.id() == registration.id(), change);
     }
 
-    private boolean update(Key key, long id, UnaryOperator<NodeRegistration> change) {
+    /// Returns whether the node of that name matches.
+    private boolean update(
+            String name, Predicate<Node> matches, UnaryOperator<NodeRegistration> change) {
+        Key key = NodeRegistration.key(name);
         State after =
                 state.updateAndGet(s -> {
                     Node node = s.nodes().get(key);
-                    return node != null && node.id() == id
+                    return node != null && matches.test(node)
                             ? s.plus(new Node(node.id(), change.apply(node.registration())))
                             : s;
                 });
-        return after.holds(key, id);
+        return Optional.ofNullable(after.nodes().get(key)).filter(matches).isPresent();
     }
 
     public boolean holds(Registration registration) {

@@ -54,6 +54,18 @@ class LocalNodesTest {
     }
 
     @Test
+    void declined_whileTheNodeRegistersAgain_isKept() {
+        for (int round = 0; round < 200; round++) {
+            nodes.adopted(node(1, "a", 9001), Optional.empty());
+            Thread refusal = Thread.ofPlatform().start(() -> nodes.declined(node(1, "a", 9001)));
+            for (long id = 1; refusal.isAlive(); id++) {
+                nodes.handedOver(node(id, "a", 9001), node(id + 1, "a", 9001));
+            }
+            assertThat(published("a").orElseThrow().declined()).isTrue();
+        }
+    }
+
+    @Test
     void namesake_isPublishedAndFoundNextToTheFirst() {
         Registration namesake = node(2, "a@pod", 9002);
         nodes.registered(node(1, "a", 9001));
