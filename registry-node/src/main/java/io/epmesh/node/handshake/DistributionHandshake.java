@@ -111,10 +111,19 @@ public final class DistributionHandshake implements AutoCloseable {
     /// @throws IllegalArgumentException if the address is not resolved
     /// @throws RejectedExecutionException after [#close]
     public CompletionStage<HandshakeResult> ask(InetSocketAddress address, int highestVersion) {
+        return ask(address, highestVersion, Duration.ZERO);
+    }
+
+    /// The same, but waits longer once `send_name` has been sent. A node with an allow list logs
+    /// that message, so a caller that misses the refusal and asks again makes it log twice.
+    ///
+    /// @param grace how long to wait for the answer after the deadline
+    public CompletionStage<HandshakeResult> ask(
+            InetSocketAddress address, int highestVersion, Duration grace) {
         long end = begin(address);
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
         FirstByte answer = new FirstByte();
-        return connect(address, end, result, tlsHandlers(answer, highestVersion, result))
+        return connect(address, end, result, tlsHandlers(answer, highestVersion, grace, result))
                 .thenCompose(outcome -> {
                     boolean disconnected =
                             outcome instanceof Accepts
@@ -125,13 +134,16 @@ public final class DistributionHandshake implements AutoCloseable {
                     }
                     return answer.isTls()
                             ? CompletableFuture.completedStage(new Encrypted())
-                            : askInClearText(address, highestVersion, end);
+                            : askInClearText(address, highestVersion, grace, end);
                 });
     }
 
     /// With a certificate they ask for the name; without one they only provoke the first byte.
     private ChannelHandler[] tlsHandlers(
-            FirstByte answer, int highestVersion, CompletableFuture<HandshakeResult> result) {
+            FirstByte answer,
+            int highestVersion,
+            Duration grace,
+            CompletableFuture<HandshakeResult> result) {
         Optional<SslContext> context = tls.get();
         if (context.isEmpty()) {
             return new ChannelHandler[] {answer, new ClientHelloHandler(result)};
@@ -142,12 +154,12 @@ public final class DistributionHandshake implements AutoCloseable {
             new AlertFilter(encryption),
             encryption,
             frames(HandshakeCodec.TLS_LENGTH_BYTES),
-            new HandshakeHandler(nextName(), highestVersion, result)
+            new HandshakeHandler(nextName(), highestVersion, grace, result)
         };
     }
 
     private CompletionStage<HandshakeResult> askInClearText(
-            InetSocketAddress address, int highestVersion, long end) {
+            InetSocketAddress address, int highestVersion, Duration grace, long end) {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
         FirstByte answer = new FirstByte();
         return connect(
@@ -156,7 +168,7 @@ public final class DistributionHandshake implements AutoCloseable {
                         result,
                         answer,
                         frames(HandshakeCodec.LENGTH_BYTES),
-                        new HandshakeHandler(nextName(), highestVersion, result))
+                        new HandshakeHandler(nextName(), highestVersion, grace, result))
                 .thenApply(outcome -> answer.isTls() ? new Encrypted() : outcome);
     }
 
@@ -238,13 +250,7 @@ public final class DistributionHandshake implements AutoCloseable {
                 result.complete(new Refused(reason(connected.cause())));
             }
         });
-        Future<?> timeout =
-                channel.eventLoop()
-                        .schedule(
-                                () -> timeOut(channel, result),
-                                end - System.nanoTime(),
-                                TimeUnit.NANOSECONDS);
-        channel.closeFuture().addListener(_ -> timeout.cancel(false));
+        unlessClosed(channel, end - System.nanoTime(), () -> atDeadline(channel, result));
         return result.minimalCompletionStage();
     }
 
@@ -261,6 +267,20 @@ public final class DistributionHandshake implements AutoCloseable {
                                 channels.add(channel);
                             }
                         });
+    }
+
+    private static void unlessClosed(Channel channel, long delayNanos, Runnable task) {
+        Future<?> timer = channel.eventLoop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        channel.closeFuture().addListener(_ -> timer.cancel(false));
+    }
+
+    private void atDeadline(Channel channel, CompletableFuture<HandshakeResult> result) {
+        HandshakeHandler question = channel.pipeline().get(HandshakeHandler.class);
+        if (question == null || question.grace().isZero()) {
+            timeOut(channel, result);
+        } else {
+            unlessClosed(channel, question.grace().toNanos(), () -> timeOut(channel, result));
+        }
     }
 
     private void timeOut(Channel channel, CompletableFuture<HandshakeResult> result) {

@@ -5,10 +5,12 @@ import io.epmesh.node.handshake.HandshakeResult.Identified;
 import io.epmesh.node.handshake.HandshakeResult.NotAllowed;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -20,14 +22,25 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private final String ownName;
     private final int highestVersion;
+    private final Duration grace;
     private final CompletableFuture<HandshakeResult> result;
+    private boolean nameSent;
     private boolean statusOk;
 
     HandshakeHandler(
-            String ownName, int highestVersion, CompletableFuture<HandshakeResult> result) {
+            String ownName,
+            int highestVersion,
+            Duration grace,
+            CompletableFuture<HandshakeResult> result) {
         this.ownName = ownName;
         this.highestVersion = highestVersion;
+        this.grace = grace;
         this.result = result;
+    }
+
+    /// How long to wait for the answer after the deadline; zero until `send_name` has been sent.
+    Duration grace() {
+        return nameSent ? grace : Duration.ZERO;
     }
 
     @Override
@@ -37,8 +50,10 @@ final class HandshakeHandler extends SimpleChannelInboundHandler<ByteBuf> {
             sendName.writeZero(HandshakeCodec.TLS_LENGTH_BYTES - HandshakeCodec.LENGTH_BYTES);
         }
         HandshakeCodec.writeName(sendName, ownName, highestVersion);
-        // Failed writes are reported to exceptionCaught.
-        ChannelFuture _ = context.writeAndFlush(sendName, context.voidPromise());
+        // With TLS, the write ends only after the TLS handshake.
+        context.writeAndFlush(sendName)
+                .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE)
+                .addListener(write -> nameSent = write.isSuccess());
     }
 
     @Override

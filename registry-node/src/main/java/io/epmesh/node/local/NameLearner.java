@@ -36,6 +36,10 @@ public final class NameLearner {
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(60));
 
+    /// The extra time for a node that has got the question. On a busy host the answer can be late,
+    /// or this peer reads it late. A paused node holds up no other, since it gets no question.
+    private static final Duration GRACE = Duration.ofSeconds(10);
+
     /// How long [#hurry] waits for a node's answer.
     private static final long HURRY_MILLIS = 1_000;
 
@@ -200,7 +204,8 @@ public final class NameLearner {
         while (inFlight.size() < MAX_IN_FLIGHT && !waiting.isEmpty()) {
             Attempt attempt = waiting.remove();
             Registration registration = attempt.registration();
-            if (!nodes.holds(registration) || nodes.hasDeclined(registration)) {
+            // In this order, since the node may register again between the two checks.
+            if (nodes.hasDeclined(registration) || !nodes.holds(registration)) {
                 // The port of a node that has ended may belong to another one by now.
                 attempt.done().complete(null);
                 continue;
@@ -212,7 +217,7 @@ public final class NameLearner {
                 continue;
             }
             handshake
-                    .ask(attempt.target(), registration.info().highestVersion())
+                    .ask(attempt.target(), registration.info().highestVersion(), GRACE)
                     .whenComplete((result, bug) ->
                             execute(() -> answered(attempt, Optional.ofNullable(result))));
         }

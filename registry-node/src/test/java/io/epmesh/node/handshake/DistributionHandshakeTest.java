@@ -160,6 +160,16 @@ final class DistributionHandshakeTest {
     }
 
     @Test
+    void ask_noAnswerWithinTheGrace_acceptsAndDisconnects() throws Exception {
+        try (FakeNode node = new FakeNode(hex(OK))) {
+            assertThat(impatient.ask(node.address(), 6, Duration.ofMillis(1)))
+                    .succeedsWithin(Duration.ofMinutes(1))
+                    .isEqualTo(new Accepts());
+            assertThat(node.hungUp()).isTrue();
+        }
+    }
+
+    @Test
     void ask_closedPort_isRefusedWithTheReason() throws Exception {
         InetSocketAddress closed;
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -54,6 +54,25 @@ class NameLearnerTest {
         }
     }
 
+    @Test
+    void node_refusesAfterTheDeadline_isAskedOnce() throws Exception {
+        Duration deadline = DistributionHandshake.DEFAULT_DEADLINE;
+        try (ServerSocket node = new ServerSocket(0, 5, Nodes.LOOPBACK);
+                DistributionHandshake usual = new DistributionHandshake(deadline)) {
+            node.setSoTimeout(60_000);
+            Registration slow = Nodes.node(1, "a", node.getLocalPort());
+            nodes.registered(slow);
+            new NameLearner(usual, scheduler, nodes, _ -> true).learn(slow);
+
+            try (Socket question = FakeNode.afterClientHello(node)) {
+                node.setSoTimeout((int) deadline.plusSeconds(1).toMillis());
+                assertThatThrownBy(node::accept).isInstanceOf(SocketTimeoutException.class);
+                question.getOutputStream().write("\0\fsnot_allowed".getBytes(US_ASCII));
+                await("the refusal counts").until(() -> nodes.hasDeclined(slow));
+            }
+        }
+    }
+
     /// Returns the connection of the first question, once the second is due.
     private Socket handOverDuringQuestion(ServerSocket node) throws Exception {
         node.setSoTimeout(60_000);
