@@ -64,13 +64,23 @@ class NameLearnerTest {
             nodes.registered(slow);
             new NameLearner(usual, scheduler, nodes, _ -> true).learn(slow);
 
-            try (Socket question = FakeNode.afterClientHello(node)) {
+            try (Socket question = firstInClearText(node)) {
                 node.setSoTimeout((int) deadline.plusSeconds(1).toMillis());
                 assertThatThrownBy(node::accept).isInstanceOf(SocketTimeoutException.class);
                 question.getOutputStream().write("\0\fsnot_allowed".getBytes(US_ASCII));
                 await("the refusal counts").until(() -> nodes.hasDeclined(slow));
             }
         }
+    }
+
+    /// On a busy machine, several attempts may end before they get past TLS.
+    private static Socket firstInClearText(ServerSocket node) throws Exception {
+        Socket socket = node.accept();
+        while (socket.getInputStream().read() != 0) {
+            socket.close();
+            socket = node.accept();
+        }
+        return socket;
     }
 
     /// Returns the connection of the first question, once the second is due.
