@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,15 @@ final class DistributionHandshakeTest {
     private final DistributionHandshake handshake =
             new DistributionHandshake(Duration.ofMinutes(1));
     private final DistributionHandshake impatient = new DistributionHandshake(SHORT);
+
+    /// The first question loads classes, which can take longer than [#SHORT].
+    @BeforeEach
+    void warmUp() throws Exception {
+        try (FakeNode node = new FakeNode(hex(OK + CHALLENGE));
+                DistributionHandshake first = new DistributionHandshake(Duration.ofMinutes(1))) {
+            assertThat(result(first, node, 6)).isEqualTo(NODE);
+        }
+    }
 
     @AfterEach
     void close() {

@@ -108,6 +108,8 @@ final class RealNodeTest {
 
     @Test
     void ask_stoppedNode_accepts() throws Exception {
+        // The first question loads classes, which can take longer than the deadline below.
+        assertThat(ask(handshake)).isInstanceOf(Identified.class);
         signal("STOP");
         try (DistributionHandshake impatient =
                 new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE)) {

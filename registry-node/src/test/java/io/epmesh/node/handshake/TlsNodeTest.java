@@ -94,6 +94,8 @@ final class TlsNodeTest {
 
     @Test
     void ask_suspendedNode_onlyAccepts() throws Exception {
+        // The first question loads classes, which can take longer than the deadline below.
+        ask_nodeOfThisMesh_givesNameAndCertificate();
         try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(ask(node, Duration.ofSeconds(1))).isEqualTo(new HandshakeResult.Accepts());
         }
