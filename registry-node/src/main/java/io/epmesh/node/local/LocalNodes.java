@@ -14,6 +14,7 @@ import io.epmesh.names.NodeEntry.Protocol;
 import io.epmesh.names.NodeRegistration;
 import io.epmesh.names.PeerDescription;
 import java.net.InetAddress;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
@@ -254,10 +255,10 @@ public final class LocalNodes {
     }
 
     /// Records that a node has refused to give its name, so that no peer asks it again. An adopted
-    /// node may have registered again meanwhile, so its name and port identify it.
+    /// node may have registered again meanwhile, so its name and age identify it.
     public void declined(Registration registration) {
-        Predicate<Node> samePort = it -> it.registration().port() == registration.info().port();
-        if (update(name(registration), samePort, NodeRegistration::asDeclined)) {
+        Predicate<Node> sameAge = it -> it.registration().since().equals(since(registration));
+        if (update(name(registration), sameAge, NodeRegistration::asDeclined)) {
             listener.changed();
             listener.identified();
         }
@@ -343,7 +344,7 @@ public final class LocalNodes {
                         new Protocol(info.highestVersion(), info.lowestVersion(), info.protocol()),
                         registration.creation(),
                         false,
-                        registration.since().truncatedTo(ChronoUnit.MILLIS), // as in the table
+                        since(registration),
                         Bytes.copyOf(info.extra().toBytes()),
                         false,
                         false,
@@ -353,6 +354,11 @@ public final class LocalNodes {
                 .host()
                 .map(own -> node.verified(own, Optional.of(creation)))
                 .or(() -> Optional.of(node));
+    }
+
+    /// With the precision of the table.
+    private static Instant since(Registration registration) {
+        return registration.since().truncatedTo(ChronoUnit.MILLIS);
     }
 
     private static String name(Registration registration) {

@@ -8,6 +8,7 @@ import io.epmesh.node.handshake.HandshakeResult;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -51,7 +52,7 @@ public final class NameLearner {
     private final LocalNodes nodes;
     private final Predicate<PortInfo> mayAsk;
     private final Deque<Attempt> waiting = new ArrayDeque<>();
-    private final Map<InetSocketAddress, Attempt> inFlight = new HashMap<>();
+    private final Map<Target, Attempt> inFlight = new HashMap<>();
 
     /// The nodes whose first attempts have no result yet, by name. Any thread may use it.
     private final Map<String, NewNode> pending = new ConcurrentHashMap<>();
@@ -77,14 +78,20 @@ public final class NameLearner {
         }
     }
 
+    /// A node at one of its addresses.
+    ///
+    /// @param since stays when an adopted node registers again, but differs for a new node
+    private record Target(InetSocketAddress address, Instant since) {}
+
     /// @param done completes when it has ended, however
     private record Attempt(
             Registration registration,
             InetAddress address,
             int number,
             CompletableFuture<Void> done) {
-        InetSocketAddress target() {
-            return new InetSocketAddress(address, registration.info().port());
+        Target target() {
+            int port = registration.info().port();
+            return new Target(new InetSocketAddress(address, port), registration.since());
         }
     }
 
@@ -217,7 +224,7 @@ public final class NameLearner {
                 continue;
             }
             handshake
-                    .ask(attempt.target(), registration.info().highestVersion(), GRACE)
+                    .ask(attempt.target().address(), registration.info().highestVersion(), GRACE)
                     .whenComplete((result, bug) ->
                             execute(() -> answered(attempt, Optional.ofNullable(result))));
         }

@@ -56,13 +56,23 @@ class LocalNodesTest {
     @Test
     void declined_whileTheNodeRegistersAgain_isKept() {
         for (int round = 0; round < 200; round++) {
-            nodes.adopted(node(1, "a", 9001), Optional.empty());
-            Thread refusal = Thread.ofPlatform().start(() -> nodes.declined(node(1, "a", 9001)));
-            for (long id = 1; refusal.isAlive(); id++) {
-                nodes.handedOver(node(id, "a", 9001), node(id + 1, "a", 9001));
+            Registration adopted = node(1, "a", 9001);
+            nodes.adopted(adopted, Optional.empty());
+            Thread refusal = Thread.ofPlatform().start(() -> nodes.declined(adopted));
+            for (Registration last = adopted; refusal.isAlive(); last = Nodes.successor(last)) {
+                nodes.handedOver(last, Nodes.successor(last));
             }
             assertThat(published("a").orElseThrow().declined()).isTrue();
         }
+    }
+
+    @Test
+    void declined_afterANewNodeTookNameAndPort_doesNotCount() {
+        nodes.registered(node(2, "a", 9001));
+
+        nodes.declined(node(1, "a", 9001));
+
+        assertThat(published("a").orElseThrow().declined()).isFalse();
     }
 
     @Test

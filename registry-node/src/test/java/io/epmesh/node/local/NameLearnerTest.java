@@ -73,6 +73,26 @@ class NameLearnerTest {
         }
     }
 
+    /// Behind a proxy, a connection can outlive its node.
+    @Test
+    void newNode_atThePortOfAnOpenQuestion_isAskedWithoutWaiting() throws Exception {
+        try (ServerSocket port = new ServerSocket(0, 5, Nodes.LOOPBACK)) {
+            port.setSoTimeout(30_000);
+            Registration ended = Nodes.node(1, "a", port.getLocalPort());
+            Registration restarted = Nodes.node(2, "a", port.getLocalPort());
+            nodes.registered(ended);
+            askAtOnce(ended);
+
+            try (Socket _ = FakeNode.afterClientHello(port)) {
+                nodes.unregistered(ended);
+                nodes.registered(restarted);
+                askAtOnce(restarted);
+
+                port.accept().close();
+            }
+        }
+    }
+
     /// On a busy machine, several attempts may end before they get past TLS.
     private static Socket firstInClearText(ServerSocket node) throws Exception {
         Socket socket = node.accept();
@@ -87,7 +107,7 @@ class NameLearnerTest {
     private Socket handOverDuringQuestion(ServerSocket node) throws Exception {
         node.setSoTimeout(60_000);
         Registration adopted = Nodes.node(1, "a", node.getLocalPort());
-        Registration successor = Nodes.node(2, "a", node.getLocalPort());
+        Registration successor = Nodes.successor(adopted);
         nodes.adopted(adopted, Optional.empty());
         askAtOnce(adopted);
         Socket question = FakeNode.afterClientHello(node);

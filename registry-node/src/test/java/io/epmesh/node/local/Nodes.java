@@ -16,6 +16,17 @@ public final class Nodes {
         return node(id, name, port, LOOPBACK);
     }
 
+    /// The registration of an adopted node that has registered again.
+    static Registration successor(Registration adopted) {
+        return new Registration(
+                adopted.id() + 1,
+                adopted.name(),
+                adopted.info(),
+                adopted.creation() + 1,
+                adopted.since(),
+                adopted.source());
+    }
+
     public static Registration node(long id, String name, int port, InetAddress source) {
         return new Registration(
                 id,
