@@ -95,7 +95,10 @@ final class TlsNodeTest {
     @Test
     void ask_suspendedNode_onlyAccepts() throws Exception {
         // The first question loads classes, which can take longer than the deadline below.
-        ask_nodeOfThisMesh_givesNameAndCertificate();
+        try (ServerSocket running = listenWithTls(own)) {
+            var _ = serve(running, true);
+            assertThat(ask(running, LONG)).isInstanceOf(HandshakeResult.Identified.class);
+        }
         try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(ask(node, Duration.ofSeconds(1))).isEqualTo(new HandshakeResult.Accepts());
         }
