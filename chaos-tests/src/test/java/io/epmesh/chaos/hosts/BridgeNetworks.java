@@ -34,16 +34,17 @@ public final class BridgeNetworks {
         }
     }
 
-    /// Lets a host's containers reach other hosts, and publishes a port of the first one.
+    /// Lets a host's containers reach other hosts, and publishes a port of the first one. The port
+    /// is open on every interface, since any of them may answer ARP for the host's address.
     public static void publish(Host host, int port) {
         shell(
                 host,
                 """
                 echo 1 > /proc/sys/net/ipv4/ip_forward
                 iptables -w -t nat -A POSTROUTING -s 172.17.0.0/16 -o eth0 -j MASQUERADE
-                iptables -w -t nat -A PREROUTING -i eth0 -p tcp --dport %d -j DNAT --to 172.17.0.2
+                iptables -w -t nat -A PREROUTING -d %s -p tcp --dport %d -j DNAT --to 172.17.0.2
                 """
-                        .formatted(port));
+                        .formatted(host.address(), port));
     }
 
     /// The command for an `erl` with the client, in a container.

@@ -160,11 +160,11 @@ final class ContainerRoutesTest {
     void container_withoutARelay_isReachedAtItsPublishedPort() throws Exception {
         String name = "published@" + host(3).address();
         inContainer(container(3), name, PUBLISHED);
+        ErlangNode caller = inContainer(container(4), "published@" + host(4).address(), PUBLISHED);
 
-        assertThat(
-                        inContainer(container(4), "published@" + host(4).address(), PUBLISHED)
-                                .reaches(name))
-                .isTrue();
+        boolean reached = caller.reaches(name);
+
+        assertThat(reached).as("diagnosis: %s", diagnosis(caller, name)).isTrue();
     }
 
     @Test
