@@ -144,9 +144,9 @@ final class Browser implements AutoCloseable {
     }
 
     void awaitText(String selector, String expected) {
-        until(
-                "[...document.querySelectorAll(%s)].some(e => e.textContent.includes(%s))"
-                        .formatted(quote(selector), quote(expected)));
+        await(selector)
+                .pollInterval(FRAME)
+                .untilAsserted(() -> assertThat(texts(selector)).contains(expected));
     }
 
     void click(String selector) {
