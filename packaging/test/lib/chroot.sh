@@ -30,7 +30,7 @@ chroot_begin() {
     cp "$0" "$work/root/test"
     cp -R "$here/lib" "$work/root/lib"
     # All processes end with the namespace, and its mounts with them.
-    timeout -k 5 300 unshare -m -n -p -u -i -f --kill-child bash "$work/root/test" --enter "$work" ||
+    timeout -vk 5 300 unshare -m -n -p -u -i -f --kill-child bash "$work/root/test" --enter "$work" ||
         code=$?
     exit "$code"
 }

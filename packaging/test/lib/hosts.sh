@@ -24,7 +24,7 @@ hosts_begin() {
     debian_base "$base" "$hosts_packages"
     mkdir "$work/base"
     tar -C "$work/base" -xf "$base"
-    timeout -k 5 1800 unshare -m -n -p -f --kill-child --mount-proc \
+    timeout -vk 5 1800 unshare -m -n -p -f --kill-child --mount-proc \
         bash "$0" --within "$work" "$deb" || code=$?
     exit "$code"
 }
