@@ -18,6 +18,7 @@ import org.testcontainers.containers.GenericContainer;
 /// `docker exec`, but without going through the engine. One thread kills and starts it.
 public final class Container implements Entry {
     private static final int END_SECONDS = 20;
+    private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(20);
     private static final Path GROUPS = Path.of("/sys/fs/cgroup");
     private static final String INTO_GROUP = "echo $$ >\"$0\" && exec \"$@\"";
 
@@ -54,10 +55,11 @@ public final class Container implements Entry {
         return pid == 0;
     }
 
-    /// Freezes everything in it until [#unpause].
+    /// Freezes everything in it until [#unpause]. With cgroup v1, the engine gives up if a process
+    /// gets no processor time for a moment, so this tries again.
     public void pause() {
+        Polling.within(FREEZE_TIMEOUT).untilAsserted(() -> docker().pauseContainerCmd(id()).exec());
         paused = true;
-        docker().pauseContainerCmd(id()).exec();
     }
 
     /// Undoes [#pause]; returns false if it was not paused.
@@ -134,7 +136,7 @@ public final class Container implements Entry {
         return container.getDockerClient();
     }
 
-    private String id() {
+    String id() {
         return container.getContainerId();
     }
 }

@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.github.dockerjava.api.DockerClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.testcontainers.DockerClientFactory;
 
 /// Tests the harness's own containers: a failure here says nothing about peers.
 final class ContainersTest {
@@ -99,6 +103,44 @@ final class ContainersTest {
 
         within(SOON).untilAsserted(() -> assertThat(Files.size(ticks)).isGreaterThan(size));
         host.kill(ticker);
+    }
+
+    @Test
+    void host_withoutProcessorTimeForAWhile_isFrozenAfterIt() throws Exception {
+        Container container = hosts.container(hosts.host(1));
+        startLoad(container);
+        setCpuQuota(container, 1_000);
+        CompletableFuture<Void> unlimited =
+                CompletableFuture.runAsync(
+                        () -> setCpuQuota(container, -1),
+                        CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS));
+
+        container.pause();
+
+        unlimited.join();
+        assertThat(container.unpause()).isTrue();
+    }
+
+    /// Through the engine, since its limits only apply to processes that it starts.
+    private static void startLoad(Container container) throws InterruptedException {
+        DockerClient docker = DockerClientFactory.lazyClient();
+        String busy = "timeout 60 yes >/dev/null 2>&1 &\n".repeat(4);
+        String exec =
+                docker.execCreateCmd(container.id())
+                        .withCmd("sh", "-c", busy)
+                        .withAttachStdout(true)
+                        .exec()
+                        .getId();
+        docker.execStartCmd(exec).start().awaitCompletion();
+    }
+
+    /// @param micros of processor time in each second, or -1 for no limit
+    private static void setCpuQuota(Container container, long micros) {
+        DockerClientFactory.lazyClient()
+                .updateContainerCmd(container.id())
+                .withCpuPeriod(1_000_000L)
+                .withCpuQuota(micros)
+                .exec();
     }
 
     @Test
