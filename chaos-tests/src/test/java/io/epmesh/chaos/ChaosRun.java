@@ -68,7 +68,10 @@ final class ChaosRun {
             LogWatch watch = new LogWatch(hosts.all(), history);
             Thread watching = watch.start();
             Clients clients = new Clients(cluster, history);
-            try {
+            // Unlike `finally`, this keeps the first exception if the cleanup fails too.
+            try (AutoCloseable _ = () -> watch.end(watching);
+                    AutoCloseable _ = () -> cluster.finish(logs);
+                    AutoCloseable _ = clients::end) {
                 cluster.start();
                 says.accept(hosts.all().size() + " peers and their nodes are up");
                 converge(clients, history.now(), 0);
@@ -76,10 +79,6 @@ final class ChaosRun {
                 cycles(clients);
                 clients.end();
                 clients.join();
-            } finally {
-                clients.end();
-                cluster.finish(logs);
-                watch.end(watching);
             }
             return history.operations();
         }
