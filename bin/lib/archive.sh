@@ -50,6 +50,15 @@ archive_list() {
     grep '^@cp' "$work/lines"
 }
 
+# Prints the constants that HashMap resolves when keys collide, as Aa and BB do. The arguments are the
+# virtual machine's command. It hashes open jars by inode number, so an archive would otherwise have
+# one of these constants only by chance.
+archive_collisions() {
+    "$@" -Xshare:auto -XX:DumpLoadedClassList="$work/version.list" \
+        -D{Aa,BB}{Aa,BB}{Aa,BB}{Aa,BB} --version >/dev/null
+    sed -n '\:^@cp java/util/HashMap :p' "$work/version.list"
+}
+
 # Writes the classes that peers and commands load to peer.classes and commands.classes in $1. The
 # peers are a mesh of two with a key, and one alone that is started twice. The rest are the virtual
 # machine's command, --, and the jar. Runs in a subshell, which ends all that it starts.
@@ -140,8 +149,9 @@ archive_train() (
         archive_ask "$port"
         train_end
     done
-    archive_list "$work"/{a,b,first,again}.list >"$lists/peer.classes"
-    archive_list "$work"/command*.list >"$lists/commands.classes"
+    archive_collisions "${java[@]}" >"$work/collisions.list"
+    archive_list "$work"/{a,b,first,again,collisions}.list >"$lists/peer.classes"
+    archive_list "$work"/{command*,collisions}.list >"$lists/commands.classes"
 )
 
 # Makes archive $2 of the classes in $1. The rest: the virtual machine's command, --, and the jar.

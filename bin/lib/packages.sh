@@ -40,6 +40,7 @@ packages_tests() {
     local name deb
     packages_try made "$root/bin/package" || return
     packages_try sameBytesTwice packages_repeat
+    packages_try inodes "$root/packaging/test/inodes" "$packages"
     packages_try docker "$root/packaging/test/docker" "$packages"
     packages_try compose "$root/packaging/test/compose" "$packages"
     deb=$(compgen -G "$packages/*.deb")
