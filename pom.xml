@@ -45,6 +45,8 @@
     <doclint>all/protected,-missing</doclint>
     <!-- Two in modules whose tests spend much time waiting. -->
     <test.forks>1</test.forks>
+    <!-- What Failsafe runs. -Dtest.tags=timing selects the tests that a real clock decides. -->
+    <test.tags>integration &amp; !timing</test.tags>
     <!-- Set by the profile "coverage". -->
     <test.agent/>
     <!-- The compiler and the collector of a peer. They also halve the processor time of tests. -->
@@ -99,6 +101,12 @@
         <groupId>io.epmesh</groupId>
         <artifactId>epmesh-base</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.epmesh</groupId>
+        <artifactId>epmesh-base</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.epmesh</groupId>
@@ -334,7 +342,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <excludedGroups>integration</excludedGroups>
+            <excludedGroups>integration | timing</excludedGroups>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.forks}</forkCount>
@@ -350,7 +358,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <!-- The tag selects a test, not the name of its class. -->
-            <groups>integration</groups>
+            <groups>${test.tags}</groups>
             <includes>
               <include>**/*Test.java</include>
             </includes>

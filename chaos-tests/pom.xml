@@ -17,6 +17,7 @@
   <properties>
     <!-- bin/verify builds this module with the others, and runs its tests later. -->
     <epmesh.chaos.skip>false</epmesh.chaos.skip>
+    <test.tags>!timing</test.tags>
   </properties>
 
   <dependencies>
@@ -83,7 +84,7 @@
           </compilerArgs>
         </configuration>
       </plugin>
-      <!-- Failsafe runs every test of this module, with or without the tag. -->
+      <!-- Failsafe runs every test of this module, with or without the tag "integration". -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
@@ -93,7 +94,6 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <groups combine.self="override"/>
           <skipITs>${epmesh.chaos.skip}</skipITs>
           <!-- A class waits about half of its time, and each has its own hosts. -->
           <forkCount>3</forkCount>
