@@ -8,10 +8,18 @@ import org.awaitility.core.ThrowingRunnable;
 
 /// Awaitility's settings for assertions about hosts.
 public final class Polling {
+    /// The bound of every wait. It only bounds a hang, so it decides no verdict on a busy machine.
+    public static final Duration HANG = Duration.ofMinutes(2);
+
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
     private Polling() {}
+
+    /// Waits for at most [#HANG].
+    public static ConditionFactory eventually() {
+        return within(HANG);
+    }
 
     /// Waits for at most `bound`, and tries again after an exception. The pauses grow, since a try
     /// often starts a virtual machine.
