@@ -156,7 +156,7 @@ ping(Node, Other) ->
     epmesh_world:call(Node, {net_adm, ping, [Other]}).
 
 apart(Islands) ->
-    case [Seen || Island <- Islands, (Seen = meshed(Island)) =/= true] of
+    case [Seen || Seen <- lists:map(fun meshed/1, Islands), Seen =/= true] of
         [] -> true;
         Wrong -> Wrong
     end.

@@ -20,7 +20,11 @@ slow_invalidOptions_areRefused_test_() ->
      || Bad <- [#{}, 50, [50], [{latency, -1}], [{jitter, 60001}], [{latency, 1}, {treatment, reset}]]
     ].
 
+%% Not at epmd's port, where the user's own peer would obey.
 rules_withoutAPeer_sayThat_test() ->
+    with_peer_at(epmesh_world:free_port(), fun without_a_peer/0).
+
+without_a_peer() ->
     ?assertEqual({error, no_peer}, epmesh:cut_cables("a@h1", <<"b@h2">>)),
     ?assertEqual({error, no_peer}, epmesh:cut_cables([a@h1, "b@h1"], ['*@h2'], #{for => ever})),
     ?assertEqual({error, no_peer}, epmesh:fix_cables([a@h1], [b@h2])),
@@ -60,6 +64,9 @@ with_welcome(Version, Call) ->
         _ = gen_tcp:recv(Socket, 0),
         gen_tcp:close(Socket)
     end),
+    with_peer_at(Port, Call).
+
+with_peer_at(Port, Call) ->
     os:putenv("EPMESH_PEER", "127.0.0.1:" ++ integer_to_list(Port)),
     try
         Call()

@@ -18,8 +18,8 @@
     has_ended = false
 }).
 
-stream_brokenAtAnyByte_deliversEachByteOnce_test_() ->
-    {timeout, 120, ?_assertEqual(none, first_failure(epmesh_stream, 1))}.
+stream_brokenAtAnyByte_deliversEachByteOnce_test() ->
+    ?assertEqual(none, first_failure(epmesh_stream, 1)).
 
 mutants_areCaught_test_() ->
     Mutants = [
@@ -29,7 +29,7 @@ mutants_areCaught_test_() ->
         {"binary_part(First, Count,", "binary_part(First, 0,"}
     ],
     [
-        {Old, {timeout, 120, ?_assertMatch({seed, _, _}, first_failure(mutant(Old, New), 1))}}
+        {Old, ?_assertMatch({seed, _, _}, first_failure(mutant(Old, New), 1))}
      || {Old, New} <- Mutants
     ].
 
@@ -157,9 +157,10 @@ mutant(Old, New) ->
     {ok, Source} = file:read_file(filename:join(Client, "apps/epmesh/src/epmesh_stream.erl")),
     Renamed = string:replace(Source, "(epmesh_stream)", "(epmesh_stream_mutant)"),
     [Before, After] = string:split(iolist_to_binary(Renamed), Old, all),
-    File = filename:join(Client, "_build/test/epmesh_stream_mutant.erl"),
+    File = filename:join(epmesh_world:tests(), "epmesh_stream_mutant.source"),
     ok = file:write_file(File, [Before, New, After]),
-    {ok, Module, Code} = compile:file(File, [binary]),
+    {ok, Forms} = epp:parse_file(File, []),
+    {ok, Module, Code} = compile:forms(Forms),
     _ = code:purge(Module),
     {module, Module} = code:load_binary(Module, File, Code),
     Module.

@@ -2,9 +2,9 @@
 -module(epmesh_via_tests).
 
 -include_lib("eunit/include/eunit.hrl").
+-include("epmesh_test.hrl").
 
 -define(NODE, <<"b@h2">>).
--define(WAIT_MS, 4000).
 
 connect_olderPeer_saysSo_test() ->
     Text = <<"request type: 53">>,
@@ -24,17 +24,17 @@ listen_bytesThatCameWithTheAnswer_areNotLost_test() ->
     Echo = fun(Socket) ->
         await_connect(Socket),
         ok = gen_tcp:send(Socket, [frame(181, 1, <<>>), "early"]),
-        {ok, Data} = gen_tcp:recv(Socket, 4, ?WAIT_MS),
+        {ok, Data} = gen_tcp:recv(Socket, 4, ?HANG),
         ok = gen_tcp:send(Socket, Data)
     end,
     with_peer(Echo, fun() ->
         {ok, Address, Port} = epmesh_via:listen(?NODE, inet),
         {ok, Socket} = gen_tcp:connect(Address, Port, [binary, {active, false}]),
-        ?assertEqual({ok, <<"early">>}, gen_tcp:recv(Socket, 5, ?WAIT_MS)),
+        ?assertEqual({ok, <<"early">>}, gen_tcp:recv(Socket, 5, ?HANG)),
         ?assertEqual({error, econnrefused}, gen_tcp:connect(Address, Port, [])),
         ok = gen_tcp:send(Socket, "late"),
-        ?assertEqual({ok, <<"late">>}, gen_tcp:recv(Socket, 4, ?WAIT_MS)),
-        ?assertEqual({error, closed}, gen_tcp:recv(Socket, 0, ?WAIT_MS))
+        ?assertEqual({ok, <<"late">>}, gen_tcp:recv(Socket, 4, ?HANG)),
+        ?assertEqual({error, closed}, gen_tcp:recv(Socket, 0, ?HANG))
     end).
 
 %% Without EPMESH_VIA this would be a C epmd, which is asked again only after 10 s.
@@ -44,10 +44,10 @@ session_closedByTheForward_triesAgainSoon_test() ->
     with_via("127.0.0.1:" ++ integer_to_list(Port), fun() ->
         {ok, _} = epmesh_epmd:start(),
         try
-            {ok, First} = gen_tcp:accept(Listener, ?WAIT_MS),
+            {ok, First} = gen_tcp:accept(Listener, ?HANG),
             read_hello(First),
             ok = gen_tcp:close(First),
-            ?assertMatch({ok, _}, gen_tcp:accept(Listener, ?WAIT_MS))
+            ?assertMatch({ok, _}, gen_tcp:accept(Listener, ?HANG))
         after
             epmesh_epmd:stop()
         end
@@ -55,7 +55,7 @@ session_closedByTheForward_triesAgainSoon_test() ->
 
 %% The sentence after the node and the address.
 reason() ->
-    {error, Reason} = epmesh_exchange:connect(?NODE, ?WAIT_MS),
+    {error, Reason} = epmesh_exchange:connect(?NODE, ?HANG),
     Start = "epmesh: cannot reach b@h2 through EPMESH_VIA=" ++ os:getenv("EPMESH_VIA") ++ ": ",
     string:prefix(unicode:characters_to_list(epmesh_via:explain(?NODE, Reason)), Start).
 
@@ -63,7 +63,7 @@ with_peer(Script, Test) ->
     {ok, Listener} = gen_tcp:listen(0, [binary, {ip, {127, 0, 0, 1}}, {active, false}]),
     {ok, Port} = inet:port(Listener),
     _ = spawn_link(fun() ->
-        {ok, Socket} = gen_tcp:accept(Listener, ?WAIT_MS),
+        {ok, Socket} = gen_tcp:accept(Listener, ?HANG),
         Script(Socket),
         gen_tcp:close(Socket)
     end),
@@ -78,14 +78,14 @@ with_via(Via, Test) ->
     end.
 
 read_hello(Socket) ->
-    {ok, <<Length:16>>} = gen_tcp:recv(Socket, 2, ?WAIT_MS),
-    {ok, _} = gen_tcp:recv(Socket, Length, ?WAIT_MS).
+    {ok, <<Length:16>>} = gen_tcp:recv(Socket, 2, ?HANG),
+    {ok, _} = gen_tcp:recv(Socket, Length, ?HANG).
 
 await_connect(Socket) ->
     read_hello(Socket),
     ok = gen_tcp:send(Socket, frame(128, 0, <<1:16, 0:16, 0:16, 0:16, 0:32>>)),
     Request = epmesh_codec:request(1, {connect, ?NODE}),
-    {ok, Request} = gen_tcp:recv(Socket, byte_size(Request), ?WAIT_MS).
+    {ok, Request} = gen_tcp:recv(Socket, byte_size(Request), ?HANG).
 
 frame(Type, Number, Body) ->
     <<(byte_size(Body) + 5):32, Type, Number:32, Body/binary>>.

@@ -1,0 +1,37 @@
+%% All unit tests, for the script eunit and for rebar3.
+%%
+%% EUnit cancels a test after 5 s, whatever the limit of its group is, and OTP 25 has no option
+%% against that. So each test gets its own limit here.
+-module(epmesh_eunit).
+
+-include("epmesh_test.hrl").
+
+-export([main/0, tests/0]).
+
+%% Writes the reports into the directory that follows -extra, and ends the VM.
+-spec main() -> no_return().
+main() ->
+    [Dir] = init:get_plain_arguments(),
+    case eunit:test(tests(), [{report, {eunit_surefire, [{dir, Dir}]}}]) of
+        ok -> halt(0);
+        _ -> halt(1)
+    end.
+
+-spec tests() -> [{Title :: string(), [tuple()]}].
+tests() ->
+    [_ | _] = Files = filelib:wildcard("erlang-client/apps/*/test/*_tests.erl", epmesh_tree:root()),
+    [module(list_to_atom(filename:basename(File, ".erl"))) || File <- Files].
+
+%% The title is EUnit's own, from which the report gets its name.
+module(Module) ->
+    Names = [Name || {Name, 0} <- Module:module_info(exports)],
+    Ends = fun(Suffix) -> [N || N <- Names, lists:suffix(Suffix, atom_to_list(N))] end,
+    Tests = [bounded(fun Module:Name/0) || Name <- Ends("_test")],
+    Generators = [{generator, fun() -> bounded(Module:Name()) end} || Name <- Ends("_test_")],
+    {lists:concat(["module '", Module, "'"]), Tests ++ Generators}.
+
+bounded(Test) when is_function(Test, 0) -> {timeout, ?CASE_SECONDS, Test};
+bounded({Line, _} = Test) when is_integer(Line) -> {timeout, ?CASE_SECONDS, Test};
+bounded({Title, Tests}) when is_list(Title) -> {Title, bounded(Tests)};
+bounded({foreach, Setup, Cleanup, Tests}) -> {foreach, Setup, Cleanup, bounded(Tests)};
+bounded(Tests) when is_list(Tests) -> lists:map(fun bounded/1, Tests).
