@@ -18,6 +18,7 @@ import io.epmesh.node.local.DefaultHostNames;
 import io.epmesh.node.local.NodeInspection;
 import io.epmesh.node.mesh.Convergence;
 import io.epmesh.node.mesh.DataDirectory;
+import io.epmesh.node.mesh.Introduction;
 import io.epmesh.node.mesh.OrphanVerification;
 import io.epmesh.node.mesh.PendingNames;
 import io.epmesh.node.mesh.ReplicatedMesh;
@@ -52,6 +53,9 @@ public final class Daemon {
     /// How often the system's host name is read.
     private static final long HOST_NAME_SECONDS = 2;
 
+    /// How often the peer checks whether it has joined, until its [Introduction] is over.
+    private static final long INTRODUCTION_MILLIS = 200;
+
     static {
         // otherwise Netty tries three other libraries first
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
@@ -66,6 +70,7 @@ public final class Daemon {
     private final LookupParts lookups;
     private final CableParts cables;
     private final PeerDns dns;
+    private final Introduction introduction;
     private final ReplicatedMesh mesh;
     private final MeshSessions sessions;
     private final RightsReview rights;
@@ -133,7 +138,8 @@ public final class Daemon {
         lookups = LookupParts.of(configuration, registry);
         cables = CableParts.of(configuration, registry, lookups.resolver(), onBug);
         dns = new PeerDns(configuration, registry.replication(), lookups.aliases(), onBug);
-        mesh = mesh(registry, lookups, dns, this::left);
+        introduction = registry.introduction(dns, System::nanoTime);
+        mesh = mesh(registry, lookups, dns, introduction, this::left);
         sessions = sessions(configuration, operator, registry, lookups, cables, dns, mesh);
         rights = new RightsReview(lookups.peers(), sessions, cables.relay());
         epmdStarter =
@@ -148,7 +154,11 @@ public final class Daemon {
     }
 
     private static ReplicatedMesh mesh(
-            RegistryParts registry, LookupParts lookups, PeerDns dns, Runnable onLeft) {
+            RegistryParts registry,
+            LookupParts lookups,
+            PeerDns dns,
+            Introduction introduction,
+            Runnable onLeft) {
         Replication replication = registry.replication();
         PendingNames pending =
                 new PendingNames(replication.published(), registry.nodes(), registry.learner());
@@ -162,7 +172,7 @@ public final class Daemon {
                         registry.network()::joinProblems),
                 new ReplicatedMesh.ThisPeer(
                         task -> Thread.ofVirtual().name("resolve").start(task),
-                        host -> registry.readiness(dns, host),
+                        host -> registry.readiness(dns, introduction, host),
                         pending::await,
                         onLeft));
     }
@@ -286,6 +296,7 @@ public final class Daemon {
 
         replication.start();
         registry.adoption().start(epmd, scheduler);
+        followIntroduction();
         followHostName();
         verifyOrphans();
         LOG.log(
@@ -308,8 +319,16 @@ public final class Daemon {
     }
 
     private void left() {
+        registry.replication().left();
         schedule(cables.relay()::close, 0);
         schedule(lifetime::stop, LEAVE_GRACE_MILLIS);
+    }
+
+    /// Its time must run even if nobody asks.
+    private void followIntroduction() {
+        if (!introduction.isOver()) {
+            schedule(this::followIntroduction, INTRODUCTION_MILLIS);
+        }
     }
 
     private void verifyOrphans() {

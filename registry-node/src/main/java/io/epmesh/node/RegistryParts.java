@@ -2,6 +2,7 @@ package io.epmesh.node;
 
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.names.NameTable;
 import io.epmesh.node.adoption.RestartRecovery;
 import io.epmesh.node.cables.TunnelKey;
 import io.epmesh.node.config.Configuration;
@@ -11,6 +12,7 @@ import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.local.NameLearner;
 import io.epmesh.node.mesh.DataDirectory;
+import io.epmesh.node.mesh.Introduction;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Replication;
 import io.epmesh.node.tls.CertificateKeeper;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// The parts of a peer that know this host's nodes and replicate them, with the keys that they use.
 record RegistryParts(
@@ -74,16 +77,35 @@ record RegistryParts(
                 tunnelKey, nodes, network, certificates, handshake, learner, replication, adoption);
     }
 
+    /// Call it once, before gossip starts.
+    Introduction introduction(PeerDns dns, LongSupplier clock) {
+        return new Introduction(
+                replication.acquaintances(),
+                () -> {
+                    boolean hasJoined =
+                            replication.hasJoined(); // first: the table must not be older
+                    NameTable table = replication.table();
+                    return new Introduction.Facts(
+                            hasJoined,
+                            table.descriptions().minus(table.snapshot().self()).keySet(),
+                            dns.isPending(Optional.empty()));
+                },
+                clock);
+    }
+
     /// What keeps this peer from being ready.
     ///
     /// @param host see [PeerDns#isPending]
-    Readiness readiness(PeerDns dns, Optional<String> host) {
-        return new Readiness(
-                replication.hasJoined(),
-                network.joinProblems(),
-                dns.isPending(host),
-                dns.omittedHosts(),
-                unwritten(dns));
+    Readiness readiness(PeerDns dns, Introduction introduction, Optional<String> host) {
+        boolean hasJoined = replication.hasJoined();
+        Readiness own =
+                new Readiness(
+                        hasJoined,
+                        network.joinProblems(),
+                        dns.isPending(host),
+                        dns.omittedHosts(),
+                        unwritten(dns));
+        return hasJoined && !introduction.isOver() ? own.onNewHost() : own;
     }
 
     private List<UnwrittenFile> unwritten(PeerDns dns) {

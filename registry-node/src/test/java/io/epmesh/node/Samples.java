@@ -225,7 +225,8 @@ public final class Samples {
                     true,
                     0x0102,
                     List.of(new UnwrittenFile("inetrc", "/i", "full", "old")),
-                    List.of(new RefusedNode("a@b", "::1", true)));
+                    List.of(new RefusedNode("a@b", "::1", true)),
+                    false);
 
     private Samples() {}
 

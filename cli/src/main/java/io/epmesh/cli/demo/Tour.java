@@ -1,11 +1,15 @@
 package io.epmesh.cli.demo;
 
+import io.epmesh.node.mesh.Readiness;
+import io.epmesh.node.session.MeshClient;
+import io.epmesh.node.session.MeshClientException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -100,8 +104,43 @@ final class Tour {
         for (BackgroundProcess peer : peers.values()) {
             var _ = peer.awaitLine(" is up", "start");
         }
-        for (Host host : hosts) {
-            var _ = runChecked(host, "epmesh wait --timeout 50s");
+        for (Host host : hosts.reversed()) { // h1 last: it counts as joined before others come
+            awaitJoin(host);
+        }
+    }
+
+    /// `epmesh wait` would also wait for running nodes to reread their hosts files. But the nodes
+    /// of the demo start only when all peers have written theirs.
+    private void awaitJoin(Host host) throws IOException, InterruptedException, DemoException {
+        StepDeadline deadline = new StepDeadline();
+        Optional<String> obstacle = obstacle(host);
+        while (obstacle.isPresent()) {
+            checkPeers();
+            if (!deadline.pause()) {
+                throw new DemoException(
+                        "the peer of %s is not ready after %d s: %s"
+                                .formatted(
+                                        host.name(),
+                                        deadline.elapsed().toSeconds(),
+                                        obstacle.get()));
+            }
+            obstacle = obstacle(host);
+        }
+    }
+
+    /// Empty if the peer has joined, and has written its hosts file.
+    private static Optional<String> obstacle(Host host) {
+        String address = host.address().getHostAddress();
+        try (MeshClient client = MeshClient.connect(address, host.port(), Sandbox.STEP_TIMEOUT)) {
+            Readiness readiness = client.readiness(Optional.empty()).orElseThrow();
+            if (!readiness.joined()) {
+                return Optional.of(readiness.reason());
+            }
+            return readiness.hostsPending()
+                    ? Optional.of("its hosts file is incomplete")
+                    : Optional.empty();
+        } catch (MeshClientException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 

@@ -188,7 +188,8 @@ final class Api {
 
     /// The monitoring port serves this too, so the response must not name a host.
     private Reply ready(boolean isEpmdReady, boolean needsMesh) {
-        boolean isReady = isEpmdReady && (!needsMesh || mesh.readiness(Optional.empty()).joined());
+        boolean isReady =
+                isEpmdReady && (!needsMesh || mesh.readiness(Optional.empty()).isReachable());
         return Reply.of(
                 isReady ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 out -> MeshJson.flag(out, "ready", isReady));

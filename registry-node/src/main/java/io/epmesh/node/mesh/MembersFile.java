@@ -22,8 +22,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The file `members`, with a line for each [RememberedMember]. The thread `members` writes it, and
-/// owns the mutable fields. A peer runs on if the file is damaged or cannot be written.
+/// The file `members`, with a line for each [RememberedMember], and the line `left` if this peer
+/// has left the mesh. The thread `members` writes it, and owns the mutable fields. A peer runs on
+/// if the file is damaged or cannot be written.
 final class MembersFile implements AutoCloseable {
     static final String NAME = "members";
 
@@ -34,11 +35,14 @@ final class MembersFile implements AutoCloseable {
 
     private static final long RETRY_MILLIS = 5_000;
 
+    private static final String LEFT = "left";
+
     private final Path file;
     private final Supplier<List<RememberedMember>> members;
     private final TaskThread thread;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private List<String> written = List.of();
+    private volatile boolean hasLeft;
     private volatile Optional<IOException> failure = Optional.empty();
 
     /// @param members supplies the current members
@@ -63,6 +67,17 @@ final class MembersFile implements AutoCloseable {
         return written.stream().flatMap(line -> RememberedMember.parse(line).stream()).toList();
     }
 
+    /// Whether the last run has left the mesh. Call it between [#read] and [#changed].
+    boolean saysLeft() {
+        return written.contains(LEFT);
+    }
+
+    /// Adds that this run has left the mesh. Any thread may call.
+    void left() {
+        hasLeft = true;
+        changed();
+    }
+
     /// Writes the file soon. Any thread may call.
     void changed() {
         writeIn(DELAY_MILLIS);
@@ -81,7 +96,11 @@ final class MembersFile implements AutoCloseable {
 
     private void write() {
         isScheduled.set(false);
-        List<String> lines = members.get().stream().map(RememberedMember::line).sorted().toList();
+        List<String> lines =
+                Stream.concat(
+                                members.get().stream().map(RememberedMember::line).sorted(),
+                                hasLeft ? Stream.of(LEFT) : Stream.empty())
+                        .toList();
         try {
             if (!lines.equals(written)) {
                 AtomicFile.write(

@@ -14,27 +14,30 @@ import java.util.stream.Collectors;
 /// @param hostsOmitted how many hosts the file has no room for
 /// @param unwritten the files that it cannot write; older peers name none
 /// @param refused the nodes that it has just refused; older peers name none
+/// @param hostIsNew whether the nodes of other hosts may not resolve this host yet: see
+///   [Introduction]. Older peers say no
 public record Readiness(
         boolean joined,
         List<JoinProblem> problems,
         boolean hostsPending,
         int hostsOmitted,
         List<UnwrittenFile> unwritten,
-        List<RefusedNode> refused) {
+        List<RefusedNode> refused,
+        boolean hostIsNew) {
     public Readiness {
         problems = List.copyOf(problems);
         unwritten = List.copyOf(unwritten);
         refused = List.copyOf(refused);
     }
 
-    /// The readiness of a peer that names no refused node.
+    /// The readiness of a peer on a known host that names no refused node.
     public Readiness(
             boolean joined,
             List<JoinProblem> problems,
             boolean hostsPending,
             int hostsOmitted,
             List<UnwrittenFile> unwritten) {
-        this(joined, problems, hostsPending, hostsOmitted, unwritten, List.of());
+        this(joined, problems, hostsPending, hostsOmitted, unwritten, List.of(), false);
     }
 
     /// The readiness of a peer that names no unwritten file.
@@ -45,7 +48,19 @@ public record Readiness(
 
     /// {@return this readiness with these refused nodes}
     public Readiness with(List<RefusedNode> nodes) {
-        return new Readiness(joined, problems, hostsPending, hostsOmitted, unwritten, nodes);
+        return new Readiness(
+                joined, problems, hostsPending, hostsOmitted, unwritten, nodes, hostIsNew);
+    }
+
+    /// {@return this readiness, for a host that is new to the mesh}
+    public Readiness onNewHost() {
+        return new Readiness(
+                joined, problems, hostsPending, hostsOmitted, unwritten, refused, true);
+    }
+
+    /// {@return whether the peer has joined, and the nodes of other hosts can resolve its host}
+    public boolean isReachable() {
+        return joined && !hostIsNew;
     }
 
     /// {@return the hosts file, if it is pending because it cannot be written}

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -163,6 +164,18 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
     @Override
     public List<PeerDescription> absentPeers() {
         return absentMembers().stream().map(RememberedMember::description).toList();
+    }
+
+    /// The peers that know this host from an earlier run. Call it before [#publish].
+    public Set<PeerId> acquaintances() {
+        return membersFile.saysLeft() ? Set.of() : members.absent().keySet();
+    }
+
+    /// Notes for the next run that this peer has left, so that the others have dropped its host.
+    public void left() {
+        if (data.identity().persistent()) {
+            membersFile.left();
+        }
     }
 
     private List<RememberedMember> absentMembers() {

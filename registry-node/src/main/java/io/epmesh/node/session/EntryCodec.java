@@ -228,7 +228,8 @@ final class EntryCodec {
                 .bool(readiness.hostsPending())
                 .u32(readiness.hostsOmitted())
                 .list(readiness.unwritten(), EntryCodec::unwritten)
-                .list(readiness.refused(), EntryCodec::refused);
+                .list(readiness.refused(), EntryCodec::refused)
+                .bool(readiness.hostIsNew());
     }
 
     static Readiness readiness(FieldReader in) {
@@ -238,7 +239,8 @@ final class EntryCodec {
                 in.bool("hostsPending"),
                 (int) in.u32("hostsOmitted"),
                 in.hasMore() ? in.list("unwritten", EntryCodec::unwritten) : List.of(),
-                in.hasMore() ? in.list("refused", EntryCodec::refused) : List.of());
+                in.hasMore() ? in.list("refused", EntryCodec::refused) : List.of(),
+                in.hasMore() && in.bool("hostIsNew"));
     }
 
     private static void refused(FieldWriter out, RefusedNode node) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.node.Samples;
 import io.epmesh.node.mesh.FakeMesh;
+import io.epmesh.node.mesh.Readiness;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -66,6 +67,13 @@ class MetricsPortTest {
                 .endsWith("{\"ready\":false}");
         assertThat(ask("GET /readyz", "127.0.0.1")).startsWith("HTTP/1.1 200");
         assertThat(ask("GET /readyz?mesh=1", "127.0.0.1")).startsWith("HTTP/1.1 400");
+    }
+
+    @Test
+    void readyzWithMesh_is503WhileTheHostIsNew() throws IOException {
+        mesh.readiness = _ -> new Readiness(true, List.of(), false, 0).onNewHost();
+        assertThat(ask("GET /readyz?mesh", "127.0.0.1")).startsWith("HTTP/1.1 503");
+        assertThat(ask("GET /readyz", "127.0.0.1")).startsWith("HTTP/1.1 200");
     }
 
     @Test

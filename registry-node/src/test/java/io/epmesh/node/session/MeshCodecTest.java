@@ -36,8 +36,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class MeshCodecTest {
-    private static final int UNWRITTEN_BYTES = 31;
-    private static final int REFUSED_BYTES = 19;
+    /// What older peers send, by the number of bytes that it lacks.
+    private static final Map<Integer, Readiness> OLDER_READINESS =
+            Map.ofEntries(
+                    Map.entry(1, Samples.NOT_JOINED),
+                    Map.entry(20, Samples.NOT_JOINED.with(List.of())),
+                    Map.entry(51, new Readiness(false, Samples.NOT_JOINED.problems(), true, 258)));
 
     /// The bytes at the end of a status that version 0.1 does not send.
     private static final int SPELLS_BYTES = 9 + 4 + 9 + 9 + 4;
@@ -167,7 +171,8 @@ class MeshCodecTest {
                                     "readiness",
                                     new Answered(
                                             MessageType.READINESS,
-                                            new Answer.ReadinessIs(Samples.NOT_JOINED))),
+                                            new Answer.ReadinessIs(
+                                                    Samples.NOT_JOINED.onNewHost()))),
                             Map.entry(
                                     "events",
                                     new Answered(
@@ -299,13 +304,8 @@ class MeshCodecTest {
                 continue; // a whole answer of an older peer
             }
             Frame cut = new Frame(whole.type(), 1, whole.body().duplicate().limit(length).slice());
-            if (name.equals("readiness") && missing == REFUSED_BYTES) { // as older peers send it
-                assertThat(MeshCodec.decodeAnswer(cut))
-                        .isEqualTo(new Answer.ReadinessIs(Samples.NOT_JOINED.with(List.of())));
-                continue;
-            }
-            if (name.equals("readiness") && missing == UNWRITTEN_BYTES + REFUSED_BYTES) {
-                Readiness older = new Readiness(false, Samples.NOT_JOINED.problems(), true, 0x0102);
+            Readiness older = name.equals("readiness") ? OLDER_READINESS.get(missing) : null;
+            if (older != null) {
                 assertThat(MeshCodec.decodeAnswer(cut)).isEqualTo(new Answer.ReadinessIs(older));
                 continue;
             }
