@@ -41,8 +41,8 @@ final class AddNodeCommand implements Command {
     }
 
     /// Waits until the hosts file has the node's host, so that the next node to start finds it.
-    private static String awaitHostsFile(MeshClient client, String host) {
-        Polling polling = new Polling(HOSTS_FILE_TIMEOUT);
+    private String awaitHostsFile(MeshClient client, String host) {
+        Polling polling = new Polling(peer.timing().limit(HOSTS_FILE_TIMEOUT), peer.timing());
         try {
             do {
                 client.extendDeadline();

@@ -65,7 +65,7 @@ final class DoctorCommand implements Command {
             if (cookieFile != null) {
                 throw new UsageException("--cookie-file needs NODE, the name of one node");
             }
-            return node == null ? host() : Doctor.discovery(name, peer.port());
+            return node == null ? host() : peer.doctor().discovery(name, peer.port());
         } catch (ConfigurationException e) {
             return Doctor.host(e);
         }
@@ -77,7 +77,8 @@ final class DoctorCommand implements Command {
                         .map(it -> Arguments.cookie(it, peer.terminal().environment()));
         Sources sources = peer.sourcesOfPeer().orElse(peer.sources());
         HostFacts facts = HostFacts.read(peer.terminal().environment());
-        return Doctor.node(name, peer.port(), Configuration.of(sources, facts).dataDir(), cookie);
+        return peer.doctor()
+                .node(name, peer.port(), Configuration.of(sources, facts).dataDir(), cookie);
     }
 
     private void print(CheckResult result) {
@@ -98,7 +99,7 @@ final class DoctorCommand implements Command {
             return name;
         }
         try (MeshClient client =
-                MeshClient.connect(PeerOptions.loopback(), peer.port(), MeshClient.TIMEOUT)) {
+                MeshClient.connect(PeerOptions.loopback(), peer.port(), peer.timing().session())) {
             Optional<NodeEntry> known = client.lookup(name);
             if (known.isPresent()) {
                 return known.get().node().toString();
@@ -125,14 +126,14 @@ final class DoctorCommand implements Command {
         HostFacts facts = HostFacts.read(peer.terminal().environment());
         if (ofPeer.isEmpty()) {
             Configuration next = Configuration.of(PortBase.withSaved(own, facts), facts);
-            return Doctor.host(next, next.settings());
+            return peer.doctor().host(next, next.settings());
         }
         Configuration running = Configuration.of(ofPeer.get(), facts);
         try {
-            return Doctor.host(running, Configuration.of(own, facts).settings());
+            return peer.doctor().host(running, Configuration.of(own, facts).settings());
         } catch (ConfigurationException e) {
             List<CheckResult> results = new ArrayList<>(Doctor.host(e));
-            results.addAll(Doctor.host(running, List.of()));
+            results.addAll(peer.doctor().host(running, List.of()));
             return results;
         }
     }

@@ -59,7 +59,12 @@ public final class Epmesh {
     /// @param starter runs a peer for the command `start`
     /// @return the [ExitCode]
     public static int run(Starter starter, String... arguments) {
-        Terminal terminal = new Terminal(utf8(System.out), utf8(System.err), System.getenv());
+        return run(Timing.REAL, starter, arguments);
+    }
+
+    static int run(Timing timing, Starter starter, String... arguments) {
+        Terminal terminal =
+                new Terminal(utf8(System.out), utf8(System.err), System.getenv(), timing);
         boolean printsToFile = printsToFile(); // before a command can close the output
         int exitCode = run(terminal, starter, arguments);
         if (printsToFile && terminal.out().checkError()) {

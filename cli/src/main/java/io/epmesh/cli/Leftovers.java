@@ -18,11 +18,11 @@ final class Leftovers {
     /// Kills them, and any that they start meanwhile. Returns those that still run.
     ///
     /// @param variable `NAME=VALUE`
-    static List<ProcessHandle> kill(String variable) {
+    static List<ProcessHandle> kill(String variable, Timing timing) {
         if (!Files.exists(Path.of("/proc/self/environ"))) {
             return List.of();
         }
-        Polling polling = new Polling(TIMEOUT);
+        Polling polling = new Polling(timing.limit(TIMEOUT), timing);
         List<ProcessHandle> found;
         do {
             found = find(variable);

@@ -1,6 +1,7 @@
 package io.epmesh.cli;
 
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.cli.doctor.Doctor;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.rules.RuleResult;
 import io.epmesh.node.config.ConfigurationException;
@@ -69,6 +70,15 @@ final class PeerOptions {
 
     Terminal terminal() {
         return terminal;
+    }
+
+    Timing timing() {
+        return terminal.timing();
+    }
+
+    /// The checks of `epmesh doctor`, with this command's limits of time.
+    Doctor doctor() {
+        return new Doctor(timing()::limit);
     }
 
     /// Runs an action in a read-only session. A failure is printed as one sentence.
@@ -181,7 +191,7 @@ final class PeerOptions {
 
     /// Opens a session that only reads. It does not need the token, so none is read.
     MeshClient connect() throws ConfigurationException, MeshClientException {
-        return connect(MeshClient.TIMEOUT);
+        return connect(timing().session());
     }
 
     /// @param timeout for the whole session
@@ -192,7 +202,7 @@ final class PeerOptions {
     /// Opens a session with the token, if there is one.
     MeshClient connectToWrite() throws ConfigurationException, MeshClientException {
         Sources sources = sources();
-        return connect(sources, MeshClient.TIMEOUT, token(sources));
+        return connect(sources, timing().session(), token(sources));
     }
 
     Sources sources() throws ConfigurationException {
@@ -215,7 +225,7 @@ final class PeerOptions {
     Optional<Sources> sourcesOfPeer() throws ConfigurationException {
         Map<ConfigurationKey, String> values = new EnumMap<>(ConfigurationKey.class);
         values.put(ConfigurationKey.DNS, "off"); // older peers have no such key
-        try (MeshClient client = MeshClient.connect(loopback(), port(), MeshClient.TIMEOUT)) {
+        try (MeshClient client = MeshClient.connect(loopback(), port(), timing().session())) {
             for (Setting setting : client.settings()) {
                 ConfigurationKey.of(setting.key())
                         .ifPresent(key -> values.put(key, setting.value()));

@@ -1,7 +1,6 @@
 package io.epmesh.cli;
 
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 
 /// Paces a command that polls its peer until a deadline.
 final class Polling {
@@ -10,21 +9,24 @@ final class Polling {
     /// Gives the last attempt time for an answer, so that the error can name a reason.
     private static final Duration LAST_ATTEMPT = Duration.ofSeconds(1);
 
+    private final Timing timing;
     private final long deadline;
 
-    Polling(Duration timeout) {
-        deadline = System.nanoTime() + timeout.toNanos();
+    Polling(Duration timeout, Timing timing) {
+        this.timing = timing;
+        deadline = timing.nanoTime().getAsLong() + timeout.toNanos();
     }
 
     /// How long the next attempt may take.
     Duration remaining() {
-        return Duration.ofNanos(Math.max(deadline - System.nanoTime(), LAST_ATTEMPT.toNanos()));
+        long left = deadline - timing.nanoTime().getAsLong();
+        return Duration.ofNanos(Math.max(left, timing.limit(LAST_ATTEMPT).toNanos()));
     }
 
     /// Waits for the next attempt. Returns false if the time is up.
     boolean pause() {
-        long left = deadline - System.nanoTime();
-        LockSupport.parkNanos(Math.min(left, PAUSE.toNanos()));
+        long left = deadline - timing.nanoTime().getAsLong();
+        timing.sleep().accept(Math.min(left, PAUSE.toNanos()));
         return left > 0;
     }
 }

@@ -20,7 +20,7 @@ final class RuleReport {
 
     static void print(int port, Terminal terminal) {
         try (MeshClient client =
-                MeshClient.connect(PeerOptions.loopback(), port, MeshClient.TIMEOUT)) {
+                MeshClient.connect(PeerOptions.loopback(), port, terminal.timing().session())) {
             List<RuleEntry> rules = client.cables().rules();
             if (!rules.isEmpty()) {
                 terminal.error("the command failed with these cuts in force:");

@@ -174,7 +174,7 @@ final class RunCommand implements Command {
             RuleReport.print(peer.epmdPort(), terminal);
         }
         process.ifPresent(ProcessHandle::destroyForcibly);
-        Leftovers.kill("EPMESH_OPERATOR_FILE=" + token)
+        Leftovers.kill("EPMESH_OPERATOR_FILE=" + token, terminal.timing())
                 .forEach(it ->
                         terminal.error("cannot end process %d of the command".formatted(it.pid())));
     }

@@ -1,6 +1,5 @@
 package io.epmesh.cli;
 
-import io.epmesh.cli.doctor.Doctor;
 import io.epmesh.cli.doctor.NodeRoute;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NaturalOrder;
@@ -153,7 +152,8 @@ final class ShellCommand implements Command {
                 Configuration.of(
                         peer.sourcesOfPeer().orElse(peer.sources()), HostFacts.read(environment()));
         NodeRoute.Found route =
-                switch (Doctor.route(node, entry, peer.port(), configuration.dataDir(), cookie)) {
+                switch (peer.doctor()
+                        .route(node, entry, peer.port(), configuration.dataDir(), cookie)) {
                     case NodeRoute.Found found -> found;
                     case NodeRoute.Missing(String reason) ->
                             throw new NoShellException(

@@ -33,7 +33,7 @@ final class WaitCommand implements Command {
 
     @Override
     public int run() throws IOException {
-        Polling polling = new Polling(time());
+        Polling polling = new Polling(time(), peer.timing());
         try {
             while (!isReady(polling.remaining()) && polling.pause()) {
                 // the peer may be starting, or looking for others

@@ -1,5 +1,6 @@
 package io.epmesh.cli;
 
+import static io.epmesh.base.Waits.HANG;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,7 +65,7 @@ class CompletionCommandTest {
                         .redirectOutput(directory.resolve("screen").toFile())
                         .start();
         try {
-            assertThat(typist.waitFor(Duration.ofMinutes(1))).isTrue();
+            assertThat(typist.waitFor(HANG)).isTrue();
         } finally {
             typist.destroy();
         }

@@ -123,7 +123,12 @@ class EnvCommandTest {
             }
             said.reset();
             PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
-            assertThat(Epmesh.run(new Terminal(out, out, variables), _ -> 1, "env")).isZero();
+            assertThat(
+                            Epmesh.run(
+                                    new Terminal(out, out, variables, Timings.PATIENT),
+                                    _ -> 1,
+                                    "env"))
+                    .isZero();
             assertThat(text()).contains("export ERL_INETRC=");
             return text();
         }
@@ -312,7 +317,7 @@ class EnvCommandTest {
                 Map.of("HOME", "" + home, "EPMESH_DATA_DIR", "" + home, "EPMESH_EPMD_PORT", "1"));
         PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
         return Epmesh.run(
-                new Terminal(out, out, all),
+                new Terminal(out, out, all, Timings.PATIENT),
                 _ -> 1,
                 Stream.concat(Stream.of("env"), Stream.of(options)).toArray(String[]::new));
     }

@@ -1,5 +1,6 @@
 package io.epmesh.cli;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -340,7 +341,7 @@ class EpmeshTest {
                             });
             environment.remove("EPMESH_PEER");
             assertThat(run("names", "--epmd-port", "" + other.getLocalPort())).isEqualTo(3);
-            thread.join(5_000);
+            thread.join(HANG);
         }
         assertThat(err()).contains("is not epmesh; it may be Erlang's epmd");
     }
@@ -398,6 +399,7 @@ class EpmeshTest {
     /// The file is compared with the peer's settings. Other results are still reported.
     @Test
     void doctor_fileThatIsNotInUse_isTold() throws Exception {
+        mesh.peers = List.of(); // or their addresses would be dialled
         Path file = Files.writeString(directory.resolve("epmesh.conf"), "http = 127.0.0.1:4399\n");
         String port = Integer.toString(server.port());
         assertThat(run("doctor", "--epmd-port", port, "--config", file.toString())).isEqualTo(1);
@@ -464,7 +466,8 @@ class EpmeshTest {
                 new Terminal(
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        environment),
+                        environment,
+                        Timings.PATIENT),
                 configuration -> {
                     started.add(configuration);
                     return 7;

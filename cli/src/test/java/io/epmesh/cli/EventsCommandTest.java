@@ -1,5 +1,7 @@
 package io.epmesh.cli;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
+import static io.epmesh.base.Waits.await;
 import static io.epmesh.node.Polling.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -61,11 +63,12 @@ class EventsCommandTest {
         CompletableFuture<Integer> exit =
                 CompletableFuture.supplyAsync(
                         () -> run("events", "-f"), Thread.ofPlatform().daemon()::start);
-        await("the first is told").until(() -> out.toString(UTF_8).contains("-1"));
+        await().alias("the first is told").until(() -> out.toString(UTF_8).contains("-1"));
         mesh.happens(Event.Draft.of(Event.Kind.LOST).with("node", "a@h1"));
-        await("the next is told").until(() -> out.toString(UTF_8).contains("lost node=a@h1"));
+        await().alias("the next is told")
+                .until(() -> out.toString(UTF_8).contains("lost node=a@h1"));
         server.close();
-        assertThat(exit.get(60, TimeUnit.SECONDS)).isEqualTo(3);
+        assertThat(exit.get(HANG_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(3);
         assertThat(err.toString(UTF_8)).contains("no answer from ").contains("connection closed");
     }
 
@@ -78,7 +81,7 @@ class EventsCommandTest {
                         CompletableFuture.supplyAsync(
                                 () -> run(closed, "events", "-f"),
                                 Thread.ofPlatform().daemon()::start))
-                .succeedsWithin(60, TimeUnit.SECONDS);
+                .succeedsWithin(HANG_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private int run(String... arguments) {
@@ -90,7 +93,8 @@ class EventsCommandTest {
                 new Terminal(
                         results,
                         new PrintStream(err, true, UTF_8),
-                        Map.of("EPMESH_PEER", "127.0.0.1:" + server.port())),
+                        Map.of("EPMESH_PEER", "127.0.0.1:" + server.port()),
+                        Timings.PATIENT),
                 _ -> 0,
                 arguments);
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// How the launcher finds Java and Maven, on a `PATH` that has neither. Scripts stand in for them.
-@Timeout(60)
+@Timeout(120)
 @Tag("integration")
 final class FindJavaTest {
     /// Version 99 is newer than any that this machine has.

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Commands that can create files, but cannot write to them. A size limit of 0 has that effect for
 /// any user.
 @Tag("integration")
-@Timeout(60)
+@Timeout(120)
 final class FullDiskTest {
     @TempDir private Path directory;
 

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Tags;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -99,10 +100,13 @@ final class IntegrationTagTest {
                 && needsMore(method, new HashSet<>());
     }
 
+    /// Failsafe runs the tests with the tag `timing` too. Java puts several tags into a `Tags`.
     private static boolean hasTag(HasAnnotations<?> element) {
-        return element.tryGetAnnotationOfType(Tag.class)
-                .filter(it -> it.value().equals("integration"))
-                .isPresent();
+        Stream<Tag> several =
+                element.tryGetAnnotationOfType(Tags.class).stream()
+                        .flatMap(it -> Stream.of(it.value()));
+        return Stream.concat(element.tryGetAnnotationOfType(Tag.class).stream(), several)
+                .anyMatch(it -> Set.of("integration", "timing").contains(it.value()));
     }
 
     private static JavaClass outermost(JavaClass type) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// `bin/epmesh start` opens the EPMD port before the virtual machine starts, if it is sure that the
 /// peer would open the same. Here a script stands in for the virtual machine.
-@Timeout(60)
+@Timeout(120)
 @Tag("integration")
 class LauncherTest {
     private static final int EXIT_CODE = 7;

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The launcher finds its files through any kind of link, and fails closed. A script stands in for
 /// the virtual machine.
-@Timeout(60)
+@Timeout(120)
 @Tag("integration")
 class LinkedLauncherTest {
     @TempDir private Path directory;

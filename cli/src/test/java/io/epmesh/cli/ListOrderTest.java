@@ -173,7 +173,7 @@ class ListOrderTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream both = new PrintStream(out, true, UTF_8);
         Map<String, String> environment = Map.of("EPMESH_EPMD_PORT", "" + server.port());
-        Epmesh.run(new Terminal(both, both, environment), _ -> 0, arguments);
+        Epmesh.run(new Terminal(both, both, environment, Timings.PATIENT), _ -> 0, arguments);
         return out.toString(UTF_8);
     }
 }

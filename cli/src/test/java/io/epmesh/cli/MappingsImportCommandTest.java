@@ -181,7 +181,9 @@ class MappingsImportCommandTest {
     private static String run(RunningPeer at, int exitCode, String... words) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, UTF_8);
-        Terminal terminal = new Terminal(out, out, Map.of("EPMESH_EPMD_PORT", "" + at.epmdPort()));
+        Terminal terminal =
+                new Terminal(
+                        out, out, Map.of("EPMESH_EPMD_PORT", "" + at.epmdPort()), Timings.PATIENT);
         assertThat(Epmesh.run(terminal, _ -> 1, words)).as("%s", bytes).isEqualTo(exitCode);
         return bytes.toString(UTF_8);
     }

@@ -42,7 +42,11 @@ final class NamesCommandTest {
 
         try (SessionServer peer = new SessionServer(mesh, List.of())) {
             Terminal terminal =
-                    new Terminal(out, out, Map.of("EPMESH_EPMD_PORT", "" + peer.port()));
+                    new Terminal(
+                            out,
+                            out,
+                            Map.of("EPMESH_EPMD_PORT", "" + peer.port()),
+                            Timings.PATIENT);
             assertThat(Epmesh.run(terminal, _ -> 1, command.split(" "))).isZero();
         }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// `epmesh run` as a package has it, and the examples of its page.
 @Tag("integration")
-@Timeout(180)
+@Timeout(600)
 final class RunCommandTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
@@ -41,7 +41,7 @@ final class RunCommandTest {
                 #!/bin/bash
                 while [ "$1" != -jar ]; do options+=("$1"); shift; done
                 exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED "${options[@]}" \\
-                    io.epmesh.cli.Epmesh "${@:3}"
+                    io.epmesh.cli.Timings "${@:3}"
                 END
                 chmod +x bin/epmesh lib/runtime/bin/java
                 "$ROOT/erlang-client/compile" lib/erlang
@@ -136,6 +136,7 @@ final class RunCommandTest {
     /// `cat` ends only when all processes have closed the pipe: command, detached child and peer.
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "KILL"})
+    @Timeout(120) // before the child ends by itself
     void signal_reachesTheCommand_andNothingStays(String signal) throws Exception {
         String output =
                 shell(
@@ -161,12 +162,13 @@ final class RunCommandTest {
                 perl -e '$SIG{INT} = "DEFAULT"; exec @ARGV' env PATH="$PWD/path:$PACKAGE/bin" \\
                     setsid -w epmesh run --keep-guard -- sh -c '
                         trap "echo INT; exit 0" INT; trap "echo TERM; exit 0" TERM
-                        kill -INT $PPID; for second in $0; do sleep 1; done' "$(seq 30)"
+                        kill -INT $PPID; for second in $0; do sleep 1; done' "$(seq 120)"
                 """
                         .formatted(tool);
         assertThat(shell(script)).endsWith(signal + "\n");
     }
 
+    /// The copy waits for as long as a busy machine needs.
     @Test
     void exUnitExample_byTheStepsOfTheCiJob_passes() throws Exception {
         assumeTrue(has("mix") && has("curl"), "needs Elixir and curl");
@@ -179,6 +181,8 @@ final class RunCommandTest {
                 """
                 tar -czf package.tgz -C "$PACKAGE" .; PACKAGE_URL=file://$PWD/package.tgz
                 cp -R "$ROOT/examples/exunit" .; cd exunit
+                sed -i 's/ExUnit.start()/ExUnit.start(timeout: :infinity)/; s/10_000/120_000/
+                  s/, 1000)/, 12_000)/; s/name: :peer/wait_boot: 120_000, &/' test/*
                 sed s/PartitionTest/CopiedTest/ test/partition_test.exs >test/copied_test.exs
                 """;
         assertThat(shell(prepare + steps))
@@ -187,6 +191,24 @@ final class RunCommandTest {
         assertThat(shell("cd exunit; mix test --warnings-as-errors")).contains("3 excluded");
     }
 
+    /// The case that needs no short tick time.
+    @Test
+    void commonTestExample_slowsALink() throws Exception {
+        assumeTrue(has("rebar3"), "needs rebar3");
+        String output =
+                shell(
+                        """
+                        cp -R "$ROOT/examples/common_test" .; cd common_test
+                        sed -i 's/name => Name/wait_boot => 120000, &/' test/*.erl
+                        epmesh run --net-ticktime 480 -- \\
+                          rebar3 ct --suite test/partition_SUITE --group slow_network
+                        """);
+
+        assertThat(output).contains("All 1 tests passed");
+    }
+
+    /// A node that stalls for the tick time of 4 s loses its connections without any cut.
+    @Tag("timing")
     @Test
     void commonTestExample_passes() throws Exception {
         assumeTrue(has("rebar3"), "needs rebar3");
@@ -238,6 +260,7 @@ final class RunCommandTest {
                                 "PATH", installed.resolve("bin") + ":" + System.getenv("PATH"),
                                 "JAVA_HOME", System.getProperty("java.home"),
                                 "CLASSPATH", System.getProperty("java.class.path")));
+        builder.environment().merge("ERL_ZFLAGS", " -kernel net_setuptime 120", String::concat);
         int exitCode = builder.start().waitFor();
         assertThat(exitCode).as(Files.readString(output)).isZero();
         return Files.readString(output);

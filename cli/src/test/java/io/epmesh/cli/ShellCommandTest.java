@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.node.RunningPeer;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -165,13 +169,25 @@ final class ShellCommandTest {
         }
     }
 
-    /// Reads until the client disconnects.
+    /// Reads until the client disconnects. Proves that it has the cookie if the client asks.
     private void countDigests(Socket client) throws IOException {
         StringBuilder received = new StringBuilder();
         for (int next; (next = client.getInputStream().read()) >= 0; ) {
             if (received.append((char) next).toString().endsWith(CHALLENGE_REPLY)) {
                 digests.incrementAndGet();
+                int challenge = new DataInputStream(client.getInputStream()).readInt();
+                client.getOutputStream().write(acknowledgement(challenge));
             }
+        }
+    }
+
+    private static byte[] acknowledgement(int challenge) {
+        byte[] secret = ("s3cret" + Integer.toUnsignedString(challenge)).getBytes(UTF_8);
+        try {
+            byte[] digest = MessageDigest.getInstance("MD5").digest(secret);
+            return ByteBuffer.allocate(19).putShort((short) 17).put((byte) 'a').put(digest).array();
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError(e);
         }
     }
 
@@ -179,7 +195,7 @@ final class ShellCommandTest {
         said.reset();
         environment.put("EPMESH_EPMD_PORT", "" + peer.epmdPort());
         PrintStream out = new PrintStream(said, true, UTF_8);
-        return Epmesh.run(new Terminal(out, out, environment), _ -> 1, arguments);
+        return Epmesh.run(new Terminal(out, out, environment, Timings.PATIENT), _ -> 1, arguments);
     }
 
     private String text() {

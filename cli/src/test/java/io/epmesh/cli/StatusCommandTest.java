@@ -125,7 +125,8 @@ class StatusCommandTest {
                 new Terminal(
                         new PrintStream(out, true, UTF_8),
                         new PrintStream(out, true, UTF_8),
-                        Map.of("EPMESH_PEER", "127.0.0.1:" + server.port())),
+                        Map.of("EPMESH_PEER", "127.0.0.1:" + server.port()),
+                        Timings.PATIENT),
                 _ -> 0,
                 arguments);
     }

@@ -9,9 +9,11 @@ import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.session.SessionServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +22,7 @@ class WaitCommandTest {
 
     private final FakeMesh mesh = new FakeMesh();
     private final SessionServer server = new SessionServer(mesh, List.of());
+    private final AtomicLong nanos = new AtomicLong();
     private final int port = server.port();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -47,6 +50,7 @@ class WaitCommandTest {
         mesh.readiness = _ -> Samples.NOT_JOINED;
         assertThat(run("wait", "--timeout", "1s")).isEqualTo(1);
         assertThat(out.toString(UTF_8)).contains("not joined after 1s: join h1: is down: start it");
+        assertThat(Duration.ofNanos(nanos.get())).hasSeconds(1);
     }
 
     @Test
@@ -71,7 +75,11 @@ class WaitCommandTest {
     private int run(String... arguments) {
         PrintStream said = new PrintStream(out, true, UTF_8);
         return Epmesh.run(
-                new Terminal(said, said, Map.of("EPMESH_PEER", "127.0.0.1:" + port)),
+                new Terminal(
+                        said,
+                        said,
+                        Map.of("EPMESH_PEER", "127.0.0.1:" + port),
+                        Timings.virtual(nanos)),
                 _ -> 0,
                 arguments);
     }

@@ -7,19 +7,26 @@ import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.handshake.Cookie;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// The checks of `epmesh doctor`. Each blocks, and returns its results in order.
 public final class Doctor {
-    private Doctor() {}
+    private final UnaryOperator<Duration> limit;
+
+    /// @param limit how long to wait for an answer, given the usual time
+    public Doctor(UnaryOperator<Duration> limit) {
+        this.limit = limit;
+    }
 
     /// Checks this host and its peer.
     ///
     /// @param next the settings that the next start would use
-    public static List<CheckResult> host(Configuration configuration, List<Setting> next) {
-        try (SystemInspector inspector = new SystemInspector()) {
+    public List<CheckResult> host(Configuration configuration, List<Setting> next) {
+        try (SystemInspector inspector = new SystemInspector(limit)) {
             List<CheckResult> results =
                     new ArrayList<>(new HostCheck(configuration, next, inspector).run());
             new Namespaces(Path.of("/proc"))
@@ -51,8 +58,8 @@ public final class Doctor {
     }
 
     /// Checks a name in `epmesh.internal`, given without a final dot.
-    public static List<CheckResult> discovery(String name, int epmdPort) {
-        try (SystemInspector inspector = new SystemInspector()) {
+    public List<CheckResult> discovery(String name, int epmdPort) {
+        try (SystemInspector inspector = new SystemInspector(limit)) {
             return new DiscoveryCheck(name, epmdPort, inspector).run();
         }
     }
@@ -62,9 +69,9 @@ public final class Doctor {
     /// @param epmdPort the EPMD port of all hosts
     /// @param dataDir of this host's peer, which may have a certificate for nodes
     /// @param cookie is compared with the node's
-    public static List<CheckResult> node(
+    public List<CheckResult> node(
             FullName node, int epmdPort, Path dataDir, Optional<Cookie> cookie) {
-        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir)) {
+        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, limit)) {
             return new NodeCheck(node, epmdPort, cookie, inspector).run();
         }
     }
@@ -73,13 +80,13 @@ public final class Doctor {
     /// of [#node].
     ///
     /// @param entry what the mesh knows of the node
-    public static NodeRoute route(
+    public NodeRoute route(
             FullName node,
             Optional<NodeEntry> entry,
             int epmdPort,
             Path dataDir,
             Optional<Cookie> cookie) {
-        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir)) {
+        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, limit)) {
             return new RouteFinder(node, epmdPort, cookie, inspector).find(entry);
         }
     }

@@ -39,6 +39,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -51,8 +52,6 @@ final class SystemInspector implements Inspector, AutoCloseable {
     /// As long as a calling node waits, by the default of `net_setuptime`.
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(7);
 
-    private static final int TIMEOUT_MILLIS = Math.toIntExact(TIMEOUT.toMillis());
-
     /// A peer rejects a key within a round trip, so no alert within this time means it accepted the
     /// key.
     private static final int REFUSAL_MILLIS = 500;
@@ -62,31 +61,38 @@ final class SystemInspector implements Inspector, AutoCloseable {
 
     private final Optional<SslContext> nodeTls;
     private final DistributionHandshake handshake;
+    private final Duration timeout;
+    private final Duration sessionTimeout;
 
     /// An inspector that identifies only nodes with clear text.
-    SystemInspector() {
-        this(Optional.empty());
+    ///
+    /// @param limit how long to wait for an answer, given the usual time
+    SystemInspector(UnaryOperator<Duration> limit) {
+        this(Optional.empty(), limit);
     }
 
-    private SystemInspector(Optional<SslContext> nodeTls) {
+    private SystemInspector(Optional<SslContext> nodeTls, UnaryOperator<Duration> limit) {
+        timeout = limit.apply(TIMEOUT);
+        sessionTimeout = limit.apply(MeshClient.TIMEOUT);
         this.nodeTls = nodeTls;
-        handshake = new DistributionHandshake(HANDSHAKE_TIMEOUT, () -> nodeTls);
+        handshake = new DistributionHandshake(limit.apply(HANDSHAKE_TIMEOUT), () -> nodeTls);
     }
 
     /// An inspector that uses the node certificate in a data directory, if this user can read one.
-    static SystemInspector withNodeCertificate(Path dataDir) {
+    static SystemInspector withNodeCertificate(Path dataDir, UnaryOperator<Duration> limit) {
         try {
-            return new SystemInspector(Optional.of(new TlsFiles(dataDir).read().forClient()));
+            return new SystemInspector(
+                    Optional.of(new TlsFiles(dataDir).read().forClient()), limit);
         } catch (IOException noCertificate) {
             // Most hosts have none. It only matters for a node with TLS, and is reported then.
-            return new SystemInspector();
+            return new SystemInspector(limit);
         }
     }
 
     @Override
     public PortOccupant atPort(int port) {
         try (MeshClient client =
-                MeshClient.connect(LOOPBACK.getHostAddress(), port, MeshClient.TIMEOUT)) {
+                MeshClient.connect(LOOPBACK.getHostAddress(), port, sessionTimeout)) {
             return new PortOccupant.Peer(client.settings(), client.peers(), client.status());
         } catch (MeshClientException e) {
             InetSocketAddress epmd = new InetSocketAddress(LOOPBACK, port);
@@ -208,7 +214,7 @@ final class SystemInspector implements Inspector, AutoCloseable {
     @Override
     public Optional<String> connect(InetSocketAddress address) {
         try (Socket socket = new Socket()) {
-            socket.connect(address, TIMEOUT_MILLIS);
+            socket.connect(address, Math.toIntExact(timeout.toMillis()));
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(withoutAddress(String.valueOf(e.getMessage())));
@@ -246,9 +252,9 @@ final class SystemInspector implements Inspector, AutoCloseable {
                 : first;
     }
 
-    private static KeyResult connectAndCheckKey(InetSocketAddress gossip, Optional<Path> keyFile) {
+    private KeyResult connectAndCheckKey(InetSocketAddress gossip, Optional<Path> keyFile) {
         try (Socket plain = new Socket()) {
-            plain.connect(gossip, TIMEOUT_MILLIS);
+            plain.connect(gossip, Math.toIntExact(timeout.toMillis()));
             return checkKey(plain, keyFile);
         } catch (IOException e) {
             return KeyResult.UNREACHABLE;
@@ -267,7 +273,7 @@ final class SystemInspector implements Inspector, AutoCloseable {
     @Override
     public Transport transport(InetSocketAddress node) {
         try {
-            return NodeClient.speaksTls(node, TIMEOUT) ? Transport.TLS : Transport.CLEAR_TEXT;
+            return NodeClient.speaksTls(node, timeout) ? Transport.TLS : Transport.CLEAR_TEXT;
         } catch (IOException unreachableOrSilent) {
             return Transport.UNKNOWN;
         }
@@ -286,10 +292,10 @@ final class SystemInspector implements Inspector, AutoCloseable {
 
     /// The server checks the client's certificate after the client considers the handshake
     /// complete, so a rejection only arrives with the first read.
-    private static KeyResult checkKey(Socket plain, Optional<Path> keyFile) {
+    private KeyResult checkKey(Socket plain, Optional<Path> keyFile) {
         try (SSLSocket socket =
                 (SSLSocket) sockets(keyFile).createSocket(plain, "mesh", plain.getPort(), true)) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
             socket.startHandshake();
             return afterHandshake(socket);
         } catch (SSLException e) {
@@ -319,12 +325,12 @@ final class SystemInspector implements Inspector, AutoCloseable {
 
     @Override
     public EpmdResult.OfNames names(InetSocketAddress epmd) {
-        return new EpmdClient(epmd, TIMEOUT).names();
+        return new EpmdClient(epmd, timeout).names();
     }
 
     @Override
     public EpmdResult.OfLookup port(InetSocketAddress epmd, String name) {
-        return switch (new EpmdClient(epmd, TIMEOUT).lookup(new io.epmesh.epmd.NodeName(name))) {
+        return switch (new EpmdClient(epmd, timeout).lookup(new io.epmesh.epmd.NodeName(name))) {
             case EpmdResult.Unavailable(String reason) ->
                     new EpmdResult.Unavailable(withoutAddress(reason));
             case EpmdResult.OfLookup answer -> answer;
@@ -351,9 +357,9 @@ final class SystemInspector implements Inspector, AutoCloseable {
         };
     }
 
-    private static <T> T query(int port, Query<T> query) {
+    private <T> T query(int port, Query<T> query) {
         try (MeshClient client =
-                MeshClient.connect(LOOPBACK.getHostAddress(), port, MeshClient.TIMEOUT)) {
+                MeshClient.connect(LOOPBACK.getHostAddress(), port, sessionTimeout)) {
             return query.run(client);
         } catch (MeshClientException e) {
             throw new QueryException(String.valueOf(e.getMessage()));

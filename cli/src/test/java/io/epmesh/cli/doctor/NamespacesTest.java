@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import static io.epmesh.base.Waits.await;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -86,7 +87,7 @@ class NamespacesTest {
                     "ready".equals(process.inputReader().readLine()),
                     "this user may make no network namespace");
             Namespaces.Node expected = new Namespaces.Node(process.pid(), "apart");
-            await("it is seen")
+            await().alias("it is seen")
                     .until(() ->
                             new Namespaces(Path.of("/proc")).nodesElsewhere().contains(expected));
         } finally {

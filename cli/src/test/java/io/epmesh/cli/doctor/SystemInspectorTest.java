@@ -1,5 +1,7 @@
 package io.epmesh.cli.doctor;
 
+import static io.epmesh.base.Waits.HANG;
+import static io.epmesh.base.Waits.await;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,7 +33,7 @@ class SystemInspectorTest {
 
     @TempDir private Path directory;
 
-    private final SystemInspector inspector = new SystemInspector();
+    private final SystemInspector inspector = new SystemInspector(_ -> HANG);
 
     @AfterEach
     void close() {
@@ -51,7 +53,7 @@ class SystemInspectorTest {
                                                         new NodeName("a"),
                                                         PortInfo.ofErlangNode(9_100)))
                                 .connection()) {
-            await("a is shown").until(() -> inspector.isKnown(peer.epmdPort(), "a@h1"));
+            await().alias("a is shown").until(() -> inspector.isKnown(peer.epmdPort(), "a@h1"));
             assertThat(inspector.isKnown(peer.epmdPort(), "a")).isTrue();
             assertThat(inspector.isKnown(peer.epmdPort(), "b")).isFalse();
             assertThat(inspector.isKnown(peer.epmdPort(), "no name")).isFalse();
@@ -113,13 +115,9 @@ class SystemInspectorTest {
                                 ConfigurationKey.GOSSIP_ADDRESS,
                                 "127.0.0.1"))) {
             InetSocketAddress gossip = gossip(peer);
-            // Asks again if a busy machine answers too late.
-            await("same")
-                    .until(() -> inspector.checkKey(gossip, Optional.of(key)) == KeyResult.SAME);
-            await("other")
-                    .until(() -> inspector.checkKey(gossip, Optional.of(other)) == KeyResult.OTHER);
-            await("none")
-                    .until(() -> inspector.checkKey(gossip, Optional.empty()) == KeyResult.OTHER);
+            assertThat(inspector.checkKey(gossip, Optional.of(key))).isEqualTo(KeyResult.SAME);
+            assertThat(inspector.checkKey(gossip, Optional.of(other))).isEqualTo(KeyResult.OTHER);
+            assertThat(inspector.checkKey(gossip, Optional.empty())).isEqualTo(KeyResult.OTHER);
         }
         assertThat(
                         inspector.checkKey(
@@ -145,7 +143,7 @@ class SystemInspectorTest {
     /// Waits for the real port: the first one reported may be the configured 0.
     private InetSocketAddress gossip(RunningPeer peer) {
         InetSocketAddress[] found = new InetSocketAddress[1];
-        await("the gossip port is bound")
+        await().alias("the gossip port is bound")
                 .until(() -> {
                     if (inspector.atPort(peer.epmdPort()) instanceof PortOccupant.Peer told) {
                         String address = told.peers().getFirst().gossipAddress();

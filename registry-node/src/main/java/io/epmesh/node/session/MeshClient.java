@@ -236,9 +236,11 @@ public final class MeshClient implements AutoCloseable {
         return write(new Request.AddMapping(node, host, port, true, Optional.empty()));
     }
 
-    /// Gives the next requests half a minute: the peer may have 100,000 mappings to work through.
+    /// Gives the next requests at least half a minute: the peer may have 100,000 mappings to work
+    /// through.
     public void extendDeadline() {
-        deadline = Optional.of(System.nanoTime() + Duration.ofSeconds(30).toNanos());
+        long soonest = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        deadline = deadline.map(it -> it - soonest > 0 ? it : soonest);
     }
 
     /// Adds a mapping whose host may already be resolved to an address.
