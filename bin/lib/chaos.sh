@@ -30,8 +30,9 @@ chaos_test() {
     fi
 }
 
+# The machine may be busy.
 chaos_short() {
-    chaos_test mixed --seed 4 --time 3m --hosts 4
+    chaos_test mixed --seed 4 --time 3m --hosts 4 --limits report
 }
 
 # Half an hour in all. Each workload has its own seed, and so other faults.

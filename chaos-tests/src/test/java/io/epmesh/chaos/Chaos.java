@@ -24,6 +24,9 @@ import java.util.Set;
 /// The program behind `bin/chaos`: makes a run, or judges the history of an old one again. Exits
 /// with 0 if the run is valid, 1 if it is invalid or broke off, 2 if it proves nothing.
 final class Chaos {
+    /// Whether limits of time `decide` a verdict, or only `report`.
+    private static final String LIMITS = System.getProperty("epmesh.limits", "decide");
+
     private Chaos() {}
 
     /// Runs the command.
@@ -92,8 +95,13 @@ final class Chaos {
             long from)
             throws IOException {
         List<Result> results =
-                workload.checkers().stream().map(checker -> checker.check(history)).toList();
-        Report report = new Report(about, history, results);
+                workload.checkers().stream()
+                        .map(checker -> checker.check(history))
+                        .map(it -> LIMITS.equals("report") ? it.withLimitsReported() : it)
+                        .toList();
+        Map<String, String> judged = new LinkedHashMap<>(about);
+        judged.put("limits", LIMITS);
+        Report report = new Report(judged, history, results);
         report.write(directory, from);
         System.out.println();
         System.out.print(report.text());

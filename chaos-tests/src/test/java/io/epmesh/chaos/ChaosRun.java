@@ -6,6 +6,7 @@ import io.epmesh.chaos.history.Outcome;
 import io.epmesh.chaos.hosts.Clock;
 import io.epmesh.chaos.hosts.Containers;
 import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Polling;
 import io.epmesh.chaos.nemesis.Cluster;
 import io.epmesh.chaos.nemesis.Fault;
 import io.epmesh.chaos.nemesis.Nemesis;
@@ -30,9 +31,6 @@ import java.util.function.Consumer;
 /// cycle, faults strike while clients read and write and nodes come and go. After the heal nobody
 /// writes until the dumps of all peers are equal; then it is calm. Used by one thread.
 final class ChaosRun {
-    /// How long a run waits for equal dumps. The bound that counts is in `Checks`.
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
-
     private final Options options;
     private final Path directory;
     private final Consumer<String> says;
@@ -172,7 +170,7 @@ final class ChaosRun {
 
     private void awaitEqual(Clients clients, long since, int cycle) {
         History history = clients.history();
-        long end = since + PATIENCE.toNanos() / 1_000;
+        long end = since + Polling.HANG.toNanos() / 1_000;
         while (true) {
             long asked = history.now();
             List<Dump> dumps = new ArrayList<>();

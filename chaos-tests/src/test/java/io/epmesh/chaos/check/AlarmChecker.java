@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 /// Checks for false alarms: no peer may consider another gone (`orphaned`) while both have been up
 /// and connected, directly or through others, for some time.
 ///
-/// Alarms between peers that only lossy links connected are counted separately, and not judged.
+/// Alarms between peers that only lossy links connected are counted separately, and not judged. A
+/// false alarm is merely late if the peers have not been equal since the fault.
 ///
 /// @param grace how long after a fault an alarm may still refer to it
 public record AlarmChecker(Duration grace) implements Checker {
@@ -26,15 +27,20 @@ public record AlarmChecker(Duration grace) implements Checker {
         Reachability clean = new Reachability(history, Reachability.Links.CLEAN);
         Reachability all = new Reachability(history, Reachability.Links.ALL);
         List<String> falseAlarms = new ArrayList<>();
+        List<String> late = new ArrayList<>();
+        Heals heals = Heals.of(history);
         int strained = 0;
         int justified = 0;
         for (Operation alarm : functions(history, "orphaned")) {
             String observer = alarm.process();
             String peer = alarm.field("peer");
-            if (isFalse(clean.connectedSince(observer, peer, alarm.start()), alarm)) {
-                falseAlarms.add(
-                        "%s considered %s gone at %s"
-                                .formatted(observer, peer, Times.millis(alarm.start())));
+            OptionalLong since = clean.connectedSince(observer, peer, alarm.start());
+            if (isFalse(since, alarm)) {
+                boolean wasEqual = heals.anyWithin(since.getAsLong(), alarm.start());
+                (wasEqual ? falseAlarms : late)
+                        .add(
+                                "%s considered %s gone at %s"
+                                        .formatted(observer, peer, Times.millis(alarm.start())));
             } else if (isFalse(all.connectedSince(observer, peer, alarm.start()), alarm)) {
                 strained++;
             } else {
@@ -43,12 +49,12 @@ public record AlarmChecker(Duration grace) implements Checker {
         }
         long faults = functions(history, "fault").size();
         Map<String, String> figures = new LinkedHashMap<>();
-        figures.put("false alarms", falseAlarms.size() + "/" + faults + " faults");
+        figures.put("false alarms", (falseAlarms.size() + late.size()) + "/" + faults + " faults");
         figures.put("alarms of faults", "" + justified);
         figures.put("alarms over lossy links", "" + strained);
         detections(history)
                 .forEach((cause, times) -> figures.put(cause + " to orphaned", times.toString()));
-        return Result.of("alarms", faults, figures, falseAlarms);
+        return Result.of("alarms", faults, figures, falseAlarms, late);
     }
 
     private boolean isFalse(OptionalLong since, Operation alarm) {

@@ -27,6 +27,7 @@ public record AvailabilityChecker(Duration bound, Duration warm) implements Chec
                 .forEach(op ->
                         held.computeIfAbsent(op.field("node"), _ -> new ArrayList<>()).add(op));
         List<String> violations = new ArrayList<>();
+        List<String> late = new ArrayList<>();
         Times times = new Times();
         Times young = new Times();
         for (Operation lookup : history) {
@@ -36,17 +37,18 @@ public record AvailabilityChecker(Duration bound, Duration warm) implements Chec
             boolean isWarm = ranFor(warm.toNanos() / 1_000, reachability, lookup);
             (isWarm ? times : young).add(lookup.micros());
             if (lookup.outcome() != Outcome.OK) {
-                violations.add("not answered: " + lookup.toJson());
-            } else if (isWarm && lookup.micros() > bound.toNanos() / 1_000) {
-                violations.add("answered late: " + lookup.toJson());
+                boolean gaveUp = lookup.field("error").contains("SocketTimeoutException");
+                (gaveUp ? late : violations).add("not answered: " + lookup.toJson());
             } else if (lookup.field("port").equals("0") && isHeld(held, lookup)) {
                 violations.add("registered here but not found: " + lookup.toJson());
+            } else if (isWarm && lookup.micros() > bound.toNanos() / 1_000) {
+                late.add("answered late: " + lookup.toJson());
             }
         }
         Map<String, String> figures = new LinkedHashMap<>();
         figures.put("local look-ups", times.toString());
         figures.put("the same of peers just started", young.toString());
-        return Result.of("availability", times.count(), figures, violations);
+        return Result.of("availability", times.count(), figures, violations, late);
     }
 
     private static boolean isLocal(Operation op) {

@@ -20,6 +20,7 @@ public record ConvergenceChecker(Duration bound, Duration started) implements Ch
     @Override
     public Result check(List<Operation> history) {
         List<String> violations = new ArrayList<>();
+        List<String> late = new ArrayList<>();
         Times running = new Times();
         Times restarted = new Times();
         List<Operation> heals =
@@ -39,7 +40,7 @@ public record ConvergenceChecker(Duration bound, Duration started) implements Ch
                                         Times.millis(heal.micros()),
                                         heal.field("differences")));
             } else if (heal.micros() > most) {
-                violations.add(
+                late.add(
                         "cycle %s: equal only %s after the heal (bound: %s)"
                                 .formatted(
                                         heal.field("cycle"),
@@ -50,7 +51,7 @@ public record ConvergenceChecker(Duration bound, Duration started) implements Ch
         Map<String, String> figures = new LinkedHashMap<>();
         figures.put("heal to equal dumps", running.toString());
         figures.put("the same where peers were started", restarted.toString());
-        return Result.of("convergence", heals.size(), figures, violations);
+        return Result.of("convergence", heals.size(), figures, violations, late);
     }
 
     /// Whether a peer was started between the previous heal and this one.

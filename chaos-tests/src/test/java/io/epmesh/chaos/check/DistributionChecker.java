@@ -17,6 +17,7 @@ public record DistributionChecker(Duration bound) implements Checker {
     @Override
     public Result check(List<Operation> history) {
         List<String> violations = new ArrayList<>();
+        List<String> late = new ArrayList<>();
         Times times = new Times();
         long answered = 0;
         long unanswered = 0;
@@ -28,15 +29,18 @@ public record DistributionChecker(Duration bound) implements Checker {
                 times.add(op.micros());
                 boolean isLate = op.micros() > bound.toNanos() / 1_000;
                 if (op.outcome() != Outcome.OK || isLate) {
-                    violations.add(
-                            "cycle %s: %s %s after the heal%s"
-                                    .formatted(
-                                            op.field("cycle"),
-                                            op.outcome() == Outcome.OK ? "whole only" : "not whole",
-                                            Times.millis(op.micros()),
-                                            op.field("missing").isEmpty()
-                                                    ? ""
-                                                    : ": " + op.field("missing")));
+                    (op.outcome() == Outcome.OK ? late : violations)
+                            .add(
+                                    "cycle %s: %s %s after the heal%s"
+                                            .formatted(
+                                                    op.field("cycle"),
+                                                    op.outcome() == Outcome.OK
+                                                            ? "whole only"
+                                                            : "not whole",
+                                                    Times.millis(op.micros()),
+                                                    op.field("missing").isEmpty()
+                                                            ? ""
+                                                            : ": " + op.field("missing")));
                 }
             }
         }
@@ -44,6 +48,7 @@ public record DistributionChecker(Duration bound) implements Checker {
         figures.put("heal to a whole cluster", times.toString());
         figures.put("pings answered", "" + answered);
         figures.put("pings not answered, faults included", "" + unanswered);
-        return Result.of("distribution", Math.min(times.count(), answered), figures, violations);
+        return Result.of(
+                "distribution", Math.min(times.count(), answered), figures, violations, late);
     }
 }

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 ///
 /// A port is foreign if it was never that node's, and dead if that life has ended. A peer could
 /// know this if, for longer than the bound, the node had been dead and the peer had been connected
-/// with the node's own.
+/// with the node's own. The peer is merely late if the peers have not been equal in that time.
 ///
 /// @param bound how long a dead port may still be answered after the peer could know it
 public record LookupChecker(Duration bound) implements Checker {
@@ -30,6 +30,8 @@ public record LookupChecker(Duration bound) implements Checker {
                         lives.computeIfAbsent(life.field("node"), _ -> new ArrayList<>())
                                 .add(life));
         List<String> violations = new ArrayList<>();
+        List<String> late = new ArrayList<>();
+        Heals heals = Heals.of(history);
         Times stale = new Times();
         Times unknowable = new Times();
         long named = 0;
@@ -63,15 +65,17 @@ public record LookupChecker(Duration bound) implements Checker {
             long known = lookup.start() - Math.max(died, connected.getAsLong());
             stale.add(known);
             if (known > bound.toNanos() / 1_000) {
-                violations.add(
-                        "port known to be dead for %s: %s"
-                                .formatted(Times.millis(known), lookup.toJson()));
+                boolean wasEqual = heals.anyWithin(lookup.start() - known, lookup.start());
+                (wasEqual ? violations : late)
+                        .add(
+                                "port known to be dead for %s: %s"
+                                        .formatted(Times.millis(known), lookup.toJson()));
             }
         }
         Map<String, String> figures = new LinkedHashMap<>();
         figures.put("look-ups that named a port", "" + named);
         figures.put("of them a dead one, time since it could be known", stale.toString());
         figures.put("of them a dead one behind a fault, time since its end", unknowable.toString());
-        return Result.of("look-ups", named, figures, violations);
+        return Result.of("look-ups", named, figures, violations, late);
     }
 }

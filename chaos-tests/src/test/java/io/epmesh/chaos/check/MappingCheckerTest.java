@@ -3,6 +3,7 @@ package io.epmesh.chaos.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.history.Outcome;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MappingCheckerTest {
@@ -52,7 +53,7 @@ class MappingCheckerTest {
 
     private static Result valid(Script script) {
         Result result = script.judgedBy(CHECKER);
-        return new Result("mappings", Verdict.VALID, result.figures(), java.util.List.of());
+        return Result.of("mappings", Math.max(1, result.tried()), result.figures(), List.of());
     }
 
     private static void assertViolation(Script script, String violation) {

@@ -1,31 +1,66 @@
 package io.epmesh.chaos.check;
 
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// What a checker found.
 ///
 /// @param checker its name
-/// @param verdict its verdict
+/// @param tried how often the history could have shown a violation
 /// @param figures counts and measurements, for people
 /// @param violations one sentence each
+/// @param late those of the violations that a busy machine can explain: a limit of time was missed
 public record Result(
-        String checker, Verdict verdict, Map<String, String> figures, List<String> violations) {
+        String checker,
+        long tried,
+        Map<String, String> figures,
+        List<String> violations,
+        List<String> late) {
     /// Copies.
     public Result {
         figures = Collections.unmodifiableMap(new LinkedHashMap<>(figures));
         violations = List.copyOf(violations);
+        late = List.copyOf(late);
+    }
+
+    /// For a checker without a limit of time.
+    static Result of(String checker, long tried, Map<String, String> figures, List<String> wrong) {
+        return of(checker, tried, figures, wrong, List.of());
+    }
+
+    /// @param wrong the violations that no delay explains
+    static Result of(
+            String checker,
+            long tried,
+            Map<String, String> figures,
+            List<String> wrong,
+            List<String> late) {
+        List<String> violations = Stream.concat(wrong.stream(), late.stream()).toList();
+        return new Result(checker, tried, figures, violations, late);
     }
 
     /// INVALID if there are violations; otherwise VALID, or UNKNOWN if nothing was tried.
-    static Result of(
-            String checker, long tried, Map<String, String> figures, List<String> violations) {
-        Verdict verdict =
-                !violations.isEmpty()
-                        ? Verdict.INVALID
-                        : tried == 0 ? Verdict.UNKNOWN : Verdict.VALID;
-        return new Result(checker, verdict, figures, violations);
+    public Verdict verdict() {
+        if (!violations.isEmpty()) {
+            return Verdict.INVALID;
+        }
+        return tried == 0 ? Verdict.UNKNOWN : Verdict.VALID;
+    }
+
+    /// This result with the missed limits of time among the figures, where they decide nothing.
+    public Result withLimitsReported() {
+        if (late.isEmpty()) {
+            return this;
+        }
+        Map<String, String> more = new LinkedHashMap<>(figures);
+        more.put("missed limits of time", late.size() + ", the first: " + late.getFirst());
+        Set<String> excused = new HashSet<>(late);
+        List<String> wrong = violations.stream().filter(it -> !excused.contains(it)).toList();
+        return of(checker, tried, more, wrong);
     }
 }

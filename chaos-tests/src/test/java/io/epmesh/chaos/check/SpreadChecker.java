@@ -3,7 +3,6 @@ package io.epmesh.chaos.check;
 import io.epmesh.chaos.check.Spread.Element;
 import io.epmesh.chaos.check.Spread.Gap;
 import io.epmesh.chaos.history.Operation;
-import io.epmesh.chaos.history.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Checks that what was acknowledged reaches every watcher and stays, after Jepsen's `set-full`.
 /// Elements are registrations and mappings that nothing competes with.
@@ -19,7 +19,8 @@ import java.util.Set;
 /// It is *stable* if every watcher that was not blind saw it when it ended, and *stale* if a
 /// watcher saw it but later, before its end, did not. A fault may delay an element beyond its end,
 /// or make it stale; only a lost one is a violation. A mapping that is kept as the loser of a
-/// conflict is not lost, if the watcher sees the winner.
+/// conflict is not lost, if the watcher sees the winner. Nor is an element lost if the watcher was
+/// behind with all news, and then saw it or came after its end: the watcher is late.
 ///
 /// @param bound how long a watcher may be behind its peer
 public record SpreadChecker(Duration bound) implements Checker {
@@ -45,16 +46,13 @@ public record SpreadChecker(Duration bound) implements Checker {
         Spread spread = new Spread(history);
         MappingConflicts conflicts = new MappingConflicts(history);
         List<Operation> disturbances = disturbances(history);
-        List<Operation> heals =
-                history.stream()
-                        .filter(op -> op.function().equals("converge"))
-                        .filter(op -> op.outcome() == Outcome.OK)
-                        .toList();
+        List<Operation> heals = Heals.of(history).all();
+        List<String> late = new ArrayList<>();
         Counts counts = new Counts();
         List<String> violations = new ArrayList<>();
         for (Element element : spread.elements()) {
             count(spread, element, disturbances, counts);
-            List<String> missing = missing(spread, conflicts, element, heals);
+            List<String> missing = missing(spread, conflicts, element, heals, late);
             counts.lost += missing.isEmpty() ? 0 : 1;
             violations.addAll(missing);
         }
@@ -65,7 +63,7 @@ public record SpreadChecker(Duration bound) implements Checker {
         figures.put("ended before anybody saw them", "" + counts.never);
         figures.put("stale", counts.stale + ", for " + counts.relapses);
         counts.times.forEach((what, times) -> figures.put(what, times.toString()));
-        return Result.of("spread", counts.stable, figures, violations);
+        return Result.of("spread", counts.stable, figures, violations, late);
     }
 
     /// Faults, and everything else that delays a change.
@@ -126,8 +124,14 @@ public record SpreadChecker(Duration bound) implements Checker {
     }
 
     /// The heals after which a watcher should have seen an element but did not, one sentence each.
+    ///
+    /// @param late gets the sentences about late watchers instead
     private List<String> missing(
-            Spread spread, MappingConflicts conflicts, Element element, List<Operation> heals) {
+            Spread spread,
+            MappingConflicts conflicts,
+            Element element,
+            List<Operation> heals,
+            List<String> late) {
         long micros = bound.toNanos() / 1_000;
         List<String> missing = new ArrayList<>();
         for (Operation heal : heals) {
@@ -142,20 +146,39 @@ public record SpreadChecker(Duration bound) implements Checker {
                 }
                 Set<String> winners =
                         conflicts.winnersOver(element.name(), element.value(), heal.field("cycle"));
-                if (winners.stream()
-                        .map(element::withValue)
-                        .noneMatch(winner -> spread.isSeen(winner, watcher, at))) {
-                    missing.add(
-                            "%s %s%s is not seen by %s after the heal of cycle %s"
-                                    .formatted(
-                                            element.kind(),
-                                            element.name(),
-                                            " " + element.value(),
-                                            watcher,
-                                            heal.field("cycle")));
+                List<Element> right =
+                        Stream.concat(Stream.of(element), winners.stream().map(element::withValue))
+                                .toList();
+                if (right.stream().noneMatch(it -> spread.isSeen(it, watcher, at))) {
+                    (isLate(spread, right, watcher, heal.end(), at) ? late : missing)
+                            .add(
+                                    "%s %s%s is not seen by %s after the heal of cycle %s"
+                                            .formatted(
+                                                    element.kind(),
+                                                    element.name(),
+                                                    " " + element.value(),
+                                                    watcher,
+                                                    heal.field("cycle")));
                 }
             }
         }
         return missing;
+    }
+
+    /// Whether a watcher was behind at a moment, and has not missed an element for another reason.
+    /// Its peer pushes changes in order, so it has caught up once it sees one from after the heal.
+    ///
+    /// @param right the element, and those that may be seen in its place
+    private static boolean isLate(
+            Spread spread, List<Element> right, String watcher, long healed, long at) {
+        OptionalLong caughtUp =
+                spread.elements().stream()
+                        .filter(it -> it.acknowledged() > healed)
+                        .flatMapToLong(it -> spread.firstSeen(it, watcher).stream())
+                        .min();
+        long end = right.getFirst().until();
+        return caughtUp.orElse(Long.MAX_VALUE) > at
+                && (caughtUp.orElse(0) >= end
+                        || right.stream().anyMatch(it -> spread.isSeen(it, watcher, end - 1)));
     }
 }

@@ -1,6 +1,6 @@
 package io.epmesh.chaos.nemesis;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 
 import io.epmesh.chaos.history.History;
 import io.epmesh.chaos.history.Outcome;
@@ -11,7 +11,6 @@ import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Peer;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// done to them. Records `down` and `paused` of peers, and `live` of nodes. Owned by the nemesis'
 /// thread.
 public final class Cluster {
-    private static final Duration START = Duration.ofSeconds(60);
     private static final int FIRST_PORT = 10_000;
     private static final int PORTS_A_HOST = 2_000;
 
@@ -165,6 +163,10 @@ public final class Cluster {
         }
     }
 
+    boolean isPaused(Host host) {
+        return pausedSince.containsKey(host);
+    }
+
     /// Freezes a peer.
     void pause(Host host) {
         pausedSince.put(host, history.now());
@@ -266,7 +268,7 @@ public final class Cluster {
                         host.name() + "-await",
                         () -> {
                             try {
-                                within(START)
+                                eventually()
                                         .untilAsserted(() -> EpmdClient.lookup("127.0.0.1", "x"));
                                 ended(host, "down", downSince.remove(host));
                             } catch (ConditionTimeoutException e) {

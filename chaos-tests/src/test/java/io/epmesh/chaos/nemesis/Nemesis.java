@@ -1,5 +1,8 @@
 package io.epmesh.chaos.nemesis;
 
+import static io.epmesh.chaos.hosts.Polling.eventually;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.history.History;
 import io.epmesh.chaos.history.Outcome;
 import io.epmesh.chaos.hosts.Disk;
@@ -28,7 +31,7 @@ import java.util.stream.Collectors;
 public final class Nemesis {
     private static final String[] SILENT = {"DROP"};
 
-    /// Within this time a write is on the disks of all peers that can be reached.
+    /// The time that a write gets to reach a peer that is frozen, or whose disk is full.
     private static final Duration PROPAGATED = Duration.ofSeconds(1);
 
     private static final String[] LOUD = {"REJECT", "--reject-with", "tcp-reset"};
@@ -255,15 +258,28 @@ public final class Nemesis {
         cluster.startPeer(host);
     }
 
-    /// Kills peers after all others have had a second to write the same to their journals.
+    /// Kills peers once the healthy ones have the same mappings. Of three hosts, all others may
+    /// have a fault.
     private void killAfterPropagation(List<Host> hosts) {
         quiet.lock();
         try {
-            LockSupport.parkNanos(PROPAGATED.toNanos());
+            List<Host> healthy =
+                    cluster.hosts().all().stream()
+                            .filter(it -> !cluster.isPaused(it) && !surroundings.isFull(it))
+                            .toList();
+            if (hosts.containsAll(healthy)) {
+                LockSupport.parkNanos(PROPAGATED.toNanos());
+            }
+            eventually()
+                    .until(() -> healthy.stream().map(Nemesis::mappings).distinct().count() == 1);
             hosts.forEach(cluster::killPeer);
         } finally {
             quiet.unlock();
         }
+    }
+
+    private static List<JsonNode> mappings(Host host) {
+        return host.api("mappings").findParents("node");
     }
 
     /// Kills peers, and cuts off a part of their journals.

@@ -38,6 +38,10 @@ final class Surroundings {
         }
     }
 
+    boolean isFull(Host host) {
+        return full.containsKey(host);
+    }
+
     void heal() throws IOException {
         for (Map.Entry<Host, Long> since : full.entrySet()) {
             Host host = since.getKey();

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The checkers with their bounds, which leave room for a busy machine. The measured times are in
-/// the report.
+/// the report. With `bin/chaos --limits report`, only the bound of cuts decides a verdict.
 final class Checks {
     /// A vanished host is noticed within five seconds, so an alarm refers to the last five.
     private static final Duration GRACE = Duration.ofSeconds(5);

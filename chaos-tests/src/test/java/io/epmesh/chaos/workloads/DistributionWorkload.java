@@ -6,6 +6,7 @@ import io.epmesh.chaos.history.History;
 import io.epmesh.chaos.history.Outcome;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Polling;
 import io.epmesh.chaos.nemesis.Plan;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +23,6 @@ final class DistributionWorkload implements Workload {
     private static final Duration PAUSE = Duration.ofMillis(700);
 
     /// How long it waits for a whole cluster. The bound that counts is in [Checks].
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @Override
     public Plan plan(int hosts) {
@@ -75,7 +75,7 @@ final class DistributionWorkload implements Workload {
     @Override
     public void settled(Clients clients, long since, int cycle) {
         History history = clients.history();
-        long end = since + PATIENCE.toNanos() / 1_000;
+        long end = since + Polling.HANG.toNanos() / 1_000;
         String missing = missing(clients);
         while (!missing.isEmpty() && history.now() < end) {
             missing = missing(clients);
