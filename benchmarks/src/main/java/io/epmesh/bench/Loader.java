@@ -84,6 +84,11 @@ final class Loader {
     ///
     /// @throws IOException if the server cannot be reached, or a second passes without an answer
     Load run(Duration duration) throws IOException {
+        return run(duration, WAIT_MILLIS);
+    }
+
+    /// @param waitMillis how long no answer may come
+    Load run(Duration duration, int waitMillis) throws IOException {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long cpuBefore = threads.getCurrentThreadCpuTime();
         long from = System.nanoTime();
@@ -92,9 +97,9 @@ final class Loader {
             start(slot);
         }
         while (open > 0) {
-            int ready = libc.epollWait(epoll, events, connections, WAIT_MILLIS);
+            int ready = libc.epollWait(epoll, events, connections, waitMillis);
             if (ready == 0) {
-                throw new IOException("no answer within %d ms".formatted(WAIT_MILLIS));
+                throw new IOException("no answer within %d ms".formatted(waitMillis));
             }
             for (int i = 0; i < ready; i++) {
                 int slot =

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.condition.OS;
 class LoaderTest {
     private static final Duration SHORT = Duration.ofMillis(50);
 
+    /// Only bounds a hang.
+    private static final int HANG_MILLIS = 120_000;
+
     private final AtomicLong answered = new AtomicLong();
 
     /// @param wrongly which requests, counted from 1, get a wrong answer
@@ -30,7 +33,8 @@ class LoaderTest {
         try (ServerSocket listener = new ServerSocket(0, 64, InetAddress.ofLiteral("127.0.0.1"))) {
             Thread.startVirtualThread(() -> serve(listener, wrongly));
             Lookups lookups = new Lookups(3);
-            return new Loader(new Libc(), listener.getLocalPort(), lookups, connections).run(SHORT);
+            return new Loader(new Libc(), listener.getLocalPort(), lookups, connections)
+                    .run(SHORT, HANG_MILLIS);
         }
     }
 

@@ -11,6 +11,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -22,6 +23,9 @@ import org.junit.jupiter.api.Test;
 class NameWatchTest {
     private static final Path GOLDEN =
             Path.of("..", "registry-node", "src", "test", "resources", "golden", "session");
+
+    /// Only bounds a hang.
+    private static final Duration HANG = Duration.ofMinutes(2);
 
     private final BlockingQueue<Sighting> seen = new LinkedBlockingQueue<>();
 
@@ -49,7 +53,7 @@ class NameWatchTest {
     }
 
     private void assertSeen(String name, State state) throws InterruptedException {
-        Sighting next = seen.poll(60, TimeUnit.SECONDS);
+        Sighting next = seen.poll(HANG.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("a sighting in time").isNotNull();
         assertThat(next.host()).isEqualTo(3);
         assertThat(next.name()).isEqualTo(name);

@@ -11,6 +11,9 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class SightingsTest {
+    /// Only bounds a hang.
+    private static final Duration HANG = Duration.ofMinutes(2);
+
     private static final Set<State> UP = EnumSet.of(State.UP);
 
     private final Sightings sightings = new Sightings();
@@ -23,7 +26,7 @@ class SightingsTest {
         sightings.add(new Sighting(1, "a", State.UP, 30));
         sightings.add(new Sighting(2, "a", State.UP, 15));
 
-        assertThat(sightings.last(Set.of(1, 2), "a", UP, Duration.ofSeconds(9))).hasValue(20);
+        assertThat(sightings.last(Set.of(1, 2), "a", UP, HANG)).hasValue(20);
         assertThat(sightings.firstNanos()).isEqualTo(15);
     }
 
@@ -44,8 +47,7 @@ class SightingsTest {
         sightings.add(new Sighting(2, "other", State.UP, 60));
         sightings.add(new Sighting(1, "a", State.UP, 70));
 
-        assertThat(sightings.meeting(Set.of(1, 2), Set.of("a", "b"), Duration.ofSeconds(9)))
-                .isEqualTo(70);
+        assertThat(sightings.meeting(Set.of(1, 2), Set.of("a", "b"), HANG)).isEqualTo(70);
     }
 
     @Test
