@@ -11,7 +11,6 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +27,9 @@ import java.util.function.LongSupplier;
 /// registrations. Any thread may call the methods here.
 public final class EpmdServer implements AutoCloseable {
     private static final int BACKLOG = 4096;
-    private static final long CLOSE_SECONDS = 5;
 
     /// How late a silent connection may be closed.
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    /// How long [#close] waits for the last answers.
-    private static final long LAST_ANSWERS_MILLIS = 500;
 
     private final IoThread group;
 
@@ -48,6 +43,7 @@ public final class EpmdServer implements AutoCloseable {
     private final Claims claims;
     private final RequestCounters counters;
     private final ServiceManager manager;
+    private final Timing timing;
 
     private EpmdServer(
             IoThread group,
@@ -57,7 +53,8 @@ public final class EpmdServer implements AutoCloseable {
             Registrations registrations,
             Claims claims,
             RequestCounters counters,
-            ServiceManager manager) {
+            ServiceManager manager,
+            Timing timing) {
         this.group = group;
         this.channels = channels;
         this.listeners = listeners;
@@ -67,6 +64,7 @@ public final class EpmdServer implements AutoCloseable {
         this.claims = claims;
         this.counters = counters;
         this.manager = manager;
+        this.timing = timing;
     }
 
     /// Starts a server. It listens when this returns [StartResult.Started].
@@ -112,31 +110,24 @@ public final class EpmdServer implements AutoCloseable {
                         ? started
                         : new ServiceManager(
                                 new InheritedSockets.Descriptors(sockets), started.notifySocket());
-        return start(settings, directory, extensions, adoptions, Transport.best(), manager);
+        return start(
+                settings, directory, extensions, adoptions, Transport.best(), manager, Timing.REAL);
     }
 
     static StartResult start(
             EpmdSettings settings,
             Directory directory,
             Map<Integer, Extension> extensions,
-            Transport transport,
-            ServiceManager manager) {
-        return start(settings, directory, extensions, Adoptions.NONE, transport, manager);
-    }
-
-    private static StartResult start(
-            EpmdSettings settings,
-            Directory directory,
-            Map<Integer, Extension> extensions,
             Adoptions adoptions,
             Transport transport,
-            ServiceManager manager) {
+            ServiceManager manager,
+            Timing timing) {
         for (int opcode : extensions.keySet()) {
             if (RequestCodec.isOpcode(Unsigned.u8("opcode", opcode))) {
                 throw new IllegalArgumentException("opcode: " + opcode + " (expected: not EPMD's)");
             }
         }
-        LongSupplier nanoTime = System::nanoTime;
+        LongSupplier nanoTime = timing.nanoTime();
         IoThread group = transport.newThread();
         EventLoop loop = group.next();
         EpmdLimits limits = settings.limits();
@@ -202,7 +193,7 @@ public final class EpmdServer implements AutoCloseable {
                                         extensions.keySet()));
         return switch (Listeners.bind(bootstrap, transport, settings, manager.sockets())) {
             case Listeners.Bound.Failed(StartResult result) -> {
-                group.stop(Duration.ofSeconds(CLOSE_SECONDS));
+                group.stop(timing.closing());
                 yield result;
             }
             case Listeners.Bound.All(List<Channel> listeners) -> {
@@ -220,7 +211,8 @@ public final class EpmdServer implements AutoCloseable {
                                 registrations,
                                 claims,
                                 counters,
-                                manager));
+                                manager,
+                                timing));
             }
         };
     }
@@ -325,8 +317,8 @@ public final class EpmdServer implements AutoCloseable {
         manager.stopping(group);
         awaitLastAnswers();
         group.next().execute(claims::close);
-        channels.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
-        group.stop(Duration.ofSeconds(CLOSE_SECONDS));
+        channels.close().awaitUninterruptibly(timing.closing().toMillis());
+        group.stop(timing.closing());
     }
 
     private void awaitLastAnswers() {
@@ -336,6 +328,6 @@ public final class EpmdServer implements AutoCloseable {
                     listeners.forEach(listener -> listener.config().setAutoRead(false));
                     pending.whenEmpty(() -> answered.trySuccess(null));
                 });
-        answered.awaitUninterruptibly(LAST_ANSWERS_MILLIS, TimeUnit.MILLISECONDS);
+        answered.awaitUninterruptibly(timing.lastAnswers().toMillis());
     }
 }

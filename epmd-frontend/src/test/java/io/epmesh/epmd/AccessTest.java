@@ -56,11 +56,7 @@ class AccessTest {
                     ChannelFuture _ = channel.writeAndFlush(body.retain());
                 };
         EpmdSettings settings = EpmdSettings.DEFAULTS.withPort(0).withAccess(access);
-        StartResult result =
-                EpmdServer.start(
-                        settings, directory, Map.of(ECHO, echo), transport, ServiceManager.NONE);
-        assertThat(result).isInstanceOf(StartResult.Started.class);
-        return ((StartResult.Started) result).server();
+        return Servers.start(settings, directory, Map.of(ECHO, echo), transport);
     }
 
     private static Wire from(InetAddress source, EpmdServer server) throws IOException {

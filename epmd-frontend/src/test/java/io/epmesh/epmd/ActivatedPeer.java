@@ -1,5 +1,7 @@
 package io.epmesh.epmd;
 
+import static io.epmesh.base.Waits.HANG;
+
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
@@ -8,8 +10,9 @@ final class ActivatedPeer {
     private ActivatedPeer() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        StartResult result =
-                EpmdServer.start(EpmdSettings.DEFAULTS, new RecordingDirectory(), Map.of());
+        EpmdSettings settings =
+                EpmdSettings.DEFAULTS.withLimits(EpmdLimits.DEFAULTS.withPacketTimeout(HANG));
+        StartResult result = EpmdServer.start(settings, new RecordingDirectory(), Map.of());
         if (result instanceof StartResult.Started(EpmdServer server)) {
             server.ready();
             Runtime.getRuntime().addShutdownHook(new Thread(server::close, "shutdown"));

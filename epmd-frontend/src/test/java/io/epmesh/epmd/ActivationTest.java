@@ -42,7 +42,7 @@ class ActivationTest {
     }
 
     private static StartResult start(InheritedSockets sockets, Transport transport) {
-        return EpmdServer.start(
+        return Servers.attempt(
                 SETTINGS,
                 new RecordingDirectory(),
                 Map.of(),

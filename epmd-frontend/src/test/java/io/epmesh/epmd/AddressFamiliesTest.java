@@ -53,7 +53,7 @@ class AddressFamiliesTest {
                         .filter(each -> !each.equals("all"))
                         .map(InetAddress::ofLiteral)
                         .toList();
-        return EpmdServer.start(
+        return Servers.attempt(
                 EpmdSettings.DEFAULTS.withPort(port).withAddresses(list),
                 new RecordingDirectory(),
                 Map.of(),

@@ -1,5 +1,6 @@
 package io.epmesh.epmd;
 
+import static io.epmesh.base.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,11 +26,7 @@ class AttackTest {
     private static final String FOUND_X = "770099994d00000600050001780000";
 
     private static EpmdServer start() {
-        StartResult result =
-                EpmdServer.start(
-                        EpmdSettings.DEFAULTS.withPort(0), new RecordingDirectory(), Map.of());
-        assertThat(result).isInstanceOf(StartResult.Started.class);
-        return ((StartResult.Started) result).server();
+        return Servers.start(Servers.ANY_PORT, new RecordingDirectory());
     }
 
     private static String lookup(int port) throws IOException {
@@ -92,15 +88,16 @@ class AttackTest {
             names.add(new NamedPort(new NodeName("\ud834\udd1e".repeat(240) + i), 1));
         }
         directory.namesAt.put(InetAddress.getLoopbackAddress(), names);
-        StartResult result =
-                EpmdServer.start(EpmdSettings.DEFAULTS.withPort(0), directory, Map.of());
+
         List<Wire> deaf = new ArrayList<>();
-        try (EpmdServer server = ((StartResult.Started) result).server();
+        try (EpmdServer server = Servers.start(Servers.ANY_PORT, directory);
                 Wire node = Wire.to(server)) {
             node.send(ALIVE_X).read(6);
             for (int i = 0; i < 8; i++) { // 5 MB each
                 deaf.add(Wire.to(server).send("0001 6e"));
             }
+            await().until(() -> server.statistics().replies() == 1 + deaf.size());
+
             assertThat(lookup(server.port())).isEqualTo(FOUND_X);
             assertThat(server.statistics().turnedAway()).isGreaterThan(3);
             assertThat(node.isQuiet()).isTrue();

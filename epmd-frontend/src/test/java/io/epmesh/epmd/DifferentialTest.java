@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -46,15 +45,7 @@ class DifferentialTest {
                         32_768,
                         512);
         EpmdSettings settings = EpmdSettings.DEFAULTS.withPort(0).withLimits(limits);
-        StartResult result =
-                EpmdServer.start(
-                        relaxed ? settings.relaxed() : settings,
-                        new RecordingDirectory(),
-                        Map.of());
-        if (result instanceof StartResult.Started(EpmdServer server)) {
-            return server;
-        }
-        throw new AssertionError(result);
+        return Servers.start(relaxed ? settings.relaxed() : settings, new RecordingDirectory());
     }
 
     static RealEpmd theirs(boolean relaxed) throws IOException, InterruptedException {

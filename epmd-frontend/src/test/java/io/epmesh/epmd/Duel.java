@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -93,6 +94,7 @@ final class Duel implements AutoCloseable {
     /// Names that only the C program ever accepted; as Latin-1.
     private final Set<String> onlyTheirs = new HashSet<>();
 
+    private final long startedAt = System.nanoTime();
     private int comparisons;
 
     Duel(int theirPort, int ourPort) {
@@ -191,9 +193,11 @@ final class Duel implements AutoCloseable {
         if (before != null) {
             assertThat(difference).as("creation of %s: ours less theirs", name).isEqualTo(before);
         } else if (theirs.isExtended()) {
+            // Each server has read its clock at some time since the start.
+            long age = Duration.ofNanos(System.nanoTime() - startedAt).toSeconds();
             assertThat(Math.abs(ours.creation() - theirs.creation()))
                     .as("first creation of %s, %s and %s", name, theirs, ours)
-                    .isLessThan(CLOCK_TOLERANCE_SECONDS);
+                    .isLessThan(CLOCK_TOLERANCE_SECONDS + age);
         }
         if (!theirs.isExtended()) {
             assertThat(ours.creation()).isBetween(1L, 3L);

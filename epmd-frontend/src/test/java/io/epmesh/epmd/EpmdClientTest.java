@@ -1,5 +1,6 @@
 package io.epmesh.epmd;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
@@ -7,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,17 +18,8 @@ class EpmdClientTest {
     private static final PortInfo INFO = PortInfo.ofErlangNode(9);
 
     private final RecordingDirectory directory = new RecordingDirectory();
-    private final EpmdServer server = start();
-    private final EpmdClient client = client(server.port(), Duration.ofMinutes(1));
-
-    private EpmdServer start() {
-        EpmdSettings settings = EpmdSettings.DEFAULTS.withPort(0).relaxed();
-        return switch (EpmdServer.start(settings, directory, Map.of())) {
-            case StartResult.Started(EpmdServer started) -> started;
-            case StartResult.AddressInUse other -> throw new AssertionError(other);
-            case StartResult.CannotListen other -> throw new AssertionError(other);
-        };
-    }
+    private final EpmdServer server = Servers.start(Servers.ANY_PORT.relaxed(), directory);
+    private final EpmdClient client = client(server.port(), HANG);
 
     private static EpmdClient client(int port, Duration timeout) {
         return new EpmdClient(

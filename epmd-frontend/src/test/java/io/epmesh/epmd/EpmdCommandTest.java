@@ -1,11 +1,14 @@
 package io.epmesh.epmd;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.CommandLine.Result;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +29,8 @@ class EpmdCommandTest {
     private static final String ALIVE_X = "000e 78 9999 4d 00 0006 0005 0001 78 0000";
     private static final String NOBODY = "1";
 
+    @TempDir private Path directory;
+    private CommandLine epmd;
     private RealEpmd server;
     private Wire node;
 
@@ -32,6 +38,7 @@ class EpmdCommandTest {
     void start() throws Exception {
         RealEpmd.assumeInstalled();
         assertThat(Files.isExecutable(CommandLine.bin().resolve("epmd"))).isTrue();
+        epmd = CommandLine.ours(directory, HANG);
         server = RealEpmd.start();
         node = new Contender("C epmd", server.port()).connect(Exchange.of(new byte[0]));
         node.send(ALIVE_X).read(6);
@@ -53,7 +60,7 @@ class EpmdCommandTest {
 
     private void assertSame(String port, String... arguments) throws Exception {
         Result theirs = CommandLine.theirs().with("ERL_EPMD_PORT", port).run(arguments);
-        Result ours = CommandLine.ours().with("ERL_EPMD_PORT", port).run(arguments);
+        Result ours = epmd.with("ERL_EPMD_PORT", port).run(arguments);
         assertThat(withoutUsage(ours)).isEqualTo(withoutUsage(theirs));
     }
 
@@ -113,7 +120,7 @@ class EpmdCommandTest {
     void start_portInUse_isQuietSuccess(String arguments) throws Exception {
         String port = Integer.toString(server.port());
         String[] list = arguments.isEmpty() ? new String[0] : arguments.split(" ", -1);
-        Result ours = CommandLine.ours().with("ERL_EPMD_PORT", port).run(list);
+        Result ours = epmd.with("ERL_EPMD_PORT", port).run(list);
         assertThat(ours).isEqualTo(new Result(0, "", ""));
         // Not with -daemon: its child binds later, and may find the port free again.
         if (!arguments.contains("-daemon")) {
@@ -127,8 +134,8 @@ class EpmdCommandTest {
     void kill_noNode_ends() throws Exception {
         node.close();
         String port = Integer.toString(server.port());
-        CommandLine ours = CommandLine.ours();
-        assertThat(ours.run("-port", port, "-kill")).isEqualTo(new Result(0, "Killed\n", ""));
+
+        assertThat(epmd.run("-port", port, "-kill")).isEqualTo(new Result(0, "Killed\n", ""));
         assertThat(server.exitCode()).isZero();
     }
 
@@ -138,7 +145,7 @@ class EpmdCommandTest {
                 Wire one = new Contender("", relaxed.port()).connect(Exchange.of(new byte[0]))) {
             String port = Integer.toString(relaxed.port());
             one.send(ALIVE_X).read(6);
-            assertThat(CommandLine.ours().run("-port", port, "-stop", "x"))
+            assertThat(epmd.run("-port", port, "-stop", "x"))
                     .isEqualTo(new Result(0, "STOPPED\n", ""));
             assertSame(port, "-stop", "x");
             assertThat(CommandLine.theirs().run("-port", port, "-stop", "x").output())
@@ -152,9 +159,7 @@ class EpmdCommandTest {
         String port = Integer.toString(server.port());
         String once = "\"$0\" -port \"$1\" -names | dd bs=65536 count=1 2>/dev/null";
         String first =
-                new CommandLine("sh", Map.of())
-                        .run("-c", once, CommandLine.ours().program(), port)
-                        .output();
+                new CommandLine("sh", Map.of()).run("-c", once, epmd.program(), port).output();
         assertThat(first)
                 .isEqualTo(CommandLine.theirs().run("-port", port, "-names").output())
                 .contains("name ");
@@ -164,7 +169,7 @@ class EpmdCommandTest {
     @ValueSource(strings = {"localhost", "127.0.0.1,x", "1.2.3"})
     void start_addressThatIsNone_failsAsTheCProgram(String list) throws Exception {
         String bad = list.substring(list.indexOf(',') + 1);
-        for (CommandLine each : List.of(CommandLine.theirs(), CommandLine.ours())) {
+        for (CommandLine each : List.of(CommandLine.theirs(), epmd)) {
             Result result = each.with("ERL_EPMD_PORT", NOBODY).run("-address", list);
             assertThat(result.code()).isEqualTo(1);
             assertThat(result.error().strip()).endsWith("cannot parse IP address \"" + bad + "\"");
@@ -173,7 +178,7 @@ class EpmdCommandTest {
 
     @Test
     void systemd_noSockets_failsAsTheCProgram() throws Exception {
-        for (CommandLine each : List.of(CommandLine.theirs(), CommandLine.ours())) {
+        for (CommandLine each : List.of(CommandLine.theirs(), epmd)) {
             Result result = each.with("ERL_EPMD_PORT", NOBODY).run("-systemd");
             assertThat(result.code()).isEqualTo(1);
             assertThat(result.error().strip()).endsWith("systemd provides no sockets");
@@ -182,8 +187,7 @@ class EpmdCommandTest {
 
     @Test
     void interactiveCommands_startNoVirtualMachine() throws Exception {
-        CommandLine noJava =
-                CommandLine.ours().with("JAVA_HOME", "/nonexistent").with("PATH", "/usr/bin:/bin");
+        CommandLine noJava = epmd.with("JAVA_HOME", "/nonexistent").with("PATH", "/usr/bin:/bin");
         Result names = noJava.with("ERL_EPMD_PORT", Integer.toString(server.port())).run("-names");
         assertThat(names.code()).isZero();
         assertThat(names.output()).endsWith("name x at port 39321\n");
@@ -194,7 +198,7 @@ class EpmdCommandTest {
     void names_portThatNobodyServes_givesUp() throws Exception {
         try (ServerSocket held = new ServerSocket(0, 5, InetAddress.ofLiteral("127.0.0.1"))) {
             Result names =
-                    CommandLine.ours()
+                    CommandLine.ours(directory, Duration.ofSeconds(1))
                             .with("ERL_EPMD_PORT", Integer.toString(held.getLocalPort()))
                             .run("-names");
             assertThat(names.code()).isEqualTo(1);

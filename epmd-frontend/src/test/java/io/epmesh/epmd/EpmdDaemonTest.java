@@ -1,5 +1,6 @@
 package io.epmesh.epmd;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -34,6 +35,7 @@ class EpmdDaemonTest {
             "{ok, [{_, _}]} = erl_epmd:names(), io:format(\"registered\"), halt().";
 
     @TempDir private Path data;
+    @TempDir private Path scripts;
     private CommandLine epmd;
     private String port;
 
@@ -48,7 +50,7 @@ class EpmdDaemonTest {
         }
         epmd =
                 new CommandLine(
-                        CommandLine.bin().resolve("epmd").toString(),
+                        CommandLine.ours(scripts, HANG).program(),
                         Map.of(
                                 "EPMESH_APP",
                                 app.toRealPath().toString(),
@@ -138,19 +140,34 @@ class EpmdDaemonTest {
                                         "-daemon",
                                         "-relaxed_command_check",
                                         "-packet_timeout",
-                                        "1",
+                                        "240",
                                         "-address",
                                         "127.0.0.1, 127.0.0.2")
                                 .code())
                 .isZero();
         int number = Integer.parseInt(port);
-        try (Wire first = new Wire(InetAddress.ofLiteral("127.0.0.1"), number);
-                Wire second = new Wire(InetAddress.ofLiteral("127.0.0.2"), number)) {
-            // The packet timeout ends them.
-            assertThat(first.readUntilEnd(1)).isEmpty();
-            assertThat(second.readUntilEnd(1)).isEmpty();
+        for (String address : List.of("127.0.0.1", "127.0.0.2")) {
+            try (Wire wire = new Wire(InetAddress.ofLiteral(address), number)) {
+                assertThat(wire.send("0002 7a78").readAll()).isEqualTo("7701");
+            }
         }
+        assertThat(peers().getFirst().info().commandLine().orElseThrow())
+                .contains(" --packet-timeout 240s");
         assertThat(epmd.run("-stop", "nobody")).isEqualTo(new Result(0, "NOEXIST\n", ""));
+    }
+
+    /// The peer's own first request must beat the timeout too.
+    @Tag("timing")
+    @Test
+    void daemon_packetTimeout_endsSilentConnections() throws Exception {
+        assertThat(epmd.run("-daemon", "-packet_timeout", "1").code()).isZero();
+
+        long opened = System.nanoTime();
+        try (Wire silent = new Wire(InetAddress.ofLiteral("127.0.0.1"), Integer.parseInt(port))) {
+            assertThat(silent.readUntilEnd(1)).isEmpty();
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - opened))
+                .isLessThan(EpmdLimits.DEFAULTS.packetTimeout());
     }
 
     @Test

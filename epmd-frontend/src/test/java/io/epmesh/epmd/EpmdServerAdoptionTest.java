@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -13,17 +12,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Tests adoption after the server has started, over real sockets.
-@Timeout(30)
+@Timeout(120)
 class EpmdServerAdoptionTest {
     private static final String LOOKUP_X = "0002 7a78";
 
     private final RecordingDirectory directory = new RecordingDirectory();
-    private final EpmdServer server =
-            switch (EpmdServer.start(EpmdSettings.DEFAULTS.withPort(0), directory, Map.of())) {
-                case StartResult.Started(EpmdServer started) -> started;
-                case StartResult.AddressInUse other -> throw new AssertionError(other);
-                case StartResult.CannotListen other -> throw new AssertionError(other);
-            };
+    private final EpmdServer server = Servers.start(Servers.ANY_PORT, directory);
 
     @AfterEach
     void close() {

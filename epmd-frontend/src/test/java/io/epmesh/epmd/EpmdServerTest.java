@@ -1,5 +1,6 @@
 package io.epmesh.epmd;
 
+import static io.epmesh.epmd.Servers.ANY_PORT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,7 +37,6 @@ class EpmdServerTest {
     private static final String FOUND_X = "770099994d00000600050001780000";
     private static final String NAMES = "0001 6e";
     private static final int ECHO = 0xe0;
-    private static final EpmdSettings ANY_PORT = EpmdSettings.DEFAULTS.withPort(0);
 
     /// Claims on a taken name wait for longer than a test may take.
     private static final EpmdLimits WAITS_LONG =
@@ -62,13 +62,7 @@ class EpmdServerTest {
     }
 
     private EpmdServer start(EpmdSettings settings, Transport transport) {
-        Map<Integer, Extension> extensions = Map.of(ECHO, EpmdServerTest::echo);
-        return switch (EpmdServer.start(
-                settings, directory, extensions, transport, ServiceManager.NONE)) {
-            case StartResult.Started(EpmdServer started) -> started;
-            case StartResult.AddressInUse other -> throw new AssertionError(other);
-            case StartResult.CannotListen other -> throw new AssertionError(other);
-        };
+        return Servers.start(settings, directory, Map.of(ECHO, EpmdServerTest::echo), transport);
     }
 
     private void restart(EpmdSettings settings) {
@@ -81,7 +75,7 @@ class EpmdServerTest {
     }
 
     /// Sends back the body of the first frame, and everything after it.
-    private static void echo(Channel channel, ByteBuf firstBody, Registrar registrar) {
+    static void echo(Channel channel, ByteBuf firstBody, Registrar registrar) {
         ChannelFuture _ = channel.writeAndFlush(firstBody.retain());
         channel.pipeline()
                 .addLast(
@@ -333,21 +327,6 @@ class EpmdServerTest {
         assertThat(directory.next()).startsWith("unregistered");
     }
 
-    @ParameterizedTest
-    @MethodSource("transports")
-    void silence_longerThanThePacketTimeout_isClosed(Transport transport) throws Exception {
-        EpmdLimits limits = EpmdLimits.DEFAULTS.withPacketTimeout(Duration.ofSeconds(1));
-        restart(ANY_PORT.withLimits(limits), transport);
-        try (Wire node = wire().send(ALIVE_X)) {
-            node.read(6);
-            try (Wire silent = wire().send("00")) {
-                assertThat(silent.readAll()).isEmpty();
-            }
-            assertThat(server.statistics().timeouts()).isEqualTo(1);
-            assertThat(server.registrations().get()).hasSize(1);
-        }
-    }
-
     @Test
     void connections_beyondTheBound_areTurnedAway() throws Exception {
         restart(ANY_PORT.withLimits(EpmdLimits.DEFAULTS.withUnidentified(1, 1)));
@@ -357,27 +336,6 @@ class EpmdServerTest {
                 assertThat(readAllOrReset(second)).isEmpty();
             }
             assertThat(first.send("02 7a 78").readAll()).isEqualTo("7701");
-        }
-    }
-
-    @ParameterizedTest
-    @MethodSource("transports")
-    void extension_opcodeOfItsOwn_getsTheConnection(Transport transport) throws Exception {
-        restart(
-                ANY_PORT.withLimits(
-                        EpmdLimits.DEFAULTS
-                                .withUnidentified(1, 1)
-                                .withPacketTimeout(Duration.ofSeconds(1))),
-                transport);
-        try (Wire wire = wire()) {
-            assertThat(wire.send("0002 e001 aabbcc").read(5)).isEqualTo("e001aabbcc");
-            // It is no longer pending: another connection finds room, and no timeout ends it.
-            try (Wire other = wire()) {
-                assertThat(other.readAll()).isEmpty();
-            }
-            assertThat(server.statistics().timeouts()).isEqualTo(1);
-            assertThat(wire.send("0102").read(2)).isEqualTo("0102");
-            assertThat(server.statistics().handedOver()).isEqualTo(1);
         }
     }
 
@@ -393,7 +351,7 @@ class EpmdServerTest {
     @MethodSource("transports")
     void start_portInUse_saysSo(Transport transport) {
         EpmdSettings same = ANY_PORT.withPort(server.port());
-        assertThat(EpmdServer.start(same, directory, Map.of(), transport, ServiceManager.NONE))
+        assertThat(Servers.attempt(same, directory, Map.of(), transport, ServiceManager.NONE))
                 .isEqualTo(
                         new StartResult.AddressInUse(
                                 new InetSocketAddress(literal("::"), server.port())));
@@ -403,7 +361,7 @@ class EpmdServerTest {
     @MethodSource("transports")
     void start_addressThatIsNotOurs_cannotListen(Transport transport) {
         EpmdSettings settings = ANY_PORT.withAddresses(List.of(literal("198.51.100.1")));
-        assertThat(EpmdServer.start(settings, directory, Map.of(), transport, ServiceManager.NONE))
+        assertThat(Servers.attempt(settings, directory, Map.of(), transport, ServiceManager.NONE))
                 .isInstanceOf(StartResult.CannotListen.class);
     }
 
@@ -431,43 +389,6 @@ class EpmdServerTest {
         restart(ANY_PORT.withAddresses(List.of(literal("0.0.0.0"))), transport);
         assertThat(server.addresses().getFirst().getAddress()).isEqualTo(literal("0.0.0.0"));
         assertThat(names()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @MethodSource("transports")
-    void close_halfARequest_isAnsweredFirst(Transport transport) throws Exception {
-        String answer = "";
-        // The server waits half a second; on a busy machine the other half may come too late.
-        for (int tries = 0; answer.isEmpty() && tries < 8; tries++) {
-            restart(ANY_PORT, transport);
-            answer = finishRequestWhileItCloses();
-        }
-        assertThat(answer).isEqualTo("7701");
-    }
-
-    private String finishRequestWhileItCloses() throws Exception {
-        try (Wire client = wire()) {
-            client.send("00");
-            Wire.awaitAccepted(server);
-            Thread closing = Thread.startVirtualThread(server::close);
-            while (closing.isAlive() && closing.getState() != Thread.State.TIMED_WAITING) {
-                Thread.onSpinWait();
-            }
-            client.sendIfOpen(Golden.hex("02 7a 78"));
-            String answer = client.readUntilEnd(64);
-            assertThat(closing.join(Duration.ofMinutes(1))).isTrue();
-            return answer;
-        }
-    }
-
-    @Test
-    void close_silentClient_isWaitedForAWhileOnly() throws Exception {
-        try (Wire silent = wire()) {
-            silent.send("00");
-            Wire.awaitAccepted(server);
-            server.close();
-            assertThat(readAllOrReset(silent)).isEmpty();
-        }
     }
 
     @Test

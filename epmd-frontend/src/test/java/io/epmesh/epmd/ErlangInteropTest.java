@@ -1,5 +1,6 @@
 package io.epmesh.epmd;
 
+import static io.epmesh.base.Waits.HANG;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,8 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,17 +26,8 @@ class ErlangInteropTest {
     private record Outcome(int code, String text) {}
 
     private final RecordingDirectory directory = new RecordingDirectory();
-    private final EpmdServer server = start();
+    private final EpmdServer server = Servers.start(Servers.ANY_PORT, directory);
     private final List<Process> started = new ArrayList<>();
-
-    private EpmdServer start() {
-        EpmdSettings settings = EpmdSettings.DEFAULTS.withPort(0);
-        return switch (EpmdServer.start(settings, directory, Map.of())) {
-            case StartResult.Started(EpmdServer serving) -> serving;
-            case StartResult.AddressInUse other -> throw new AssertionError(other);
-            case StartResult.CannotListen other -> throw new AssertionError(other);
-        };
-    }
 
     @BeforeEach
     void assumeErlang() {
@@ -69,7 +59,7 @@ class ErlangInteropTest {
     private Outcome run(String... command) throws IOException, InterruptedException {
         Process process = launch(command);
         String text = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor(120, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(HANG)).isTrue();
         return new Outcome(process.exitValue(), text);
     }
 
@@ -92,6 +82,9 @@ class ErlangInteropTest {
             "epmesh-test",
             "-sname",
             name + "@localhost",
+            "-kernel",
+            "net_setuptime",
+            "" + HANG.toSeconds(),
             "-noinput",
             "-eval",
             expression

@@ -37,12 +37,7 @@ class FastLookupTest {
                 (channel, body, _) -> {
                     ChannelFuture _ = channel.writeAndFlush(body.retain());
                 };
-        return switch (EpmdServer.start(
-                EpmdSettings.DEFAULTS.withPort(0), directory, Map.of(ECHO, echo))) {
-            case StartResult.Started(EpmdServer started) -> started;
-            case StartResult.AddressInUse other -> throw new AssertionError(other);
-            case StartResult.CannotListen other -> throw new AssertionError(other);
-        };
+        return Servers.start(Servers.ANY_PORT, directory, Map.of(ECHO, echo), Transport.best());
     }
 
     @AfterEach
@@ -109,14 +104,14 @@ class FastLookupTest {
     @Test
     void lookup_partlyBeforeAccept_isAnsweredWhenWhole() throws Exception {
         Wire wire = early("00");
-        Wire.awaitAccepted(server);
+        Wire.awaitAccepted(server, 1);
         assertThat(wire.send("02 7a78").readAll()).isEqualTo("7701");
     }
 
     @Test
     void lookup_notBegunAtAccept_isAnsweredWhenItComes() throws Exception {
         Wire wire = early();
-        Wire.awaitAccepted(server);
+        Wire.awaitAccepted(server, 1);
         assertThat(wire.send("0002 7a78").readAll()).isEqualTo("7701");
     }
 

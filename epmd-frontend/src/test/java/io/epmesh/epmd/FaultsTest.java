@@ -6,7 +6,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -42,10 +41,7 @@ class FaultsTest {
 
     @Test
     void directory_thatThrows_costsTheConnectionAlone() throws Exception {
-        EpmdSettings settings = EpmdSettings.DEFAULTS.withPort(0);
-        StartResult result = EpmdServer.start(settings, new BrokenDirectory(), Map.of());
-        assertThat(result).isInstanceOf(StartResult.Started.class);
-        try (EpmdServer server = ((StartResult.Started) result).server()) {
+        try (EpmdServer server = Servers.start(Servers.ANY_PORT, new BrokenDirectory())) {
             for (String request : List.of(ALIVE_X, "0002 7a78")) {
                 try (Wire wire = Wire.to(server)) {
                     assertThat(wire.send(request).readAll()).isEmpty();

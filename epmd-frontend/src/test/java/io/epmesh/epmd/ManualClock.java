@@ -5,16 +5,17 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
-/// A clock that a test advances, read as an instant or in nanoseconds.
+/// A clock that a test advances, read by any thread as an instant or in nanoseconds.
 final class ManualClock implements InstantSource, LongSupplier {
-    private Instant now;
+    private volatile Instant now;
 
     ManualClock(long epochSecond) {
         now = Instant.ofEpochSecond(epochSecond);
     }
 
     void advance(Duration duration) {
-        now = now.plus(duration);
+        Instant later = now.plus(duration);
+        now = later;
     }
 
     @Override
@@ -24,6 +25,6 @@ final class ManualClock implements InstantSource, LongSupplier {
 
     @Override
     public long getAsLong() {
-        return now.getEpochSecond() * 1_000_000_000 + now.getNano();
+        return Duration.between(Instant.EPOCH, now).toNanos();
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.epmd;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -48,6 +49,7 @@ final class RealEpmd implements AutoCloseable {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             int port = freePort();
             List<String> command = new ArrayList<>(List.of("epmd", "-port", "" + port));
+            command.addAll(List.of("-packet_timeout", "" + HANG.toSeconds()));
             command.addAll(List.of(flags));
             ProcessBuilder builder = new ProcessBuilder(command);
             builder.environment().keySet().removeIf(name -> name.startsWith("ERL_EPMD"));
@@ -88,9 +90,9 @@ final class RealEpmd implements AutoCloseable {
         return process.isAlive();
     }
 
-    /// Waits at most a minute for its end.
+    /// Waits for its end.
     int exitCode() throws InterruptedException {
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(HANG)).isTrue();
         return process.exitValue();
     }
 

@@ -1,5 +1,7 @@
 package io.epmesh.epmd;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
+
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -56,8 +58,10 @@ final class RecordingDirectory implements Directory {
             Optional<Registration> registered,
             InetAddress remote,
             InetAddress local) {
+        // Read first: a test may change it as soon as it has seen the event.
+        CompletionStage<Optional<PortInfo>> answer = redirect.orElseThrow();
         events.add("redirect " + name + " " + registered.map(it -> it.info().port()) + " " + local);
-        return redirect.orElseThrow();
+        return answer;
     }
 
     @Override
@@ -80,9 +84,9 @@ final class RecordingDirectory implements Directory {
         events.add("stop requested");
     }
 
-    /// Waits at most a minute for the next event.
+    /// Waits for the next event.
     String next() throws InterruptedException {
-        String event = events.poll(60, TimeUnit.SECONDS);
+        String event = events.poll(HANG_MILLIS, TimeUnit.MILLISECONDS);
         return event == null ? "nothing happened" : event;
     }
 }

@@ -1,14 +1,13 @@
 package io.epmesh.epmd;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -28,11 +27,7 @@ class RedirectTest {
 
     private final RecordingDirectory directory = new RecordingDirectory();
     private final CompletableFuture<Optional<PortInfo>> answer = new CompletableFuture<>();
-    private final EpmdServer server =
-            ((StartResult.Started)
-                            EpmdServer.start(
-                                    EpmdSettings.DEFAULTS.withPort(0), directory, Map.of()))
-                    .server();
+    private final EpmdServer server = Servers.start(Servers.ANY_PORT, directory);
 
     @AfterEach
     void close() {
@@ -124,8 +119,7 @@ class RedirectTest {
     }
 
     private List<NamedPort> names(InetAddress at) {
-        var client =
-                new EpmdClient(new InetSocketAddress(at, server.port()), Duration.ofMinutes(1));
+        var client = new EpmdClient(new InetSocketAddress(at, server.port()), HANG);
         return ((EpmdResult.Listed) client.names()).names();
     }
 

@@ -2,10 +2,9 @@ package io.epmesh.epmd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -14,24 +13,32 @@ class ReplyDelayTest {
     private static final Duration DELAY = Duration.ofMillis(500);
 
     @Test
-    void lookups_waitForThemselvesAlone() throws Exception {
-        StartResult started =
-                EpmdServer.start(
-                        EpmdSettings.DEFAULTS.withPort(0).withReplyDelay(DELAY),
-                        new RecordingDirectory(),
-                        Map.of());
-        try (EpmdServer server = ((StartResult.Started) started).server()) {
+    void connections_waitForThemselvesAlone() {
+        EmbeddedChannel listener = new EmbeddedChannel(new ReplyDelay(DELAY));
+        listener.freezeTime();
+        for (int i = 0; i < 20; i++) {
+            listener.writeInbound(i);
+        }
+
+        listener.advanceTimeBy(DELAY.toNanos() - 1, TimeUnit.NANOSECONDS);
+        listener.runScheduledPendingTasks();
+        assertThat(listener.inboundMessages()).isEmpty();
+
+        listener.advanceTimeBy(1, TimeUnit.NANOSECONDS);
+        listener.runScheduledPendingTasks();
+        assertThat(listener.inboundMessages()).hasSize(20);
+    }
+
+    @Test
+    void lookup_isAnsweredNoSoonerThanTheDelay() throws Exception {
+        EpmdSettings settings = Servers.ANY_PORT.withReplyDelay(DELAY);
+        try (EpmdServer server = Servers.start(settings, new RecordingDirectory())) {
             long asked = System.nanoTime();
-            List<Wire> all = new ArrayList<>();
-            for (int i = 0; i < 20; i++) {
-                all.add(Wire.to(server).send("0002 7a78"));
+            try (Wire wire = Wire.to(server)) {
+                assertThat(wire.send("0002 7a78").readAll()).isEqualTo("7701");
             }
-            for (Wire each : all) {
-                assertThat(each.readAll()).isEqualTo("7701");
-                each.close();
-            }
-            assertThat(Duration.ofNanos(System.nanoTime() - asked))
-                    .isBetween(DELAY, DELAY.multipliedBy(all.size()));
+
+            assertThat(Duration.ofNanos(System.nanoTime() - asked)).isGreaterThanOrEqualTo(DELAY);
         }
     }
 }

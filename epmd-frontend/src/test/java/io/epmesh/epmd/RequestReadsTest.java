@@ -18,14 +18,10 @@ class RequestReadsTest {
     @ParameterizedTest
     @MethodSource("io.epmesh.epmd.EpmdServerTest#transports")
     void extension_thatSetsAnAllocator_readsWithIt(Transport transport) throws Exception {
-        StartResult result =
-                EpmdServer.start(
-                        EpmdSettings.DEFAULTS.withPort(0),
-                        new RecordingDirectory(),
-                        Map.of(0xe0, RequestReadsTest::reportReadSizes),
-                        transport,
-                        ServiceManager.NONE);
-        try (EpmdServer server = ((StartResult.Started) result).server();
+        Map<Integer, Extension> extensions = Map.of(0xe0, RequestReadsTest::reportReadSizes);
+        try (EpmdServer server =
+                        Servers.start(
+                                Servers.ANY_PORT, new RecordingDirectory(), extensions, transport);
                 Wire wire = new Wire(InetAddress.getLoopbackAddress(), server.port())) {
             assertThat(wire.send("0001 e0").read(4)).isEqualTo("00000000");
             assertThat(wire.send("01").read(4)).isEqualTo("00010000");

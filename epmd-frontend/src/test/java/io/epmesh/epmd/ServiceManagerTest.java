@@ -1,5 +1,6 @@
 package io.epmesh.epmd;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -71,7 +72,7 @@ class ServiceManagerTest {
         ServiceManager manager = ServiceManager.of(Map.of("NOTIFY_SOCKET", notifySocket), pid);
         EpmdSettings settings = EpmdSettings.DEFAULTS.withPort(0);
         StartResult result =
-                EpmdServer.start(
+                Servers.attempt(
                         settings, new RecordingDirectory(), Map.of(), Transport.best(), manager);
         if (result instanceof StartResult.Started(EpmdServer server)) {
             told.add("port " + server.port());
@@ -85,7 +86,7 @@ class ServiceManagerTest {
     }
 
     private String next() throws InterruptedException {
-        return String.valueOf(told.poll(60, TimeUnit.SECONDS));
+        return String.valueOf(told.poll(HANG_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private void assertTold() throws InterruptedException {

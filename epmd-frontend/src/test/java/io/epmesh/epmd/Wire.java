@@ -1,6 +1,7 @@
 package io.epmesh.epmd;
 
-import static org.awaitility.Awaitility.await;
+import static io.epmesh.base.Waits.HANG_MILLIS;
+import static io.epmesh.base.Waits.await;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -9,14 +10,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A raw connection to a server, with a deadline of a minute on each read.
+/// A raw connection to a server, whose reads give up when they hang.
 final class Wire implements AutoCloseable {
-    private static final int DEADLINE_MILLIS = 60_000;
     private static final int QUIET_MILLIS = 100;
 
     private final Socket socket = new Socket();
@@ -28,26 +27,20 @@ final class Wire implements AutoCloseable {
     /// @param source address to connect from; null lets the system choose
     Wire(@Nullable InetAddress source, InetAddress address, int port) throws IOException {
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(DEADLINE_MILLIS);
+        socket.setSoTimeout(HANG_MILLIS);
         if (source != null) {
             socket.bind(new InetSocketAddress(source, 0));
         }
-        socket.connect(new InetSocketAddress(address, port), DEADLINE_MILLIS);
+        socket.connect(new InetSocketAddress(address, port), HANG_MILLIS);
     }
 
     static Wire to(EpmdServer server) throws IOException {
         return new Wire(InetAddress.getLoopbackAddress(), server.port());
     }
 
-    /// Waits until the server has accepted its first connection, and has set it up.
-    static void awaitAccepted(EpmdServer server) {
-        await("a connection is accepted")
-                .pollInSameThread()
-                .dontCatchUncaughtExceptions()
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(1))
-                .atMost(Duration.ofMinutes(2))
-                .until(() -> server.statistics().connections() > 0);
+    /// Waits until the server has accepted this many connections, and has set them up.
+    static void awaitAccepted(EpmdServer server, int count) {
+        await().until(() -> server.statistics().connections() >= count);
         CompletableFuture.runAsync(() -> {}, server.executor()).join();
     }
 
@@ -118,7 +111,7 @@ final class Wire implements AutoCloseable {
         } catch (SocketTimeoutException nothing) {
             return true;
         } finally {
-            socket.setSoTimeout(DEADLINE_MILLIS);
+            socket.setSoTimeout(HANG_MILLIS);
         }
     }
 

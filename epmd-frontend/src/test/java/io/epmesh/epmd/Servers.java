@@ -1,0 +1,45 @@
+package io.epmesh.epmd;
+
+import static io.epmesh.base.Waits.HANG;
+
+import java.time.Duration;
+import java.util.Map;
+
+/// Starts servers whose clock stands still, so that no connection times out unless a test says so.
+final class Servers {
+    static final EpmdSettings ANY_PORT = EpmdSettings.DEFAULTS.withPort(0);
+
+    /// A test that ends with connections open does not wait for their answers.
+    static final Timing STILL = new Timing(() -> 0, Duration.ZERO, HANG);
+
+    private Servers() {}
+
+    static EpmdServer start(EpmdSettings settings, Directory directory) {
+        return start(settings, directory, Map.of(), Transport.best());
+    }
+
+    static EpmdServer start(
+            EpmdSettings settings,
+            Directory directory,
+            Map<Integer, Extension> extensions,
+            Transport transport) {
+        return started(attempt(settings, directory, extensions, transport, ServiceManager.NONE));
+    }
+
+    static StartResult attempt(
+            EpmdSettings settings,
+            Directory directory,
+            Map<Integer, Extension> extensions,
+            Transport transport,
+            ServiceManager manager) {
+        return EpmdServer.start(
+                settings, directory, extensions, Adoptions.NONE, transport, manager, STILL);
+    }
+
+    static EpmdServer started(StartResult result) {
+        if (result instanceof StartResult.Started(EpmdServer server)) {
+            return server;
+        }
+        throw new AssertionError(result);
+    }
+}
