@@ -1,5 +1,6 @@
 package io.epmesh.names;
 
+import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Mapping;
@@ -15,12 +16,42 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /// Turns replicated values into entries, as one peer sees them.
 ///
 /// @param descriptions the decoded descriptions of the snapshot's peers
-record EntryDecoder(PeerId self, Snapshot snapshot, PMap<PeerId, PeerDescription> descriptions) {
+/// @param hosts the hosts of those peers
+record EntryDecoder(
+        PeerId self,
+        Snapshot snapshot,
+        PMap<PeerId, PeerDescription> descriptions,
+        PeerHosts hosts) {
+    static EntryDecoder empty(PeerId self) {
+        Snapshot nothing = new Snapshot(self, HashTreePMap.empty(), HashTreePMap.empty());
+        return new EntryDecoder(self, nothing, HashTreePMap.empty(), PeerHosts.empty(self));
+    }
+
+    /// The decoder of the next snapshot.
+    ///
+    /// @param changed the peers whose phase or description may differ
+    EntryDecoder next(Snapshot newer, Set<PeerId> changed) {
+        PMap<PeerId, PeerDescription> after = descriptions;
+        for (PeerId peer : changed) {
+            OwnerView owner = newer.owners().get(peer);
+            Bytes value = owner == null ? null : owner.entries().get(PeerDescription.KEY);
+            Optional<PeerDescription> description =
+                    value == null ? Optional.empty() : PeerDescription.decode(value);
+            after =
+                    description.isPresent()
+                            ? after.plus(peer, description.get())
+                            : after.minus(peer);
+        }
+        return new EntryDecoder(self, newer, after, hosts.next(newer, after, changed));
+    }
+
     /// The entry of a value; empty if it is missing, withdrawn, another host's `localhost`, or of a
     /// layout or name that this version does not know.
     Optional<RankedEntry> at(RankedEntry.Ref ref) {
@@ -77,11 +108,11 @@ record EntryDecoder(PeerId self, Snapshot snapshot, PMap<PeerId, PeerDescription
                 .map(node -> new RankedEntry(ref, entry(node, mapping), node.override(), false));
     }
 
-    private static NodeEntry entry(NodeMapping node, Mapping mapping) {
+    private NodeEntry entry(NodeMapping node, Mapping mapping) {
         return new NodeEntry(
                 node.node(),
                 HostIs.VERIFIED,
-                node.address(),
+                node.addressAmong(hosts),
                 node.port(),
                 NodeEntry.Type.NORMAL,
                 Source.MAPPING,

@@ -18,12 +18,14 @@ import org.pcollections.TreePSet;
 /// @param mappings names of all mappings, also of those that lookups here do not return
 /// @param localKeys the keys of each mapped `localhost` name, which has one for each writer
 /// @param peers all owners
+/// @param followers the mappings that follow each host
 record Listings(
         TreePSet<FullName> mappings,
         PMap<FullName, TreePSet<Key>> localKeys,
-        TreePSet<PeerSortKey> peers) {
+        TreePSet<PeerSortKey> peers,
+        Followers followers) {
     static final Listings EMPTY =
-            new Listings(TreePSet.empty(), HashTreePMap.empty(), TreePSet.empty());
+            new Listings(TreePSet.empty(), HashTreePMap.empty(), TreePSet.empty(), Followers.NONE);
 
     /// The keys under which a name may be mapped.
     Set<Key> keys(FullName name) {
@@ -71,7 +73,11 @@ record Listings(
                 sortedPeers = sortedPeers.plus(is);
             }
         }
-        return new Listings(mappedNames, local, sortedPeers);
+        return new Listings(
+                mappedNames,
+                local,
+                sortedPeers,
+                followers.next(before.snapshot(), after.snapshot(), changes.mappings()));
     }
 
     private static boolean isReadable(Key key, Snapshot snapshot) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 /// One mapping: an entry that a person or program added.
 ///
 /// @param host the host as it was given, if any
-/// @param address where the node is reached, as resolved by the adding peer
+/// @param address where the node is reached now, from the host of the peer that lists it
 /// @param port distribution port, 1..65535
 /// @param writer canonical host name of the peer where it was added; empty if no longer known
 /// @param when when it was added, by that peer's clock
@@ -33,27 +33,27 @@ public record MappingEntry(
 
     /// Reads a replicated mapping; empty if this version cannot. Concurrent puts that agree with
     /// the winner are no conflicts.
-    static Optional<MappingEntry> of(Mapping mapping) {
+    static Optional<MappingEntry> of(Mapping mapping, PeerHosts hosts) {
         return NodeMapping.decode(mapping.key(), mapping.winner().value())
                 .map(winner ->
                         new MappingEntry(
                                 winner.node(),
                                 winner.host(),
-                                winner.address(),
+                                winner.addressAmong(hosts),
                                 winner.port(),
                                 writer(winner),
                                 Instant.ofEpochMilli(mapping.winner().wallMillis()),
-                                rivals(mapping, winner),
+                                rivals(mapping, winner, hosts),
                                 winner.override()));
     }
 
-    private static List<Rival> rivals(Mapping mapping, NodeMapping winner) {
+    private static List<Rival> rivals(Mapping mapping, NodeMapping winner, PeerHosts hosts) {
         List<Rival> rivals = new ArrayList<>();
         for (Mapping.Candidate put : mapping.candidates().subList(1, mapping.candidates().size())) {
             Instant when = Instant.ofEpochMilli(put.wallMillis());
             NodeMapping.decode(mapping.key(), put.value())
-                    .filter(it -> !it.agreesWith(winner))
-                    .map(it -> new Rival(it.address(), it.port(), writer(it), when))
+                    .filter(it -> !it.agreesWith(winner, hosts))
+                    .map(it -> new Rival(it.addressAmong(hosts), it.port(), writer(it), when))
                     .ifPresent(rivals::add);
         }
         return rivals;

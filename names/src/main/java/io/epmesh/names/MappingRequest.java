@@ -26,6 +26,11 @@ public record MappingRequest(
         Ranges.check("port", port, 1, 0xffff);
     }
 
+    /// {@return the name or address of the host where the node listens}
+    public String hostName() {
+        return host.orElse(node.host());
+    }
+
     /// {@return the same request with an address}
     public MappingRequest at(String resolved) {
         return new MappingRequest(node, host, Optional.of(resolved), port, override);

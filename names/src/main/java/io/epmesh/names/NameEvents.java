@@ -136,11 +136,15 @@ public final class NameEvents {
                             .with("by", put.get().writer()));
         }
         addConflictEvent(
-                put.get().node(), was == null ? 0 : candidateCount(was), candidateCount(is));
+                put.get().node(),
+                was == null ? 0 : candidateCount(was, before),
+                candidateCount(is, after));
     }
 
-    private static int candidateCount(Mapping mapping) {
-        return MappingEntry.of(mapping).map(it -> 1 + it.conflicts().size()).orElse(0);
+    private static int candidateCount(Mapping mapping, NameTable table) {
+        return MappingEntry.of(mapping, table.peerHosts())
+                .map(it -> 1 + it.conflicts().size())
+                .orElse(0);
     }
 
     /// Adds the events of registrations. Short names are unique per owner, so an entry with a new
@@ -214,7 +218,7 @@ public final class NameEvents {
         Set<Key> changed = changes.entries().getOrDefault(owner, Set.of());
         boolean affectsAll =
                 changes.owners().contains(owner) || changed.contains(PeerDescription.KEY);
-        EntryDecoder decoder = new EntryDecoder(self, table.snapshot(), table.descriptions());
+        EntryDecoder decoder = new EntryDecoder(self, table.snapshot(), table.descriptions(), table.peerHosts());
         String peer = owner.toString();
         for (Key key : affectsAll ? view.entries().keySet() : changed) {
             byId.computeIfAbsent(

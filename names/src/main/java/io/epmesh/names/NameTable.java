@@ -1,6 +1,5 @@
 package io.epmesh.names;
 
-import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
@@ -91,9 +90,8 @@ public final class NameTable {
 
     /// {@return an empty table}
     public static NameTable empty(PeerId self) {
-        Snapshot nothing = new Snapshot(self, HashTreePMap.empty(), HashTreePMap.empty());
         return new NameTable(
-                new EntryDecoder(self, nothing, HashTreePMap.empty()),
+                EntryDecoder.empty(self),
                 HashTreePMap.<Ref, FullName>empty(),
                 TreePMap.<FullName, List<RankedEntry>>empty(),
                 new Here(TreePSet.empty(), HashTreePMap.empty()),
@@ -113,11 +111,7 @@ public final class NameTable {
                         reloaded.add(owner);
                     }
                 });
-        EntryDecoder now =
-                new EntryDecoder(
-                        entries.self(),
-                        newer,
-                        descriptions(entries.descriptions(), newer, reloaded));
+        EntryDecoder now = entries.next(newer, reloaded);
         PMap<Ref, FullName> newNames = names;
         TreePMap<FullName, List<RankedEntry>> newByName = byName;
         Set<FullName> affected = new HashSet<>();
@@ -342,7 +336,7 @@ public final class NameTable {
         Map<Key, MappingEntry> found = new TreeMap<>();
         for (Key key : listings.keys(name)) {
             Optional.ofNullable(snapshot().mappings().get(key))
-                    .flatMap(MappingEntry::of)
+                    .flatMap(mapping -> MappingEntry.of(mapping, peerHosts()))
                     .ifPresent(mapping -> found.put(key, mapping));
         }
         return found;
@@ -365,6 +359,12 @@ public final class NameTable {
     /// table if nothing has changed}
     public PMap<PeerId, PeerDescription> descriptions() {
         return entries.descriptions();
+    }
+
+    /// {@return the hosts that have a peer; the same object as in the previous table if none has
+    /// changed}
+    public PeerHosts peerHosts() {
+        return entries.hosts();
     }
 
     /// {@return a peer's description, if known}
@@ -440,22 +440,6 @@ public final class NameTable {
                 .findFirst();
     }
 
-    private static PMap<PeerId, PeerDescription> descriptions(
-            PMap<PeerId, PeerDescription> before, Snapshot newer, Set<PeerId> changed) {
-        PMap<PeerId, PeerDescription> after = before;
-        for (PeerId peer : changed) {
-            OwnerView owner = newer.owners().get(peer);
-            Bytes value = owner == null ? null : owner.entries().get(PeerDescription.KEY);
-            Optional<PeerDescription> description =
-                    value == null ? Optional.empty() : PeerDescription.decode(value);
-            after =
-                    description.isPresent()
-                            ? after.plus(peer, description.get())
-                            : after.minus(peer);
-        }
-        return after;
-    }
-
     /// The references whose entries may have changed.
     private Set<Ref> touched(EntryDecoder now, Changes changes, Set<PeerId> reloaded) {
         Set<Ref> touched = new HashSet<>();
@@ -470,6 +454,9 @@ public final class NameTable {
             }
         }
         changes.mappings().forEach(key -> touched.add(Ref.ofMapping(key)));
+        listings.followers()
+                .of(reloaded, peerHosts(), now.hosts())
+                .forEach(key -> touched.add(Ref.ofMapping(key)));
         if (!now.hostsHere().equals(hostsHere())) {
             now.snapshot().mappings().keySet().forEach(key -> touched.add(Ref.ofMapping(key)));
         }

@@ -11,26 +11,29 @@ import java.util.Optional;
 ///
 /// ```
 /// | port 16 | address | host as given, or empty | writer: the peer's canonical host |
-/// | flags 8: 1 override; absent if there are none |
+/// | flags 8: 1 override, 2 follows; absent if there are none | followed host, with flag 2 |
 /// ```
 ///
-/// A text is a 16-bit length and UTF-8.
+/// A text is a 16-bit length and UTF-8. [FollowedHost] has its own layout.
 ///
 /// @param port 1..65535
-/// @param address where the node is reached, never empty
+/// @param address where the node was reached when the mapping was added, never empty
 /// @param host as it was given, if any
 /// @param writer host of the peer where it was added
 /// @param override whether other hosts prefer it to the node's registration
+/// @param follows the host whose current address replaces `address`
 public record NodeMapping(
         FullName node,
         int port,
         String address,
         Optional<String> host,
         String writer,
-        boolean override) {
+        boolean override,
+        Optional<FollowedHost> follows) {
     public static final int KIND = 3;
 
     private static final int OVERRIDE = 1;
+    private static final int FOLLOWS = 2;
 
     public NodeMapping {
         Ranges.check("port", port, 1, 0xffff);
@@ -39,10 +42,48 @@ public record NodeMapping(
         }
     }
 
-    /// Creates a mapping that yields to the node's registration.
+    /// Creates a mapping that keeps its address.
+    public NodeMapping(
+            FullName node,
+            int port,
+            String address,
+            Optional<String> host,
+            String writer,
+            boolean override) {
+        this(node, port, address, host, writer, override, Optional.empty());
+    }
+
+    /// Creates a mapping that keeps its address, and yields to the node's registration.
     public NodeMapping(
             FullName node, int port, String address, Optional<String> host, String writer) {
         this(node, port, address, host, writer, false);
+    }
+
+    /// {@return the mapping that a request makes on a host}
+    public static NodeMapping of(MappingRequest request, MappingTarget target, String writer) {
+        return new NodeMapping(
+                request.node(),
+                request.port(),
+                target.address(),
+                request.host(),
+                writer,
+                request.override(),
+                target.follows());
+    }
+
+    /// Where the node is reached now.
+    String addressAmong(PeerHosts hosts) {
+        return followed().map(it -> hosts.addressOf(it, address)).orElse(address);
+    }
+
+    /// The host that it follows. The mappings of older peers keep their address, unless that is the
+    /// loopback address that a peer's name had on its own host.
+    Optional<FollowedHost> followed() {
+        return follows.or(() ->
+                host.filter(name -> !Hosts.isLoopback(name) && !Hosts.isLiteral(name))
+                        .filter(_ -> Hosts.isLoopbackAddress(address))
+                        .map(name ->
+                                new FollowedHost(name, Optional.empty(), Optional.of(address))));
     }
 
     /// {@return the key under which this mapping is written}
@@ -72,12 +113,17 @@ public record NodeMapping(
     public Bytes encode() {
         FieldWriter out =
                 new FieldWriter().u16(port).string(address).string(host.orElse("")).string(writer);
-        return (override ? out.u8(OVERRIDE) : out).toBytes();
+        int flags = (override ? OVERRIDE : 0) | (follows.isPresent() ? FOLLOWS : 0);
+        if (flags != 0) {
+            out.u8(flags);
+        }
+        follows.ifPresent(it -> it.write(out));
+        return out.toBytes();
     }
 
     /// Whether another mapping leads to the same place.
-    boolean agreesWith(NodeMapping other) {
-        return port == other.port && address.equals(other.address);
+    boolean agreesWith(NodeMapping other, PeerHosts hosts) {
+        return port == other.port && addressAmong(hosts).equals(other.addressAmong(hosts));
     }
 
     /// {@return the mapping under a key, if it is one that this version can read}
@@ -89,12 +135,18 @@ public record NodeMapping(
     }
 
     private static NodeMapping read(FullName node, FieldReader in) {
+        int port = in.u16("port");
+        String address = in.string("address");
+        Optional<String> host = Optional.of(in.string("host")).filter(text -> !text.isEmpty());
+        String writer = in.string("writer");
+        int flags = in.hasMore() ? in.u8("flags") : 0;
         return new NodeMapping(
                 node,
-                in.u16("port"),
-                in.string("address"),
-                Optional.of(in.string("host")).filter(text -> !text.isEmpty()),
-                in.string("writer"),
-                in.hasMore() && (in.u8("flags") & OVERRIDE) != 0);
+                port,
+                address,
+                host,
+                writer,
+                (flags & OVERRIDE) != 0,
+                (flags & FOLLOWS) == 0 ? Optional.empty() : Optional.of(FollowedHost.read(in)));
     }
 }

@@ -56,7 +56,12 @@ class MappingRulesTest {
     @Test
     void concurrentPuts_thatAgree_areNoConflict() {
         List<Mapping.Candidate> puts = List.of(put(3, 9000), put(2, 9000), put(1, 9001));
-        assertThat(MappingEntry.of(new Mapping(NodeMapping.key(B), puts)).orElseThrow().conflicts())
+        assertThat(
+                        MappingEntry.of(
+                                        new Mapping(NodeMapping.key(B), puts),
+                                        mesh.table(1).peerHosts())
+                                .orElseThrow()
+                                .conflicts())
                 .extracting(MappingEntry.Rival::port)
                 .containsExactly(9001);
     }

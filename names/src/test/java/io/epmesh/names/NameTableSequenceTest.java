@@ -49,7 +49,7 @@ class NameTableSequenceTest {
         int peer = 1 + random.nextInt(PEERS);
         String name = NAMES.get(random.nextInt(NAMES.size()));
         String host = HOSTS.get(random.nextInt(HOSTS.size()));
-        switch (random.nextInt(10)) {
+        switch (random.nextInt(11)) {
             case 0, 1, 2 -> mesh.register(peer, registration(name, host, random));
             case 3 -> mesh.unregister(peer, name);
             case 4 -> mesh.map("x" + name.replace("@", "") + "@" + host, "10.0.0.9", 8001, "h1");
@@ -57,8 +57,23 @@ class NameTableSequenceTest {
             case 6 -> mesh.describe(peer, "10.0.1." + random.nextInt(9), hosts(peer, random));
             case 7 -> mesh.phase(peer, phase(peer, random));
             case 8 -> mesh.judge(peer, findings(random));
+            case 9 -> mapFollowing(host, peer, random);
             default -> mesh.write(peer, PeerDescription.KEY, Bytes.utf8("not of this version"));
         }
+    }
+
+    private void mapFollowing(String host, int peer, Random random) {
+        FollowedHost followed =
+                new FollowedHost(
+                        host,
+                        Optional.of(id(peer)).filter(_ -> random.nextBoolean()),
+                        Optional.empty());
+        FullName node = new FullName("xa", "h" + (1 + random.nextInt(PEERS)));
+        String address = "10.0.1." + random.nextInt(9);
+        NodeMapping mapping =
+                new NodeMapping(
+                        node, 8001, address, Optional.empty(), "h1", false, Optional.of(followed));
+        mesh.put(mapping.key(), mapping.encode());
     }
 
     private static NodeRegistration registration(String name, String host, Random random) {

@@ -180,6 +180,28 @@ class ValueLayoutTest {
     }
 
     @Test
+    void followedHost_isAppended_afterAllThatFormerVersionsRead() {
+        FollowedHost followed =
+                new FollowedHost("h2", Optional.of(MeshState.id(2)), Optional.of("::1"));
+        NodeMapping mapping =
+                new NodeMapping(
+                        MAPPING.node(),
+                        8001,
+                        "10.0.0.9",
+                        Optional.of("db"),
+                        "h1",
+                        true,
+                        Optional.of(followed));
+
+        assertThat(mapping.encode())
+                .hasToString(
+                        MAPPING.encode()
+                                + "03 0002 6832 01 0000000000000002 0000000000000102 01 0003 3a3a31"
+                                        .replace(" ", ""));
+        assertThat(NodeMapping.decode(mapping.key(), mapping.encode())).hasValue(mapping);
+    }
+
+    @Test
     void relayPort_isAFieldMore_thatFormerVersionsNeitherWriteNorRead() {
         Bytes value = PEER.withRelayPort(4372).encode();
 

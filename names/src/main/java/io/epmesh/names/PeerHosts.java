@@ -1,0 +1,149 @@
+package io.epmesh.names;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.Snapshot;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/// The hosts that have a peer, by name and address. Dead peers count, because their nodes may still
+/// run. Immutable; any thread.
+public final class PeerHosts {
+    private static final Comparator<Host> LIVING_FIRST =
+            Comparator.comparing((Host host) -> !host.isLiving()).thenComparing(Host::peer);
+
+    private final PeerId self;
+    private final PMap<PeerId, Host> byPeer;
+
+    /// Invariant: the same hosts under each of their names; no list is empty.
+    private final PMap<String, List<Host>> byName;
+
+    /// One peer's host.
+    ///
+    /// @param names the canonical one first; by default they include the host's addresses
+    /// @param advertise where its nodes are reached: address literals, at least one
+    public record Host(PeerId peer, List<String> names, List<String> advertise, boolean isLiving) {
+        /// {@return whether an address literal is known to belong to this host}
+        public boolean has(String address) {
+            return advertise.contains(address) || names.contains(address);
+        }
+
+        /// The address that replaces an earlier one: of the same family, if there is one.
+        String successorOf(String address) {
+            return advertise.stream()
+                    .filter(it -> it.contains(":") == address.contains(":"))
+                    .findFirst()
+                    .orElse(advertise.getFirst());
+        }
+    }
+
+    private PeerHosts(PeerId self, PMap<PeerId, Host> byPeer, PMap<String, List<Host>> byName) {
+        this.self = self;
+        this.byPeer = byPeer;
+        this.byName = byName;
+    }
+
+    static PeerHosts empty(PeerId self) {
+        return new PeerHosts(self, HashTreePMap.empty(), HashTreePMap.empty());
+    }
+
+    /// {@return the hosts in a peer's list, for a command} None counts as this host, so a name for
+    /// loopback stays loopback until the peer gets the request.
+    public static PeerHosts of(List<PeerEntry> peers) {
+        PeerHosts hosts = empty(new PeerId(0, 0));
+        for (PeerEntry peer : peers) {
+            if (!peer.hosts().isEmpty() && !peer.advertise().isEmpty()) {
+                boolean isLiving = peer.state() == PeerEntry.State.UP;
+                PeerId id = PeerId.parse(peer.id());
+                hosts = hosts.plus(new Host(id, peer.hosts(), peer.advertise(), isLiving));
+            }
+        }
+        return hosts;
+    }
+
+    /// The hosts of the next snapshot; this object if none has changed.
+    PeerHosts next(Snapshot newer, PMap<PeerId, PeerDescription> descriptions, Set<PeerId> peers) {
+        PeerHosts next = this;
+        for (PeerId id : peers) {
+            Snapshot.OwnerView owner = newer.owners().get(id);
+            boolean isLiving = owner != null && owner.phase() == Snapshot.Phase.LIVING;
+            Optional<Host> was = ofPeer(id);
+            Optional<Host> is =
+                    Optional.ofNullable(descriptions.get(id))
+                            .map(it -> new Host(id, it.hosts(), it.advertise(), isLiving));
+            if (!was.equals(is)) {
+                next = was.map(next::minus).orElse(next);
+                next = is.map(next::plus).orElse(next);
+            }
+        }
+        return next;
+    }
+
+    /// {@return the host with a name; of several, a living one, then the one of least id}
+    public Optional<Host> named(String name) {
+        return withName(name).stream().min(LIVING_FIRST);
+    }
+
+    /// {@return the one host whose living peer advertises an address} Several hosts may share that
+    /// of a gateway, and a dead peer's may have gone to another host.
+    public Optional<Host> advertising(String address) {
+        List<Host> hosts =
+                byPeer.values().stream()
+                        .filter(it -> it.isLiving() && it.advertise().contains(address))
+                        .toList();
+        return hosts.size() == 1 ? Optional.of(hosts.getFirst()) : Optional.empty();
+    }
+
+    Optional<Host> here() {
+        return ofPeer(self);
+    }
+
+    Optional<Host> ofPeer(PeerId peer) {
+        return Optional.ofNullable(byPeer.get(peer));
+    }
+
+    /// Where a mapping leads now, from this host.
+    ///
+    /// @param stored its address when it was added, which stays if no peer is on the followed host
+    String addressOf(FollowedHost followed, String stored) {
+        Optional<Host> same = followed.peer().flatMap(this::ofPeer);
+        // A host that is still at the stored address has not moved, whoever else has its name or,
+        // after a data directory was copied, its id.
+        return Stream.concat(same.stream(), withName(followed.name()).stream())
+                .min(
+                        Comparator.comparing((Host it) -> !it.advertise().contains(stored))
+                                .thenComparing(it -> !same.equals(Optional.of(it)))
+                                .thenComparing(LIVING_FIRST))
+                .map(host ->
+                        followed.loopback()
+                                .filter(_ -> host.peer().equals(self))
+                                .orElseGet(() -> host.successorOf(stored)))
+                .orElse(stored);
+    }
+
+    private List<Host> withName(String name) {
+        return byName.getOrDefault(name, List.of());
+    }
+
+    private PeerHosts plus(Host host) {
+        PMap<String, List<Host>> names = byName;
+        for (String name : host.names()) {
+            List<Host> hosts = Stream.concat(withName(name).stream(), Stream.of(host)).toList();
+            names = names.plus(name, hosts);
+        }
+        return new PeerHosts(self, byPeer.plus(host.peer(), host), names);
+    }
+
+    private PeerHosts minus(Host host) {
+        PMap<String, List<Host>> names = byName;
+        for (String name : host.names()) {
+            List<Host> rest = withName(name).stream().filter(it -> !it.equals(host)).toList();
+            names = rest.isEmpty() ? names.minus(name) : names.plus(name, rest);
+        }
+        return new PeerHosts(self, byPeer.minus(host.peer()), names);
+    }
+}
