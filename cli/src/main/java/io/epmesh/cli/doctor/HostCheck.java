@@ -53,6 +53,11 @@ final class HostCheck {
                     new NameConflicts(configuration.epmd().port(), owners, inspector, results)
                             ::run);
             results.attempt(
+                    "mapping",
+                    new MappingAddresses(
+                                    configuration.epmd().port(), peer.peers(), inspector, results)
+                            ::ofMesh);
+            results.attempt(
                     "port-base", new PortBaseCheck(configuration, owners, inspector, results)::run);
             results.attempt(
                     "node-tls", new TlsCheck(configuration, owners, inspector, results)::run);

@@ -34,7 +34,7 @@ interface Inspector {
     /// Asks the peer at a port of this host whether it has joined; empty if it is too old to say.
     Optional<Readiness> readiness(int port);
 
-    /// Resolves a host name or an address literal; empty if it is not known.
+    /// Resolves a host name or an address literal; empty if it is not known. Thread-safe.
     List<InetAddress> resolve(String host);
 
     /// Asks a peer's name server for a host; empty if it does not know it.
@@ -43,8 +43,8 @@ interface Inspector {
     /// Asks the peer at a port of this host for the cuts in force.
     List<RuleEntry> rules(int port);
 
-    /// Asks the peer at a port of this host for the mappings that win over others.
-    List<MappingEntry> conflictingMappings(int port);
+    /// Asks the peer at a port of this host for all mappings.
+    List<MappingEntry> mappings(int port);
 
     /// Whether an address belongs to this host.
     boolean isOwn(InetAddress address);

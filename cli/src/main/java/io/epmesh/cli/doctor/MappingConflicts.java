@@ -8,6 +8,7 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Reports names that were mapped differently on two sides of a partition. The list of names has
 /// only the winner. It may be the right one, so these are notes.
@@ -16,7 +17,7 @@ record MappingConflicts(int epmdPort, Inspector inspector, CheckResults results)
     private static final int MAX_LISTED = 5;
 
     void ofMesh() {
-        List<MappingEntry> conflicts = inspector.conflictingMappings(epmdPort);
+        List<MappingEntry> conflicts = conflicts().toList();
         conflicts.stream().limit(MAX_LISTED).forEach(this::report);
         if (conflicts.size() > MAX_LISTED) {
             results.note(
@@ -27,9 +28,11 @@ record MappingConflicts(int epmdPort, Inspector inspector, CheckResults results)
     }
 
     void ofNode(FullName node) {
-        inspector.conflictingMappings(epmdPort).stream()
-                .filter(it -> it.node().equals(node))
-                .forEach(this::report);
+        conflicts().filter(it -> it.node().equals(node)).forEach(this::report);
+    }
+
+    private Stream<MappingEntry> conflicts() {
+        return inspector.mappings(epmdPort).stream().filter(it -> !it.conflicts().isEmpty());
     }
 
     private void report(MappingEntry mapping) {

@@ -23,6 +23,9 @@ final class NodeCheck {
     private final CheckResults results = new CheckResults();
     private final PortCheck ports;
 
+    /// What to do if the node does not answer, and its host is not where its mapping leads.
+    private Optional<String> movedAdvice = Optional.empty();
+
     /// How far an ordinary node gets before it connects.
     ///
     /// @param isAlias whether the host's name leads to this peer, which stands in for its epmd
@@ -53,7 +56,12 @@ final class NodeCheck {
                                 it.type() == NodeEntry.Type.NORMAL
                                         ? "ask-nodes is false on its host"
                                         : NOT_BEAM));
-        checkPorts(known, ordinaryRoute(known));
+        OrdinaryRoute ordinary = ordinaryRoute(known);
+        if (known.isMapped()) {
+            movedAdvice =
+                    new MappingAddresses(epmdPort, known.peers(), inspector, results).ofNode(node);
+        }
+        checkPorts(known, ordinary);
         ports.checkRequirements(
                 known.peer().isPresent() ? inspector.nodes(epmdPort, Scope.LOCAL) : List.of());
     }
@@ -187,6 +195,9 @@ final class NodeCheck {
     }
 
     private String refusedAdvice(MeshKnowledge known) {
+        if (movedAdvice.isPresent()) {
+            return movedAdvice.get();
+        }
         if (known.isMapped()) {
             return "start the node on this port, open it to this host, or correct the mapping:"
                     + " 'epmesh add-node %s HOST:PORT', 'epmesh remove-node %s'"

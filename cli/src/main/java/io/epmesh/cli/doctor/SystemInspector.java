@@ -195,14 +195,12 @@ final class SystemInspector implements Inspector, AutoCloseable {
     }
 
     @Override
-    public List<MappingEntry> conflictingMappings(int port) {
+    public List<MappingEntry> mappings(int port) {
         return query(
                 port,
                 client -> {
                     client.extendDeadline();
-                    return client.mappings().stream()
-                            .filter(it -> !it.conflicts().isEmpty())
-                            .toList();
+                    return client.mappings();
                 });
     }
 

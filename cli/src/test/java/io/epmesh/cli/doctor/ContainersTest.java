@@ -54,7 +54,7 @@ final class ContainersTest {
         NodeEntry winner = node(2, BRIDGED, 9200, Source.MAPPING, State.UP);
         var loser = new MappingEntry.Rival(BRIDGED, 9100, Optional.of("h1"), Instant.EPOCH);
         inspector.nodes.put("app@web", winner);
-        inspector.conflictingMappings.add(
+        inspector.mappings.add(
                 new MappingEntry(
                         winner.node(),
                         Optional.empty(),

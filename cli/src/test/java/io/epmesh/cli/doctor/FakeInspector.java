@@ -22,7 +22,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// Inspector that a test sets up. All else is unknown and cannot be reached.
 final class FakeInspector implements Inspector {
@@ -31,7 +33,8 @@ final class FakeInspector implements Inspector {
     final Map<String, InetAddress> hosts = new HashMap<>();
     final Map<String, InetAddress> meshHosts = new HashMap<>();
     final List<RuleEntry> rules = new ArrayList<>();
-    final List<MappingEntry> conflictingMappings = new ArrayList<>();
+    final List<MappingEntry> mappings = new ArrayList<>();
+    final Queue<String> resolved = new ConcurrentLinkedQueue<>();
     final Set<InetAddress> own = new HashSet<>();
     final Set<InetSocketAddress> open = new HashSet<>();
     final Map<Integer, String> holders = new HashMap<>();
@@ -102,6 +105,7 @@ final class FakeInspector implements Inspector {
 
     @Override
     public List<InetAddress> resolve(String host) {
+        resolved.add(host);
         return Optional.ofNullable(hosts.get(host)).stream().toList();
     }
 
@@ -116,8 +120,8 @@ final class FakeInspector implements Inspector {
     }
 
     @Override
-    public List<MappingEntry> conflictingMappings(int port) {
-        return answer(conflictingMappings);
+    public List<MappingEntry> mappings(int port) {
+        return answer(mappings);
     }
 
     @Override
