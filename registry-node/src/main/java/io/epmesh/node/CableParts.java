@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.survey.Reach;
 import io.epmesh.node.cables.ConfirmedRules;
 import io.epmesh.node.cables.ConnectionSources;
@@ -20,7 +21,8 @@ record CableParts(
             Configuration configuration,
             RegistryParts registry,
             Resolver resolver,
-            Consumer<Throwable> onBug) {
+            Consumer<Throwable> onBug,
+            Deadlines deadlines) {
         Replication replication = registry.replication();
         ConnectionSources sources =
                 new ConnectionSources(
@@ -41,7 +43,8 @@ record CableParts(
                 new ConfirmedRules(
                         rules,
                         replication::table,
-                        () -> replication.running().standings(Reach.MESH));
+                        () -> replication.running().standings(Reach.MESH),
+                        deadlines);
         return new CableParts(sources, relay, rules, confirmedRules);
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.threads.TaskThread;
@@ -63,6 +64,7 @@ public final class Daemon {
 
     private final Configuration configuration;
     private final Operator operator;
+    private final Deadlines deadlines;
     private final SavedChoices choices;
     private final Lifetime lifetime;
     private final TaskThread scheduler;
@@ -96,7 +98,7 @@ public final class Daemon {
     ///   log says why
     /// @throws InterruptedException if the calling thread is interrupted
     public static int run(Configuration configuration) throws InterruptedException {
-        return run(configuration, _ -> {});
+        return run(configuration, Deadlines.USUAL, _ -> {});
     }
 
     /// The addresses at which a peer actually answers.
@@ -104,10 +106,11 @@ public final class Daemon {
     /// @param http empty if HTTP is off
     record Ports(int epmd, Optional<InetSocketAddress> http) {}
 
-    /// Like [#run(Configuration)], with a callback.
+    /// Like [#run(Configuration)], with its deadlines and a callback.
     ///
     /// @param up called once, when the peer answers
-    static int run(Configuration configuration, Consumer<Ports> up) throws InterruptedException {
+    static int run(Configuration configuration, Deadlines deadlines, Consumer<Ports> up)
+            throws InterruptedException {
         try {
             // The key is read first, so that its errors are reported before anything starts.
             Optional<MeshKey> key =
@@ -118,7 +121,7 @@ public final class Daemon {
                     configuration.operatorFile().isPresent()
                             ? Operator.read(configuration.operatorFile().get())
                             : Operator.ANY_USER;
-            return new Daemon(configuration, key, operator).run(up);
+            return new Daemon(configuration, key, operator, deadlines).run(up);
         } catch (DataDirectory.InUseException | IOException e) {
             LOG.log(Level.ERROR, e.getMessage());
             return 1;
@@ -126,20 +129,25 @@ public final class Daemon {
     }
 
     /// Builds each part once, after the parts that it uses. No port is opened yet.
-    private Daemon(Configuration configuration, Optional<MeshKey> meshKey, Operator operator)
+    private Daemon(
+            Configuration configuration,
+            Optional<MeshKey> meshKey,
+            Operator operator,
+            Deadlines deadlines)
             throws DataDirectory.InUseException, IOException {
         this.configuration = configuration;
         this.operator = operator;
+        this.deadlines = deadlines;
         choices = new SavedChoices(configuration.dataDir());
         lifetime = new Lifetime(configuration.epmd().stopsOnKill());
         Consumer<Throwable> onBug = lifetime::stopForBug;
         scheduler = new TaskThread("verify", onBug);
-        registry = RegistryParts.of(configuration, meshKey, scheduler, onBug);
-        lookups = LookupParts.of(configuration, registry);
-        cables = CableParts.of(configuration, registry, lookups.resolver(), onBug);
+        registry = RegistryParts.of(configuration, meshKey, scheduler, onBug, deadlines);
+        lookups = LookupParts.of(configuration, registry, deadlines);
+        cables = CableParts.of(configuration, registry, lookups.resolver(), onBug, deadlines);
         dns = new PeerDns(configuration, registry.replication(), lookups.aliases(), onBug);
         introduction = registry.introduction(dns, System::nanoTime);
-        mesh = mesh(registry, lookups, dns, introduction, this::left);
+        mesh = mesh(registry, lookups, dns, introduction, this::left, deadlines);
         sessions = sessions(configuration, operator, registry, lookups, cables, dns, mesh);
         rights = new RightsReview(lookups.peers(), sessions, cables.relay());
         epmdStarter =
@@ -158,10 +166,12 @@ public final class Daemon {
             LookupParts lookups,
             PeerDns dns,
             Introduction introduction,
-            Runnable onLeft) {
+            Runnable onLeft,
+            Deadlines deadlines) {
         Replication replication = registry.replication();
         PendingNames pending =
-                new PendingNames(replication.published(), registry.nodes(), registry.learner());
+                new PendingNames(
+                        replication.published(), registry.nodes(), registry.learner(), deadlines);
         return new ReplicatedMesh(
                 replication.published(),
                 lookups.resolver(),
@@ -339,7 +349,8 @@ public final class Daemon {
                         replication::table,
                         (owner, findings) ->
                                 replication.running().judge(owner.id(), owner.beat(), findings),
-                        lifetime::stopForBug)
+                        lifetime::stopForBug,
+                        System::nanoTime)
                 .start();
     }
 
@@ -369,7 +380,7 @@ public final class Daemon {
                                 dns::statistics));
         Optional<String> nameServer = dns.address().map(Addresses::text);
         return new PeerMonitoring(
-                epmd.port(), configuration.epmd().replyDelay(), metrics, nameServer);
+                epmd.port(), configuration.epmd().replyDelay(), metrics, nameServer, deadlines);
     }
 
     private int failed(IOException cannotListen, List<AutoCloseable> servers) {

@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.node.config.Configuration;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -21,7 +22,7 @@ public record EmbeddedPeer(
                 .name("peer")
                 .start(() -> {
                     try {
-                        exitCode.complete(Daemon.run(configuration, up::complete));
+                        exitCode.complete(Daemon.run(configuration, Deadlines.USUAL, up::complete));
                     } catch (InterruptedException | RuntimeException | Error bug) {
                         exitCode.completeExceptionally(bug);
                     }

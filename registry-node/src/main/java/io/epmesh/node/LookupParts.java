@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.local.AccessRules;
@@ -16,7 +17,8 @@ record LookupParts(
         HostAliases aliases,
         Resolver resolver,
         UnmappedNodes unmapped) {
-    static LookupParts of(Configuration configuration, RegistryParts registry) {
+    static LookupParts of(
+            Configuration configuration, RegistryParts registry, Deadlines deadlines) {
         LocalNodes nodes = registry.nodes();
         PeerAddresses peers = new PeerAddresses(registry.replication()::table);
         AccessRules access =
@@ -35,7 +37,7 @@ record LookupParts(
                                                 && access.mayReadMesh(it)));
         UnmappedNodes unmapped =
                 new UnmappedNodes(
-                        UnmappedNodes.EPMD_TIMEOUT,
+                        deadlines.of(UnmappedNodes.EPMD_TIMEOUT),
                         it -> peers.contains(it) || OwnAddresses.contains(it),
                         configuration.epmd()::mayAsk,
                         registry.handshake()::ask);

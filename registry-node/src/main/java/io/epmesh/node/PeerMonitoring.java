@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.node.http.Monitoring;
 import io.epmesh.node.metrics.PeerMetrics;
@@ -25,9 +26,14 @@ final class PeerMonitoring implements Monitoring {
             new AtomicReference<>(CompletableFuture.completedFuture(false));
 
     /// @param replyDelay how long the port waits before it reads a connection
-    PeerMonitoring(int epmdPort, Duration replyDelay, PeerMetrics metrics, Optional<String> dns) {
+    PeerMonitoring(
+            int epmdPort,
+            Duration replyDelay,
+            PeerMetrics metrics,
+            Optional<String> dns,
+            Deadlines deadlines) {
         this.epmdPort = epmdPort;
-        this.timeout = TIMEOUT.plus(replyDelay);
+        this.timeout = deadlines.of(TIMEOUT).plus(replyDelay);
         this.metrics = metrics;
         this.dns = dns;
     }

@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.NameTable;
@@ -38,7 +39,8 @@ record RegistryParts(
             Configuration configuration,
             Optional<MeshKey> meshKey,
             TaskThread scheduler,
-            Consumer<Throwable> onBug)
+            Consumer<Throwable> onBug,
+            Deadlines deadlines)
             throws DataDirectory.InUseException, IOException {
         Configuration.Epmd epmd = configuration.epmd();
         TunnelKey tunnelKey = TunnelKey.of(meshKey);
@@ -55,9 +57,9 @@ record RegistryParts(
                         : Optional.empty();
         DistributionHandshake handshake =
                 new DistributionHandshake(
-                        DistributionHandshake.DEFAULT_DEADLINE,
+                        deadlines.of(DistributionHandshake.DEFAULT_DEADLINE),
                         () -> certificates.flatMap(it -> it.client()));
-        NameLearner learner = new NameLearner(handshake, scheduler, nodes, epmd::mayAsk);
+        NameLearner learner = new NameLearner(handshake, scheduler, nodes, epmd::mayAsk, deadlines);
         Consumer<MeshKey> onNewKey =
                 fresh -> {
                     tunnelKey.use(fresh);
@@ -72,7 +74,12 @@ record RegistryParts(
                         onBug);
         RestartRecovery adoption =
                 new RestartRecovery(
-                        configuration, nodes, handshake, epmd.registrations()::contains, onBug);
+                        configuration,
+                        nodes,
+                        handshake,
+                        epmd.registrations()::contains,
+                        onBug,
+                        deadlines);
         return new RegistryParts(
                 tunnelKey, nodes, network, certificates, handshake, learner, replication, adoption);
     }

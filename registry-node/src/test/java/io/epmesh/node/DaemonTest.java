@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +27,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -45,11 +45,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a whole peer in this process.
 class DaemonTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
     private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
     private final Logger logger = Logger.getLogger(Daemon.class.getPackageName());
     private final Handler handler = new LogLines();
+
+    /// Set in [#run], and so in the threads of that peer. Another peer may log at any time.
+    private final ThreadLocal<Boolean> isRecorded = new InheritableThreadLocal<>();
+
     private Optional<RunningPeer> peer = Optional.empty();
     private int epmdPort;
 
@@ -74,7 +76,7 @@ class DaemonTest {
         assertThat(epmd().names()).isEqualTo(new EpmdResult.Listed(epmdPort, List.of()));
         EpmdResult.OfAlive alive = epmd().alive(new NodeName("a"), PortInfo.ofErlangNode(9001));
         try (AliveConnection _ = ((EpmdResult.Registered) alive).connection();
-                MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, TIMEOUT)) {
+                MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
             // Lookups find it at once, lists once it is published.
             await("a is listed").until(() -> !namesHere(session).isEmpty());
             assertThat(lookup("a")).hasValue(9001);
@@ -96,14 +98,14 @@ class DaemonTest {
             assertThat(session.leave()).isEqualTo(new WriteOutcome.Done());
         }
         peer.orElseThrow().awaitEnd();
-        assertThat(epmd().names()).isInstanceOf(EpmdResult.Unavailable.class);
+        await("the port is closed").until(() -> epmd().names() instanceof EpmdResult.Unavailable);
     }
 
     @Test
     void node_thatEnds_isGoneFromTheMesh() throws Exception {
         start(Map.of());
         EpmdResult.OfAlive alive = epmd().alive(new NodeName("a"), PortInfo.ofErlangNode(9001));
-        try (MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, TIMEOUT)) {
+        try (MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
             try (AliveConnection _ = ((EpmdResult.Registered) alive).connection()) {
                 await("a is listed").until(() -> !namesHere(session).isEmpty());
             }
@@ -116,7 +118,7 @@ class DaemonTest {
         start(Map.of());
         BlockingQueue<NameUpdate> updates = new LinkedBlockingQueue<>();
         Thread watcher;
-        try (MeshClient watching = MeshClient.connect("127.0.0.1", epmdPort, TIMEOUT)) {
+        try (MeshClient watching = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
             watcher = Thread.ofPlatform().name("watcher").start(() -> watch(watching, updates));
             assertThat(next(updates).kind()).isEqualTo(NameUpdate.Kind.SNAPSHOT);
             RegisteringClient node = new RegisteringClient(epmdPort);
@@ -168,7 +170,7 @@ class DaemonTest {
     }
 
     private static NameUpdate next(BlockingQueue<NameUpdate> updates) throws InterruptedException {
-        NameUpdate next = updates.poll(60, TimeUnit.SECONDS);
+        NameUpdate next = updates.poll(HANG.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("an update in time").isNotNull();
         return next;
     }
@@ -176,7 +178,7 @@ class DaemonTest {
     @Test
     void mapping_outlivesARestart() throws Exception {
         start(Map.of());
-        try (MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, TIMEOUT)) {
+        try (MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
             session.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001);
         }
         end();
@@ -264,9 +266,9 @@ class DaemonTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         start(Map.of(ConfigurationKey.OPERATOR_FILE, file.toString()));
 
-        try (MeshClient anybody = MeshClient.connect("127.0.0.1", epmdPort, TIMEOUT);
+        try (MeshClient anybody = MeshClient.connect("127.0.0.1", epmdPort, HANG);
                 MeshClient operator =
-                        MeshClient.connect("127.0.0.1", epmdPort, TIMEOUT, "0123456789abcdef")) {
+                        MeshClient.connect("127.0.0.1", epmdPort, HANG, "0123456789abcdef")) {
             assertThat(anybody.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
                     .isInstanceOf(WriteOutcome.Refused.class);
             assertThat(anybody.mappings()).isEmpty();
@@ -284,7 +286,7 @@ class DaemonTest {
                         Files.writeString(temp.resolve("file"), "") + "/below"));
 
         assertThat(epmd().names()).isInstanceOf(EpmdResult.Listed.class);
-        try (MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, TIMEOUT)) {
+        try (MeshClient session = MeshClient.connect("127.0.0.1", epmdPort, HANG)) {
             assertThat(session.addMapping("d@elsewhere", Optional.of("10.0.0.9"), 8001))
                     .isInstanceOf(WriteOutcome.Refused.class);
         }
@@ -297,15 +299,19 @@ class DaemonTest {
         all.put(ConfigurationKey.RELAXED_COMMAND_CHECK, "false");
         peer = Optional.of(RunningPeer.start(temp, all));
         epmdPort = peer.get().epmdPort();
-        log.clear();
     }
 
     private int run(Map<ConfigurationKey, String> settings) throws Exception {
-        return Daemon.run(RunningPeer.configuration(temp, settings));
+        isRecorded.set(true);
+        try {
+            return Daemon.run(RunningPeer.configuration(temp, settings), _ -> HANG, _ -> {});
+        } finally {
+            isRecorded.remove();
+        }
     }
 
     private EpmdClient epmd() {
-        return new EpmdClient(new InetSocketAddress(Nodes.LOOPBACK, epmdPort), TIMEOUT);
+        return new EpmdClient(new InetSocketAddress(Nodes.LOOPBACK, epmdPort), HANG);
     }
 
     private Optional<Integer> lookup(String name) {
@@ -326,13 +332,15 @@ class DaemonTest {
         }
     }
 
-    /// Records each line as people would read it.
+    /// Records each line of a peer in [#run] as people would read it.
     private final class LogLines extends Handler {
         private final SimpleFormatter formatter = new SimpleFormatter();
 
         @Override
         public void publish(LogRecord line) {
-            log.add(formatter.formatMessage(line));
+            if (isRecorded.get() != null) {
+                log.add(formatter.formatMessage(line));
+            }
         }
 
         @Override

@@ -1,5 +1,8 @@
 package io.epmesh.node;
 
+import static io.epmesh.base.Waits.HANG;
+import io.epmesh.base.threads.Deadlines;
+import org.junit.jupiter.api.AfterEach;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,9 +42,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FirstSecondTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
     private final List<RunningPeer> peers = new ArrayList<>();
+
+    /// The deadlines of both peers.
+    private volatile Deadlines deadlines = _ -> HANG;
 
     enum Caller {
         CLIENT,
@@ -65,7 +69,8 @@ class FirstSecondTest {
                                     ConfigurationKey.REMOTE_ACCESS,
                                     "true",
                                     ConfigurationKey.JOIN,
-                                    join)));
+                                    join),
+                            usual -> deadlines.of(usual)));
             await("the gossip port is bound").until(() -> !gossipAddress().endsWith(":0"));
             join = gossipAddress();
         }
@@ -76,6 +81,11 @@ class FirstSecondTest {
         try (MeshClient client = client(peers.getFirst())) {
             return client.peers().stream().map(PeerEntry::gossipAddress).findFirst().orElse(":0");
         }
+    }
+
+    @AfterEach
+    void bePatient() {
+        deadlines = _ -> HANG;
     }
 
     @AfterAll
@@ -95,6 +105,15 @@ class FirstSecondTest {
         checkFound(caller, peers.getLast(), "far" + caller, Nodes.LOOPBACK);
     }
 
+    @Tag("timing")
+    @ParameterizedTest
+    @EnumSource
+    void newNode_withTheUsualDeadlines_isFound(Caller caller) throws Exception {
+        deadlines = Deadlines.USUAL;
+        checkFound(caller, peers.getFirst(), "soonNear" + caller, Nodes.LOOPBACK);
+        checkFound(caller, peers.getLast(), "soonFar" + caller, Nodes.LOOPBACK);
+    }
+
     @Test
     @EnabledOnOs(OS.LINUX)
     void newNode_thatListensOnOneAddress_isFound() throws Exception {
@@ -103,6 +122,7 @@ class FirstSecondTest {
 
     @Test
     void newNode_thatNeverAnswers_isNotFound() throws Exception {
+        deadlines = _ -> Duration.ofMillis(50);
         try (ListeningNode node = ListeningNode.silent();
                 AliveConnection _ = register("mute", node, peers.getLast())) {
             for (RunningPeer peer : peers.reversed()) {
@@ -150,6 +170,6 @@ class FirstSecondTest {
     }
 
     private static MeshClient client(RunningPeer peer) throws Exception {
-        return MeshClient.connect("127.0.0.1", peer.epmdPort(), TIMEOUT);
+        return MeshClient.connect("127.0.0.1", peer.epmdPort(), HANG);
     }
 }

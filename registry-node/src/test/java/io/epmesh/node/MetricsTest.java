@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -88,7 +89,7 @@ class MetricsTest {
     @Tag("integration")
     @Test
     void alertsAndMetrics_passPromtool() throws Exception {
-        assumeTrue(promtool("--version") == 0, "promtool is not installed (prometheus)");
+        assumeTrue(promtool("--version") != -1, "promtool is not installed (prometheus)");
         assertThat(promtool("check", "rules", RULES.toString())).isZero();
         assertThat(promtool("test", "rules", ROOT + "/packaging/test/alerts.yml")).isZero();
         Path metrics = Files.writeString(temp.resolve("metrics.txt"), text);
@@ -141,7 +142,7 @@ class MetricsTest {
         } catch (IOException notThere) {
             return -1;
         }
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(HANG.toSeconds(), TimeUnit.SECONDS)).isTrue();
         return process.exitValue();
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// others. Its nodes reported the loss over those, and `global` then parted the nodes of other
 /// hosts from each other.
 class PeerStopTest {
-    private static final int PATIENCE_MILLIS = 60_000;
     private static final byte[] SEND_NAME = HexFormat.of().parseHex("000a6e000500000004614068");
 
     @Test
@@ -31,7 +31,7 @@ class PeerStopTest {
         try (ServerSocket node = new ServerSocket(0, 2, Nodes.LOOPBACK);
                 RegisteringClient owner = new RegisteringClient(peer.epmdPort(), "b@here");
                 RegisteringClient container = new RegisteringClient(peer.epmdPort(), "a@here")) {
-            node.setSoTimeout(PATIENCE_MILLIS);
+            node.setSoTimeout(HANG_MILLIS);
             owner.register("b@here", node.getLocalPort(), Optional.empty(), Optional.empty());
             assertThat(container.becomesCableTo("b@here")).isTrue();
             try (Socket first = node.accept();
@@ -42,7 +42,7 @@ class PeerStopTest {
                 assertThatThrownBy(
                                 () -> {
                                     source.getOutputStream().write(SEND_NAME);
-                                    second.setSoTimeout(PATIENCE_MILLIS);
+                                    second.setSoTimeout(HANG_MILLIS);
                                     var _ = second.getInputStream().read();
                                 })
                         .isInstanceOf(SocketException.class);
@@ -53,7 +53,7 @@ class PeerStopTest {
     }
 
     private static void assertReset(Socket socket) throws IOException {
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(HANG_MILLIS);
         assertThatThrownBy(() -> socket.getInputStream().read())
                 .isInstanceOf(SocketException.class);
     }

@@ -1,5 +1,7 @@
 package io.epmesh.node;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
+import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.node.local.Nodes.LOOPBACK;
 import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -63,7 +65,7 @@ class RelayedLookupTest {
     @BeforeEach
     void register() throws IOException {
         listening = new ServerSocket(0, 50, LOOPBACK);
-        listening.setSoTimeout(10_000);
+        listening.setSoTimeout(HANG_MILLIS);
         mesh.describe(1, "127.0.0.1", "h1");
         mesh.describe(2, "10.0.0.2", "h2");
         mesh.register(2, MeshState.verified("y@mesh", 9_002));
@@ -212,7 +214,7 @@ class RelayedLookupTest {
         return directory
                 .redirect(new NodeName(name), own, remote, local)
                 .toCompletableFuture()
-                .get(60, TimeUnit.SECONDS);
+                .get(HANG.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void start(Map<ConfigurationKey, String> settings) throws Exception {
@@ -244,10 +246,7 @@ class RelayedLookupTest {
                         () -> mesh.table(1),
                         relay::open,
                         new UnmappedNodes(
-                                UnmappedNodes.EPMD_TIMEOUT,
-                                _ -> true,
-                                _ -> false,
-                                (_, _) -> new CompletableFuture<>()),
+                                HANG, _ -> true, _ -> false, (_, _) -> new CompletableFuture<>()),
                         nodes,
                         _ -> CompletableFuture.completedStage(null),
                         _ -> Optional.empty(),

@@ -1,5 +1,7 @@
 package io.epmesh.node;
 
+import static io.epmesh.base.Waits.HANG;
+import io.epmesh.base.threads.Deadlines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.EpmdClient;
@@ -16,7 +18,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,6 @@ import java.util.function.Consumer;
 
 /// A whole peer in this process, on ports that the system chose.
 public final class RunningPeer implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
-
     private final CompletableFuture<Integer> exit;
     private final Daemon.Ports ports;
 
@@ -37,13 +36,20 @@ public final class RunningPeer implements AutoCloseable {
         this.ports = ports;
     }
 
-    /// Starts a peer and waits until it is up.
+    /// Starts a peer whose deadlines do not pass, and waits until it is up.
     ///
     /// @param directory its data directory
     /// @param settings in addition to those that every test needs
     /// @return the peer
     /// @throws Exception if it does not come up
     public static RunningPeer start(Path directory, Map<ConfigurationKey, String> settings)
+            throws Exception {
+        return start(directory, settings, _ -> HANG);
+    }
+
+    /// The same, for a test that needs a deadline to pass.
+    public static RunningPeer start(
+            Path directory, Map<ConfigurationKey, String> settings, Deadlines deadlines)
             throws Exception {
         Map<ConfigurationKey, String> flags = new EnumMap<>(ConfigurationKey.class);
         flags.put(ConfigurationKey.RELAXED_COMMAND_CHECK, "true");
@@ -54,11 +60,11 @@ public final class RunningPeer implements AutoCloseable {
         CompletableFuture<Integer> exit = new CompletableFuture<>();
         Thread.ofPlatform()
                 .name("peer")
-                .start(() -> exit.complete(run(configuration, up::complete)));
+                .start(() -> exit.complete(run(configuration, deadlines, up::complete)));
         var _ =
                 exit.thenAccept(
                         code -> up.completeExceptionally(new AssertionError("exit " + code)));
-        return new RunningPeer(exit, up.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        return new RunningPeer(exit, up.get(HANG.toSeconds(), TimeUnit.SECONDS));
     }
 
     /// A configuration with ports that the system chooses, and the given settings.
@@ -77,9 +83,10 @@ public final class RunningPeer implements AutoCloseable {
         return Configuration.of(Sources.read(flags, Optional.empty(), Map.of()), facts);
     }
 
-    private static int run(Configuration configuration, Consumer<Daemon.Ports> up) {
+    private static int run(
+            Configuration configuration, Deadlines deadlines, Consumer<Daemon.Ports> up) {
         try {
-            return Daemon.run(configuration, up);
+            return Daemon.run(configuration, deadlines, up);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return -1;
@@ -98,7 +105,7 @@ public final class RunningPeer implements AutoCloseable {
 
     /// {@return a client of its EPMD server}
     public EpmdClient epmd() {
-        return new EpmdClient(new InetSocketAddress(Nodes.LOOPBACK, epmdPort()), TIMEOUT);
+        return new EpmdClient(new InetSocketAddress(Nodes.LOOPBACK, epmdPort()), HANG);
     }
 
     /// Sends a GET request, which must be answered with 200.
@@ -129,6 +136,6 @@ public final class RunningPeer implements AutoCloseable {
 
     /// Waits until it ends by itself, with exit code 0.
     public void awaitEnd() {
-        assertThat(exit.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join()).isZero();
+        assertThat(exit.orTimeout(HANG.toSeconds(), TimeUnit.SECONDS).join()).isZero();
     }
 }

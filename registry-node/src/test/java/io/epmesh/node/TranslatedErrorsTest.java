@@ -1,5 +1,8 @@
 package io.epmesh.node;
 
+import static io.epmesh.base.Waits.HANG;
+import java.net.ConnectException;
+import java.net.Socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,7 +15,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +26,7 @@ class TranslatedErrorsTest {
     void errors_inGerman_areRecognized() throws Exception {
         String printed = RestrictedJvm.run("env LANGUAGE=de LC_ALL=C.UTF-8", Errors.class, "");
 
-        assumeTrue(!printed.contains("Connection refused"), "needs libc's German messages");
+        assumeTrue(!printed.contains("libc: Connection refused"), "needs libc's German messages");
         assertThat(printed)
                 .contains("closed: true", "is in use at 127.0.0.1", "does not have 192.0.2.1 yet");
     }
@@ -39,8 +41,12 @@ class TranslatedErrorsTest {
                 bind(address.getAddress(), address.getPort());
                 bind(InetAddress.ofLiteral("192.0.2.1"), address.getPort());
             }
-            try (DistributionHandshake handshake =
-                    new DistributionHandshake(Duration.ofMinutes(1))) {
+            try (Socket _ = new Socket(address.getAddress(), address.getPort())) {
+                throw new AssertionError(address + " is still open");
+            } catch (ConnectException e) {
+                System.out.println("libc: " + e.getMessage());
+            }
+            try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
                 var refused =
                         (HandshakeResult.Refused)
                                 handshake.reach(address).toCompletableFuture().get();

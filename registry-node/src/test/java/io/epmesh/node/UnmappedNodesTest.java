@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Addresses;
@@ -22,7 +23,6 @@ import io.epmesh.node.lookup.Resolution;
 import io.epmesh.relay.Place;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ class UnmappedNodesTest {
 
     private final UnmappedNodes nodes =
             new UnmappedNodes(
-                    Duration.ofMinutes(1),
+                    HANG,
                     _ -> hasPeer,
                     _ -> mayAsk,
                     (_, _) -> {
@@ -163,9 +163,7 @@ class UnmappedNodesTest {
 
     private void register(String name, int port) {
         EpmdClient client =
-                new EpmdClient(
-                        new InetSocketAddress(Addresses.LOOPBACK_V4, epmd.port()),
-                        Duration.ofMinutes(1));
+                new EpmdClient(new InetSocketAddress(Addresses.LOOPBACK_V4, epmd.port()), HANG);
         var result = client.alive(new NodeName(name), PortInfo.ofErlangNode(port));
         registrations.add(((EpmdResult.Registered) result).connection());
     }

@@ -1,5 +1,6 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.system.SocketHolders.Holder;
 import io.epmesh.base.system.TcpInfo;
@@ -34,18 +35,21 @@ final class CopiedSockets {
     private final ForeignProcess process;
     private final Holder holder;
     private final List<Integer> descriptors;
+    private final Deadlines deadlines;
 
-    private CopiedSockets(ForeignProcess process, Holder holder, List<Integer> descriptors) {
+    private CopiedSockets(
+            ForeignProcess process, Holder holder, List<Integer> descriptors, Deadlines deadlines) {
         this.process = process;
         this.holder = holder;
         this.descriptors = descriptors;
+        this.deadlines = deadlines;
     }
 
     /// Copies sockets; empty unless all of them can be copied.
     ///
     /// @param holder their process
     /// @param inodes of the sockets
-    static Optional<CopiedSockets> of(Holder holder, Set<Long> inodes) {
+    static Optional<CopiedSockets> of(Holder holder, Set<Long> inodes, Deadlines deadlines) {
         Optional<ForeignProcess> process = ForeignProcess.open(holder.pid());
         if (process.isEmpty()) {
             return Optional.empty();
@@ -58,7 +62,8 @@ final class CopiedSockets {
                     descriptor == null ? OptionalInt.empty() : process.get().copy(descriptor);
             copy.ifPresent(copies::add);
         }
-        CopiedSockets sockets = new CopiedSockets(process.get(), holder, List.copyOf(copies));
+        CopiedSockets sockets =
+                new CopiedSockets(process.get(), holder, List.copyOf(copies), deadlines);
         if (copies.size() < inodes.size()) {
             sockets.discard();
             return Optional.empty();
@@ -81,7 +86,7 @@ final class CopiedSockets {
     /// [#DRAIN_TIMEOUT]. New clients then wait in the sockets' queue. If this process ends before
     /// [#endHolder], the other resumes, except after a SIGKILL.
     void suspendHolder() throws InterruptedException {
-        long end = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
+        long end = System.nanoTime() + deadlines.of(DRAIN_TIMEOUT).toNanos();
         try {
             while (process.signal(ForeignProcess.SIGSTOP)) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
@@ -118,13 +123,13 @@ final class CopiedSockets {
     boolean hasWaitingClient() {
         return SocketHolders.descriptors(holder).values().stream()
                 .flatMap(descriptor -> process.connection(descriptor).stream())
-                .anyMatch(CopiedSockets::isWaiting);
+                .anyMatch(this::isWaiting);
     }
 
     /// Unread bytes are not a reliable sign: a request may be in transit, or read and not yet
     /// answered. A registered node keeps its connection, but has had its answer.
-    private static boolean isWaiting(TcpInfo client) {
+    private boolean isWaiting(TcpInfo client) {
         boolean isAnswered = client.hasSent() && client.received() > LISTING_BYTES;
-        return !isAnswered && client.idleTime().compareTo(CLIENT_IDLE_TIMEOUT) < 0;
+        return !isAnswered && client.idleTime().compareTo(deadlines.of(CLIENT_IDLE_TIMEOUT)) < 0;
     }
 }

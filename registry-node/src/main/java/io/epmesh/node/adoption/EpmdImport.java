@@ -1,5 +1,6 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
@@ -29,17 +30,26 @@ public final class EpmdImport {
     /// @return exit code: 0 if the names were saved or there is no epmd; 1 otherwise, with a
     ///   sentence in the log
     public static int run(Configuration configuration) throws InterruptedException {
+        return run(configuration, Deadlines.USUAL);
+    }
+
+    static int run(Configuration configuration, Deadlines deadlines) throws InterruptedException {
         int port = configuration.epmd().port();
         if (port == 0) {
             return refuse("epmd-port: 0 (expected: the port of the other epmd)");
         }
         Optional<SslContext> tls = tls(configuration);
         DistributionHandshake handshake =
-                new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE, () -> tls);
+                new DistributionHandshake(
+                        deadlines.of(DistributionHandshake.DEFAULT_DEADLINE), () -> tls);
         try {
             Takeover takeover =
                     new Takeover(
-                            port, ListeningSockets::read, handshake, configuration.epmd()::mayAsk);
+                            port,
+                            ListeningSockets::read,
+                            handshake,
+                            configuration.epmd()::mayAsk,
+                            deadlines);
             return switch (takeover.inspect()) {
                 case Takeover.Found.Nothing() -> {
                     LOG.log(

@@ -1,5 +1,6 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.epmd.NodeName;
@@ -38,7 +39,7 @@ import java.util.stream.Collectors;
 /// The thread `registrations` owns the log. Any thread may call the methods.
 public final class Recorder implements RegistrationListener, AutoCloseable {
     private static final Logger LOG = System.getLogger(Recorder.class.getName());
-    private static final long CLOSE_SECONDS = 2;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final long REPAIR_SECONDS = 5;
     private static final Duration REMOVAL_DELAY = Duration.ofMillis(100);
 
@@ -49,6 +50,8 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
     private final Predicate<Registration> hasDeclined;
     private final TaskThread thread;
     private final long removalDelayNanos;
+    private final Duration closeTimeout;
+    private volatile boolean isClosing;
 
     /// The pending write for each name: a registration, or its removal.
     private final Map<NodeName, Change> changes = new ConcurrentHashMap<>();
@@ -82,25 +85,17 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
             Predicate<InetAddress> isOwn,
             Function<Registration, Optional<SelfDescription>> description,
             Predicate<Registration> hasDeclined,
-            Consumer<Throwable> onBug) {
-        this(log, sockets, isOwn, description, hasDeclined, onBug, REMOVAL_DELAY);
-    }
-
-    Recorder(
-            RegistrationLog log,
-            ListeningSockets.Source sockets,
-            Predicate<InetAddress> isOwn,
-            Function<Registration, Optional<SelfDescription>> description,
-            Predicate<Registration> hasDeclined,
             Consumer<Throwable> onBug,
-            Duration removalDelay) {
-        this.removalDelayNanos = removalDelay.toNanos();
+            Deadlines deadlines) {
+        this.removalDelayNanos = deadlines.of(REMOVAL_DELAY).toNanos();
+        this.closeTimeout = deadlines.of(CLOSE_TIMEOUT);
         this.log = log;
         this.sockets = sockets;
         this.isOwn = isOwn;
         this.description = description;
         this.hasDeclined = hasDeclined;
         this.thread = new TaskThread("registrations", onBug);
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     @Override
@@ -208,7 +203,7 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
         for (Map.Entry<NodeName, Change> each : Map.copyOf(changes).entrySet()) {
             NodeName name = each.getKey();
             Change change = each.getValue();
-            if ((change.isDue() || thread.isShutdown()) && changes.remove(name, change)) {
+            if ((change.isDue() || isClosing) && changes.remove(name, change)) {
                 unnamed.remove(name);
                 change.registration().ifPresentOrElse(registered::add, () -> log.remove(name));
             }
@@ -253,12 +248,17 @@ public final class Recorder implements RegistrationListener, AutoCloseable {
     /// Writes what is left, and stops the thread.
     @Override
     public void close() {
+        isClosing = true;
+        execute(this::write);
         thread.shutdown();
         try {
-            if (thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+            if (thread.awaitTermination(closeTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 log.close();
             } else {
-                LOG.log(Level.WARNING, "registrations: not saved within {0} s", CLOSE_SECONDS);
+                LOG.log(
+                        Level.WARNING,
+                        "registrations: not saved within {0} s",
+                        closeTimeout.toSeconds());
             }
         } catch (IOException e) {
             LOG.log(Level.WARNING, "registrations: error closing the file: {0}", e.toString());

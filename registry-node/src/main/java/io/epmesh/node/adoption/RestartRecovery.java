@@ -1,5 +1,6 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.KernelBoot;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
@@ -49,6 +50,7 @@ public final class RestartRecovery implements AutoCloseable {
     private final LocalNodes nodes;
     private final Predicate<InetAddress> mayRegister;
     private final Consumer<Throwable> onBug;
+    private final Deadlines deadlines;
     private final Prover prover;
     private final List<RecordedNode> remembered;
     private final long creationFloor;
@@ -70,10 +72,12 @@ public final class RestartRecovery implements AutoCloseable {
             LocalNodes nodes,
             DistributionHandshake handshake,
             Predicate<InetAddress> mayRegister,
-            Consumer<Throwable> onBug) {
+            Consumer<Throwable> onBug,
+            Deadlines deadlines) {
         this.nodes = nodes;
         this.mayRegister = mayRegister;
         this.onBug = onBug;
+        this.deadlines = deadlines;
         this.prover =
                 new Prover(
                         handshake,
@@ -90,7 +94,8 @@ public final class RestartRecovery implements AutoCloseable {
                         OwnAddresses::contains,
                         nodes::identityOf,
                         nodes::hasDeclined,
-                        onBug);
+                        onBug,
+                        deadlines);
         this.adopted = adoptedNodes(List.of());
     }
 
@@ -136,7 +141,8 @@ public final class RestartRecovery implements AutoCloseable {
         remembered.forEach(node -> candidates.put(node.name(), node));
         imported.forEach(node -> candidates.merge(node.name(), node, RestartRecovery::newer));
         long begin = System.nanoTime();
-        Map<RecordedNode, Proof> proofs = prover.prove(candidates.values(), START_TIMEOUT);
+        Map<RecordedNode, Proof> proofs =
+                prover.prove(candidates.values(), deadlines.of(START_TIMEOUT));
         List<RecordedNode> proven = new ArrayList<>();
         List<NodeName> dropped = new ArrayList<>();
         for (RecordedNode node : candidates.values()) {
@@ -241,7 +247,9 @@ public final class RestartRecovery implements AutoCloseable {
                         CHECK_INTERVAL_MILLIS,
                         TimeUnit.MILLISECONDS);
         retryUndecided(
-                new UndecidedNodes(undecided, prover, UndecidedNodes.PAUSES), epmd, scheduler);
+                new UndecidedNodes(undecided, prover, UndecidedNodes.PAUSES, deadlines),
+                epmd,
+                scheduler);
     }
 
     private void retryUndecided(

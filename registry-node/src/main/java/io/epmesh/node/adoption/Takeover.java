@@ -1,5 +1,6 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.ListeningSockets.Listener;
@@ -46,6 +47,7 @@ public final class Takeover {
     private static final long POLL_MILLIS = 5;
 
     private final int port;
+    private final Deadlines deadlines;
     private final Duration timeout;
     private final EpmdClient epmd;
     private final ListeningSockets.Source sockets;
@@ -63,7 +65,7 @@ public final class Takeover {
             ListeningSockets.Source sockets,
             DistributionHandshake handshake,
             Predicate<PortInfo> mayAsk) {
-        this(port, sockets, handshake, mayAsk, TIMEOUT);
+        this(port, sockets, handshake, mayAsk, Deadlines.USUAL);
     }
 
     Takeover(
@@ -71,9 +73,10 @@ public final class Takeover {
             ListeningSockets.Source sockets,
             DistributionHandshake handshake,
             Predicate<PortInfo> mayAsk,
-            Duration timeout) {
+            Deadlines deadlines) {
         this.port = port;
-        this.timeout = timeout;
+        this.deadlines = deadlines;
+        this.timeout = deadlines.of(TIMEOUT);
         this.epmd = new EpmdClient(new InetSocketAddress(Addresses.LOOPBACK_V4, port), timeout);
         this.sockets = sockets;
         this.handshake = handshake;
@@ -193,7 +196,7 @@ public final class Takeover {
         Set<InetAddress> bound =
                 listeners().stream().map(Listener::address).collect(Collectors.toSet());
         if (bound.equals(wanted(addresses))) {
-            copied = CopiedSockets.of(holders.getFirst(), inodes);
+            copied = CopiedSockets.of(holders.getFirst(), inodes, deadlines);
         }
         if (copied.isEmpty()) {
             return List.of();

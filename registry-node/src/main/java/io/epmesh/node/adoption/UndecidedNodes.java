@@ -1,5 +1,6 @@
 package io.epmesh.node.adoption;
 
+import io.epmesh.base.threads.Deadlines;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,12 +25,18 @@ public final class UndecidedNodes {
     private final List<RecordedNode> waiting;
     private final Prover prover;
     private final Deque<Duration> pauses;
+    private final Deadlines deadlines;
 
     /// Prepares one round for each pause, usually [#PAUSES].
-    public UndecidedNodes(Collection<RecordedNode> nodes, Prover prover, List<Duration> pauses) {
+    public UndecidedNodes(
+            Collection<RecordedNode> nodes,
+            Prover prover,
+            List<Duration> pauses,
+            Deadlines deadlines) {
         this.waiting = new ArrayList<>(nodes);
         this.prover = prover;
         this.pauses = new ArrayDeque<>(pauses);
+        this.deadlines = deadlines;
     }
 
     /// {@return the pause before the next round; empty if there is no next round}
@@ -46,7 +53,7 @@ public final class UndecidedNodes {
             throws InterruptedException {
         pauses.remove();
         Collections.shuffle(waiting); // so that unresponsive nodes cannot starve the others
-        Map<RecordedNode, Proof> proofs = prover.prove(waiting, ROUND_TIMEOUT);
+        Map<RecordedNode, Proof> proofs = prover.prove(waiting, deadlines.of(ROUND_TIMEOUT));
         boolean last = pauses.isEmpty();
         waiting.removeIf(node ->
                 switch (proofs.getOrDefault(node, Proof.UNIDENTIFIED)) {

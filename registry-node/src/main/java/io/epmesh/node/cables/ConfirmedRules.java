@@ -1,5 +1,6 @@
 package io.epmesh.node.cables;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.UnavailableException;
@@ -44,7 +45,8 @@ public record ConfirmedRules(
         Supplier<NameTable> names,
         Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey,
         LongSupplier nanoTime,
-        Function<Long, CompletionStage<?>> sleep)
+        Function<Long, CompletionStage<?>> sleep,
+        Deadlines deadlines)
         implements Rules {
     /// No round of questions is begun after this time, since clients wait only 5 s for the whole
     /// command.
@@ -56,7 +58,8 @@ public record ConfirmedRules(
     public ConfirmedRules(
             MeshRules rules,
             Supplier<NameTable> names,
-            Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey) {
+            Supplier<CompletionStage<Map<PeerId, Optional<Standing>>>> survey,
+            Deadlines deadlines) {
         this(
                 rules,
                 rules::list,
@@ -66,7 +69,8 @@ public record ConfirmedRules(
                 System::nanoTime,
                 millis ->
                         new CompletableFuture<>()
-                                .completeOnTimeout(true, millis, TimeUnit.MILLISECONDS));
+                                .completeOnTimeout(true, millis, TimeUnit.MILLISECONDS),
+                deadlines);
     }
 
     @Override
@@ -108,7 +112,7 @@ public record ConfirmedRules(
         return await(
                         relays,
                         hasSilent,
-                        nanoTime.getAsLong() + PATIENCE.toNanos(),
+                        nanoTime.getAsLong() + deadlines.of(PATIENCE).toNanos(),
                         FIRST_PAUSE_MILLIS)
                 .exceptionally(failure -> {
                     if (UnavailableException.reason(failure).isEmpty()) {

@@ -1,5 +1,7 @@
 package io.epmesh.node.dns;
 
+import java.time.Duration;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ResolvConf;
 import io.epmesh.node.config.Configuration;
@@ -48,15 +50,22 @@ public final class PeerDns implements AutoCloseable {
     /// @param epmdPort the EPMD port, which is the same on all hosts
     /// @throws IOException with a sentence for the operator, if an explicitly set port is in use
     public void start(int epmdPort) throws IOException {
+        start(epmdPort, ResolverFiles.REFRESH);
+    }
+
+    /// @param refresh how often the files are checked
+    void start(int epmdPort, Duration refresh) throws IOException {
         MappedHosts mapped = new MappedHosts(aliases, epmdPort);
-        ResolverFiles files = new ResolverFiles(configuration.dataDir(), mesh, mapped, onBug);
+        ResolverFiles files =
+                new ResolverFiles(configuration.dataDir(), mesh, mapped, onBug, refresh);
         Optional<DnsServer> server =
                 listen(() ->
                         new Responder(
                                 mesh,
                                 files::selection,
                                 new Forwarder(this::systemServers, DnsClient.TIMEOUT_MILLIS),
-                                mapped));
+                                mapped,
+                                Deadlines.USUAL));
         if (listsHosts()) {
             files.start(server.map(DnsServer::address));
         } else {

@@ -1,5 +1,6 @@
 package io.epmesh.node.dns;
 
+import io.epmesh.base.threads.Deadlines;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.node.hosts.HostsSelection;
@@ -30,12 +31,13 @@ final class Responder {
 
     /// How long a query for a host of the mesh waits for the system's servers: long enough to try a
     /// second server, and shorter than Erlang's timeout.
-    private static final long SYSTEM_TIMEOUT_MILLIS = Forwarder.HEDGE_MILLIS + 80;
+    private static final Duration SYSTEM_TIMEOUT = Duration.ofMillis(Forwarder.HEDGE_MILLIS + 80);
 
     private final MeshView mesh;
     private final Supplier<HostsSelection.Result> hosts;
     private final Forwarder system;
     private final MappedHosts mapped;
+    private final Deadlines deadlines;
     private final NameIndex index;
     private final Semaphore permits = new Semaphore(MAX_WAITING);
     private final Cache<Question, Boolean> unknownToSystem = shortLivedCache();
@@ -57,11 +59,13 @@ final class Responder {
             MeshView mesh,
             Supplier<HostsSelection.Result> hosts,
             Forwarder system,
-            MappedHosts mapped) {
+            MappedHosts mapped,
+            Deadlines deadlines) {
         this.mesh = mesh;
         this.hosts = hosts;
         this.system = system;
         this.mapped = mapped;
+        this.deadlines = deadlines;
         this.index = new NameIndex(mesh.history());
     }
 
@@ -200,7 +204,9 @@ final class Responder {
         if (!isResolved(query) && meshAnswer.holdsInOutage()) {
             var _ =
                     inTime.completeOnTimeout(
-                            new Forwarder.TimedOut(), SYSTEM_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+                            new Forwarder.TimedOut(),
+                            deadlines.of(SYSTEM_TIMEOUT).toMillis(),
+                            TimeUnit.MILLISECONDS);
         }
         return inTime.thenApplyAsync(
                 it -> {

@@ -1,5 +1,6 @@
 package io.epmesh.node.handshake;
 
+import java.util.function.Function;
 import io.epmesh.base.threads.IoThread;
 import io.epmesh.node.handshake.HandshakeResult.Accepts;
 import io.epmesh.node.handshake.HandshakeResult.Encrypted;
@@ -59,7 +60,8 @@ public final class DistributionHandshake implements AutoCloseable {
     public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(2);
 
     /// The kernel accepts a connection even for a busy node, so a longer deadline need not be spent
-    /// on a port that a firewall hides.
+    /// on a port that a firewall hides. Only this limit ends an attempt to connect. The deadline
+    /// may pass while this process stalls, and an open port must not count as refused then.
     private static final int CONNECT_MILLIS = 2_000;
 
     /// Far more than the handshakes that ever run with one node at the same time.
@@ -70,6 +72,7 @@ public final class DistributionHandshake implements AutoCloseable {
     private final Duration deadline;
     private final Supplier<Optional<SslContext>> tls;
     private final ChannelFactory<? extends Channel> sockets;
+    private final Function<Duration, CompletableFuture<?>> sleep;
     private final ChannelGroup channels = new DefaultChannelGroup(group.next(), true);
     private final String namePrefix;
     private final AtomicInteger nameCounter = new AtomicInteger();
@@ -77,34 +80,38 @@ public final class DistributionHandshake implements AutoCloseable {
     /// @param deadline the total time for one node, at least 1 ms; slower nodes are not identified
     /// @throws IllegalArgumentException if the deadline is shorter
     public DistributionHandshake(Duration deadline) {
-        this(deadline, Optional::empty, NioSocketChannel::new);
+        this(deadline, Optional::empty);
     }
 
     /// Also identifies nodes with TLS.
     ///
     /// @param tls gives the current [io.epmesh.node.tls.NodeCertificate#forClient], if there is one
     public DistributionHandshake(Duration deadline, Supplier<Optional<SslContext>> tls) {
-        this(deadline, tls, NioSocketChannel::new);
+        this(deadline, tls, NioSocketChannel::new, DistributionHandshake::sleep);
     }
 
+    /// @param sleep completes after that time
     DistributionHandshake(
             Duration deadline,
             Supplier<Optional<SslContext>> tls,
-            ChannelFactory<? extends Channel> sockets) {
+            ChannelFactory<? extends Channel> sockets,
+            Function<Duration, CompletableFuture<?>> sleep) {
         if (deadline.toMillis() < 1) {
             throw new IllegalArgumentException("deadline: " + deadline + " (expected: >= 1 ms)");
         }
         this.deadline = deadline;
         this.tls = tls;
         this.sockets = sockets;
+        this.sleep = sleep;
         byte[] random = new byte[8];
         new SecureRandom().nextBytes(random);
         this.namePrefix = "epmesh-" + HexFormat.of().formatHex(random);
     }
 
-    /// Identifies the node at a distribution port, without blocking. The stage completes within the
-    /// deadline, on the `handshake` thread, which callbacks must not block. If no socket is
-    /// available, it is already complete. It never fails, and cancelling it has no effect.
+    /// Identifies the node at a distribution port, without blocking. The stage completes by the
+    /// deadline, or when an attempt to connect has ended. It does so on the `handshake` thread,
+    /// which callbacks must not block. If no socket is available, it is already complete. It never
+    /// fails, and cancelling it has no effect.
     ///
     /// @param highestVersion the node's `HighestVersion` as registered with EPMD; below 6 the
     ///   handshake is that of OTP 22 and older, and the result has no creation
@@ -120,15 +127,13 @@ public final class DistributionHandshake implements AutoCloseable {
     /// @param grace how long to wait for the answer after the deadline
     public CompletionStage<HandshakeResult> ask(
             InetSocketAddress address, int highestVersion, Duration grace) {
-        long end = begin(address);
+        CompletableFuture<?> end = begin(address);
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
         FirstByte answer = new FirstByte();
         return connect(address, end, result, tlsHandlers(answer, highestVersion, grace, result))
                 .thenCompose(outcome -> {
                     boolean disconnected =
-                            outcome instanceof Accepts
-                                    && System.nanoTime() - end < 0
-                                    && !group.isShuttingDown();
+                            outcome instanceof Accepts && !end.isDone() && !group.isShuttingDown();
                     if (!disconnected) {
                         return CompletableFuture.completedStage(outcome);
                     }
@@ -159,7 +164,10 @@ public final class DistributionHandshake implements AutoCloseable {
     }
 
     private CompletionStage<HandshakeResult> askInClearText(
-            InetSocketAddress address, int highestVersion, Duration grace, long end) {
+            InetSocketAddress address,
+            int highestVersion,
+            Duration grace,
+            CompletableFuture<?> end) {
         CompletableFuture<HandshakeResult> result = new CompletableFuture<>();
         FirstByte answer = new FirstByte();
         return connect(
@@ -184,7 +192,7 @@ public final class DistributionHandshake implements AutoCloseable {
         if (cookie.needsTls() && !node.usesTls()) {
             return CompletableFuture.completedFuture(CookieResult.WITHHELD);
         }
-        long end = begin(address);
+        CompletableFuture<?> end = begin(address);
         CompletableFuture<HandshakeResult> done = new CompletableFuture<>();
         CookieHandler handler = new CookieHandler(nextName(), node, cookie, done);
         ChannelHandler[] handlers =
@@ -222,20 +230,25 @@ public final class DistributionHandshake implements AutoCloseable {
                 });
     }
 
-    /// Checks a request, and returns its deadline in [System#nanoTime].
-    private long begin(InetSocketAddress address) {
+    /// Checks a request, and returns a future that completes at its deadline.
+    private CompletableFuture<?> begin(InetSocketAddress address) {
         if (address.isUnresolved()) {
             throw new IllegalArgumentException("address: " + address + " (expected: resolved)");
         }
         if (group.isShuttingDown()) {
             throw new RejectedExecutionException("handshake with " + address + " after close");
         }
-        return System.nanoTime() + deadline.toNanos();
+        return sleep.apply(deadline);
+    }
+
+    private static CompletableFuture<?> sleep(Duration time) {
+        return new CompletableFuture<>()
+                .completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private CompletionStage<HandshakeResult> connect(
             InetSocketAddress address,
-            long end,
+            CompletableFuture<?> end,
             CompletableFuture<HandshakeResult> result,
             ChannelHandler... handlers) {
         ChannelFuture connecting = bootstrap(handlers).connect(address);
@@ -245,12 +258,13 @@ public final class DistributionHandshake implements AutoCloseable {
         Channel channel = connecting.channel();
         connecting.addListener(connected -> {
             if (connected.cause() instanceof ConnectTimeoutException) {
-                result.complete(noConnection(CONNECT_MILLIS));
+                result.complete(new Refused("no connection within " + CONNECT_MILLIS + " ms"));
             } else if (!connected.isSuccess()) {
                 result.complete(new Refused(reason(connected.cause())));
+            } else {
+                unlessClosed(channel, end, () -> atDeadline(channel, result));
             }
         });
-        unlessClosed(channel, end - System.nanoTime(), () -> atDeadline(channel, result));
         return result.minimalCompletionStage();
     }
 
@@ -269,8 +283,8 @@ public final class DistributionHandshake implements AutoCloseable {
                         });
     }
 
-    private static void unlessClosed(Channel channel, long delayNanos, Runnable task) {
-        Future<?> timer = channel.eventLoop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    private static void unlessClosed(Channel channel, CompletableFuture<?> due, Runnable task) {
+        var timer = due.thenRunAsync(task, channel.eventLoop());
         channel.closeFuture().addListener(_ -> timer.cancel(false));
     }
 
@@ -279,17 +293,13 @@ public final class DistributionHandshake implements AutoCloseable {
         if (question == null || question.grace().isZero()) {
             timeOut(channel, result);
         } else {
-            unlessClosed(channel, question.grace().toNanos(), () -> timeOut(channel, result));
+            unlessClosed(channel, sleep.apply(question.grace()), () -> timeOut(channel, result));
         }
     }
 
-    private void timeOut(Channel channel, CompletableFuture<HandshakeResult> result) {
-        result.complete(channel.isActive() ? new Accepts() : noConnection(deadline.toMillis()));
+    private static void timeOut(Channel channel, CompletableFuture<HandshakeResult> result) {
+        result.complete(new Accepts());
         Future<?> _ = channel.close();
-    }
-
-    private static Refused noConnection(long millis) {
-        return new Refused("no connection within " + millis + " ms");
     }
 
     private String nextName() {

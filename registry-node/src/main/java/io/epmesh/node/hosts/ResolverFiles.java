@@ -1,5 +1,6 @@
 package io.epmesh.node.hosts;
 
+import java.time.Duration;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.disk.UnwrittenFile.Kind;
@@ -26,13 +27,14 @@ public final class ResolverFiles implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ResolverFiles.class.getName());
 
     /// Erlang checks its resolver files at the same interval.
-    private static final int REFRESH_SECONDS = 5;
+    public static final Duration REFRESH = Duration.ofSeconds(5);
 
     private static final String RESOLVED_HEADER =
             "# The system's last answers for hosts of the mesh. epmesh writes this file.\n";
 
     private final Path directory;
     private final MeshView mesh;
+    private final Duration refresh;
     private final ResolverFile inetrc;
     private final ResolverFile hostsFile;
     private final ResolverFile resolvedFile;
@@ -49,9 +51,15 @@ public final class ResolverFiles implements AutoCloseable {
 
     private record Wanted(ResolverFile file, String text) {}
 
+    /// @param refresh how often the files are checked, usually [#REFRESH]
     public ResolverFiles(
-            Path dataDir, MeshView mesh, MappedHosts mapped, Consumer<Throwable> onBug) {
+            Path dataDir,
+            MeshView mesh,
+            MappedHosts mapped,
+            Consumer<Throwable> onBug,
+            Duration refresh) {
         directory = dataDir;
+        this.refresh = refresh;
         this.mesh = mesh;
         inetrc = new ResolverFile(directory.resolve(Inetrc.FILE_NAME));
         hostsFile = new ResolverFile(directory.resolve(Inetrc.HOSTS_FILE_NAME));
@@ -108,7 +116,7 @@ public final class ResolverFiles implements AutoCloseable {
     }
 
     private void repeat(Runnable task) {
-        var _ = thread.scheduleWithFixedDelay(task, 0, REFRESH_SECONDS, TimeUnit.SECONDS);
+        var _ = thread.scheduleWithFixedDelay(task, 0, refresh.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void mendAll() {

@@ -1,5 +1,6 @@
 package io.epmesh.node.local;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.epmd.Registration;
 import io.epmesh.names.FullName;
@@ -42,7 +43,7 @@ public final class NameLearner {
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     /// How long [#hurry] waits for a node's answer.
-    private static final long HURRY_MILLIS = 1_000;
+    private static final Duration HURRY_TIMEOUT = Duration.ofSeconds(1);
 
     private static final int MAX_IN_FLIGHT = 32;
     private static final int MAX_QUEUED = 65_536;
@@ -51,6 +52,7 @@ public final class NameLearner {
     private final ScheduledExecutorService scheduler;
     private final LocalNodes nodes;
     private final Predicate<PortInfo> mayAsk;
+    private final Deadlines deadlines;
     private final Deque<Attempt> waiting = new ArrayDeque<>();
     private final Map<Target, Attempt> inFlight = new HashMap<>();
 
@@ -100,11 +102,13 @@ public final class NameLearner {
             DistributionHandshake handshake,
             ScheduledExecutorService scheduler,
             LocalNodes nodes,
-            Predicate<PortInfo> mayAsk) {
+            Predicate<PortInfo> mayAsk,
+            Deadlines deadlines) {
         this.handshake = handshake;
         this.scheduler = scheduler;
         this.nodes = nodes;
         this.mayAsk = mayAsk;
+        this.deadlines = deadlines;
     }
 
     /// Asks a node for its full name. A call of [#inspected] must follow. Any thread.
@@ -132,7 +136,8 @@ public final class NameLearner {
             return CompletableFuture.completedStage(null);
         }
         node.due.complete(null);
-        return node.done.copy().completeOnTimeout(null, HURRY_MILLIS, TimeUnit.MILLISECONDS);
+        long millis = deadlines.of(HURRY_TIMEOUT).toMillis();
+        return node.done.copy().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
     }
 
     /// Whether a node with this short name is still to be asked for the first time. Any thread.

@@ -1,5 +1,6 @@
 package io.epmesh.node.mesh;
 
+import java.util.function.LongSupplier;
 import io.epmesh.gossip.Finding;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.PeerId;
@@ -51,6 +52,7 @@ public final class OrphanVerification {
     private final Supplier<NameTable> table;
     private final Judge judge;
     private final Consumer<Throwable> onBug;
+    private final LongSupplier nanoTime;
     private final Map<PeerId, Long> probedAt = new HashMap<>();
     private final Map<PeerId, OrphanFindings> findings = new HashMap<>();
 
@@ -76,12 +78,14 @@ public final class OrphanVerification {
             ScheduledExecutorService scheduler,
             Supplier<NameTable> table,
             Judge judge,
-            Consumer<Throwable> onBug) {
+            Consumer<Throwable> onBug,
+            LongSupplier nanoTime) {
         this.handshake = handshake;
         this.scheduler = scheduler;
         this.table = table;
         this.judge = judge;
         this.onBug = onBug;
+        this.nanoTime = nanoTime;
     }
 
     public void start() {
@@ -95,7 +99,7 @@ public final class OrphanVerification {
         if (snapshot.owners().equals(healthy)) {
             return;
         }
-        long now = System.nanoTime();
+        long now = nanoTime.getAsLong();
         probedAt.keySet().retainAll(snapshot.owners().keySet()); // forgets dropped owners
         noisyNodes.keySet().retainAll(snapshot.owners().keySet());
         findings.keySet().retainAll(snapshot.owners().keySet());
@@ -138,7 +142,8 @@ public final class OrphanVerification {
         Rule rule =
                 rank > 0
                         ? OrphanFindings::ofWitness
-                        : (verdict, probes) -> own.ofVerifier(verdict, probes, System.nanoTime());
+                        : (verdict, probes) ->
+                                own.ofVerifier(verdict, probes, nanoTime.getAsLong());
         Thread.ofVirtual().name("verify").start(() -> verify(owner, nodes, rule));
     }
 

@@ -1,5 +1,6 @@
 package io.epmesh.node.mesh;
 
+import io.epmesh.base.threads.Deadlines;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.base.network.Addresses;
@@ -53,12 +54,18 @@ public final class PendingNames {
 
     private record RemoteNode(PeerId owner, String name, Instant since) {}
 
-    public PendingNames(ReplicatedMesh.Published published, LocalNodes nodes, NameLearner learner) {
+    public PendingNames(
+            ReplicatedMesh.Published published,
+            LocalNodes nodes,
+            NameLearner learner,
+            Deadlines deadlines) {
         this(
                 published,
                 nodes::entry,
                 learner::missed,
-                wait -> wait.completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS));
+                wait ->
+                        wait.completeOnTimeout(
+                                null, deadlines.of(MAX_WAIT).toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /// @param askHere see [NameLearner#missed]

@@ -1,5 +1,6 @@
 package io.epmesh.node.mesh;
 
+import java.time.Duration;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.system.ProcessFacts;
 import io.epmesh.base.threads.TaskThread;
@@ -46,10 +47,10 @@ import org.pcollections.PMap;
 /// writes the table; any thread may read it.
 public final class Replication implements Gossip.Listener, MeshView, AutoCloseable {
     /// How long a new identity waits for the disk before this peer goes on without it.
-    private static final long DISK_TIMEOUT_MILLIS = 2_000;
+    private static final Duration DISK_TIMEOUT = Duration.ofSeconds(2);
 
     /// How often a directory that could not be used is tried again.
-    private static final long RETRY_MILLIS = 2_000;
+    private static final Duration RETRY = Duration.ofSeconds(2);
 
     /// Time for a temporary identity's last messages to reach the others.
     private static final long LEAVE_GRACE_MILLIS = 300;
@@ -62,7 +63,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
     /// Runs each change of identity, since that ends the gossip thread.
     private final TaskThread renewals;
 
-    private final Opener opener;
+    private final Disk disk;
     private final LocalNodes nodes;
     private final Function<Identity, Network> networks;
     private final Consumer<Throwable> onBug;
@@ -94,7 +95,13 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
             Function<Identity, Network> networks,
             Consumer<Throwable> onBug)
             throws DataDirectory.InUseException, IOException {
-        this(directory, mesh, nodes, networks, onBug, it -> DataDirectory.open(it, mesh));
+        this(
+                directory,
+                mesh,
+                nodes,
+                networks,
+                onBug,
+                new Disk(it -> DataDirectory.open(it, mesh), DISK_TIMEOUT, RETRY));
     }
 
     /// Opens the data directory. Blocks for as long as the disk takes.
@@ -102,23 +109,27 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
         DataDirectory open(Path directory) throws DataDirectory.InUseException, IOException;
     }
 
+    /// @param timeout see [#DISK_TIMEOUT]
+    /// @param retry see [#RETRY]
+    record Disk(Opener opener, Duration timeout, Duration retry) {}
+
     Replication(
             Path directory,
             String mesh,
             LocalNodes nodes,
             Function<Identity, Network> networks,
             Consumer<Throwable> onBug,
-            Opener opener)
+            Disk disk)
             throws DataDirectory.InUseException, IOException {
         this.directory = directory;
         this.mesh = mesh;
         this.renewals = new TaskThread("new-identity", onBug);
         renewals.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // after close
-        this.opener = opener;
+        this.disk = disk;
         this.nodes = nodes;
         this.networks = networks;
         this.onBug = onBug;
-        this.data = opener.open(directory);
+        this.data = disk.opener().open(directory);
         this.history = begin(data.identity(), random);
         this.membersFile = new MembersFile(directory, () -> members.all(), onBug);
         this.modes = new DataModes(directory, onBug);
@@ -333,7 +344,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
                     .daemon()
                     .start(() -> reopen(before, held, reopened));
             try {
-                restartWith(reopened.get(DISK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
+                restartWith(reopened.get(disk.timeout().toMillis(), TimeUnit.MILLISECONDS));
             } catch (TimeoutException hangs) {
                 restartWith(DataDirectory.none());
                 replaceTemporary(reopened.get());
@@ -355,7 +366,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
             if (held.identity().persistent()) {
                 DataDirectory.renew(directory);
             }
-            reopened.complete(opener.open(directory));
+            reopened.complete(disk.opener().open(directory));
         } catch (IOException
                 | DataDirectory.InUseException
                 | InterruptedException
@@ -366,7 +377,7 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
 
     private void retryLater() {
         if (!data.identity().persistent()) {
-            var _ = renewals.schedule(this::retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = renewals.schedule(this::retry, disk.retry().toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.epmesh.node.adoption;
 
+import static io.epmesh.base.Waits.HANG;
+import io.epmesh.node.handshake.Handshakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.ListeningSockets;
@@ -9,7 +11,6 @@ import io.epmesh.epmd.Registration;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.local.SelfDescription;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,10 +24,8 @@ import org.junit.jupiter.api.condition.OS;
 class AdoptedNodesTest {
     private static final SelfDescription A = new SelfDescription("a", "h", 77);
 
-    private final DistributionHandshake handshake =
-            new DistributionHandshake(Duration.ofMinutes(1));
-    private final DistributionHandshake impatient =
-            new DistributionHandshake(Duration.ofSeconds(1));
+    private final DistributionHandshake handshake = new DistributionHandshake(HANG);
+    private final DistributionHandshake impatient = Handshakes.impatient();
     private final List<String> handed = new ArrayList<>();
     private final List<Registration> dropped = new ArrayList<>();
 

@@ -1,5 +1,7 @@
 package io.epmesh.node.adoption;
 
+import static io.epmesh.base.Waits.HANG;
+import io.epmesh.epmd.AliveConnection;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -20,7 +22,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +48,11 @@ class EpmdImportTest {
             try {
                 EpmdClient client = client(port);
                 await("epmd answers").until(() -> client.names() instanceof EpmdResult.Listed);
-                var _ = client.alive(new NodeName("a"), PortInfo.ofErlangNode(node.getLocalPort()));
-
-                assertThat(run(port)).isZero();
+                var alive =
+                        client.alive(new NodeName("a"), PortInfo.ofErlangNode(node.getLocalPort()));
+                try (AliveConnection _ = ((EpmdResult.Registered) alive).connection()) {
+                    assertThat(run(port)).isZero();
+                }
                 assertThat(epmd.isAlive()).isTrue();
             } finally {
                 epmd.destroyForcibly();
@@ -77,7 +80,7 @@ class EpmdImportTest {
         try {
             await("epmd answers").until(() -> client(port).names() instanceof EpmdResult.Listed);
             assertThat(run(port, Map.of(ConfigurationKey.TAKEOVER, "true"))).isZero();
-            assertThat(epmd.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(epmd.waitFor(HANG.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } finally {
             epmd.destroyForcibly();
         }
@@ -111,7 +114,7 @@ class EpmdImportTest {
     }
 
     private int run(int port, Map<ConfigurationKey, String> more) throws Exception {
-        return EpmdImport.run(configuration(port, more));
+        return EpmdImport.run(configuration(port, more), _ -> HANG);
     }
 
     private Configuration configuration(int port, Map<ConfigurationKey, String> more)
@@ -125,7 +128,7 @@ class EpmdImportTest {
     }
 
     private static EpmdClient client(int port) {
-        return new EpmdClient(new InetSocketAddress(LOOPBACK, port), Duration.ofMinutes(1));
+        return new EpmdClient(new InetSocketAddress(LOOPBACK, port), HANG);
     }
 
     private static Process startEpmd(int port) throws IOException {

@@ -1,5 +1,7 @@
 package io.epmesh.node.adoption;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.local.SelfDescription;
@@ -23,6 +25,9 @@ public final class ListeningNode implements AutoCloseable {
     private final ServerSocket server = new ServerSocket();
     private final Optional<SelfDescription> self;
     private final Thread thread;
+
+    /// Kept open until the end, or the garbage collector would close them at any time.
+    private final List<Socket> accepted = new ArrayList<>();
 
     /// Held while the node must be silent, like a stopped process.
     private final Semaphore thawed = new Semaphore(1);
@@ -52,6 +57,7 @@ public final class ListeningNode implements AutoCloseable {
         try {
             while (true) {
                 Socket socket = server.accept();
+                accepted.add(socket);
                 if (self.isPresent()) {
                     thawed.acquireUninterruptibly();
                     thawed.release();
@@ -118,6 +124,9 @@ public final class ListeningNode implements AutoCloseable {
         try {
             server.close();
             thread.join();
+            for (Socket socket : accepted) {
+                socket.close();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException impossible) {

@@ -1,5 +1,7 @@
 package io.epmesh.node.adoption;
 
+import static io.epmesh.base.Waits.HANG;
+import io.epmesh.node.handshake.Handshakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.ListeningSockets;
@@ -24,10 +26,8 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 class ProverTest {
     private static final SelfDescription A = new SelfDescription("a", "h", 77);
-    private static final Duration LONG = Duration.ofMinutes(2);
 
-    private final DistributionHandshake handshake =
-            new DistributionHandshake(Duration.ofMinutes(1));
+    private final DistributionHandshake handshake = new DistributionHandshake(HANG);
     private final Prover prover =
             new Prover(
                     handshake,
@@ -47,7 +47,7 @@ class ProverTest {
     }
 
     private static Proof prove(Prover by, RecordedNode node) throws InterruptedException {
-        return Objects.requireNonNull(by.prove(List.of(node), LONG).get(node));
+        return Objects.requireNonNull(by.prove(List.of(node), HANG).get(node));
     }
 
     private static OptionalLong socket(int port) {
@@ -135,8 +135,7 @@ class ProverTest {
     @Test
     void prove_silence_differsFromAClosedPort() throws Exception {
         try (ListeningNode node = ListeningNode.silent();
-                DistributionHandshake brief =
-                        new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE)) {
+                DistributionHandshake brief = Handshakes.impatient()) {
             Prover impatient =
                     new Prover(
                             brief,

@@ -1,5 +1,9 @@
 package io.epmesh.node.adoption;
 
+import static io.epmesh.node.Polling.await;
+import static io.epmesh.base.Waits.HANG;
+import java.nio.file.Files;
+import io.epmesh.base.threads.Deadlines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.ListeningSockets;
@@ -11,7 +15,6 @@ import io.epmesh.node.local.SelfDescription;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +39,10 @@ class RecorderTest {
     }
 
     private Recorder recorder() throws IOException {
-        return recorder(Duration.ofMillis(1));
+        return recorder(_ -> HANG);
     }
 
-    private Recorder recorder(Duration end) throws IOException {
+    private Recorder recorder(Deadlines deadlines) throws IOException {
         return new Recorder(
                 log(),
                 ListeningSockets::read,
@@ -49,7 +52,7 @@ class RecorderTest {
                 bug -> {
                     throw new AssertionError(bug);
                 },
-                end);
+                deadlines);
     }
 
     private List<RecordedNode> written() throws IOException {
@@ -112,6 +115,21 @@ class RecorderTest {
         assertThat(written()).isEmpty();
     }
 
+    @Test
+    void unregistered_isWrittenWhileThePeerRuns() throws Exception {
+        Registration a = registration(1, "a", 0, "127.0.0.1");
+        try (Recorder recorder = recorder()) {
+            recorder.registered(a);
+        }
+        // Only the delay of a removal is shorter than a second.
+        try (Recorder recorder = recorder(usual -> usual.toSeconds() == 0 ? usual : HANG)) {
+            long before = Files.size(directory.resolve("log"));
+            recorder.unregistered(a);
+            await("it is written").until(() -> Files.size(directory.resolve("log")) != before);
+        }
+        assertThat(written()).isEmpty();
+    }
+
     /// A peer that was killed while a node registered again once forgot the node.
     @Test
     void registeredAgain_isKnownAtEachMoment() throws Exception {
@@ -119,7 +137,7 @@ class RecorderTest {
         try (Recorder recorder = recorder()) {
             recorder.registered(a);
         }
-        try (Recorder recorder = recorder(Duration.ofSeconds(1))) {
+        try (Recorder recorder = recorder()) {
             recorder.unregistered(a);
             recorder.registered(registration(2, "b", 0, "127.0.0.1")); // is written at once
             recorder.registered(registration(3, "a", 0, "127.0.0.1"));

@@ -1,5 +1,14 @@
 package io.epmesh.node.adoption;
 
+import static io.epmesh.base.Waits.HANG;
+import java.util.ArrayList;
+import io.epmesh.base.threads.Deadlines;
+import java.util.stream.LongStream;
+import java.lang.invoke.MethodHandle;
+import java.lang.foreign.Linker;
+import java.lang.foreign.FunctionDescriptor;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import io.epmesh.epmd.AliveConnection;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,7 +41,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
@@ -49,7 +57,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledOnOs(OS.LINUX)
 class TakeoverTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final long PIDFD_OPEN = 434;
+    private static final long PIDFD_GETFD = 438;
 
     /// PORT_PLEASE2_REQ for an unknown name.
     private static final byte[] LOOKUP = {0, 3, 122, 'n', 'o'};
@@ -59,20 +68,34 @@ class TakeoverTest {
         0, 14, 120, 0, 1, 77, 0, 0, 6, 0, 5, 0, 1, 'a', 0, 0
     };
 
-    private final DistributionHandshake handshake =
-            new DistributionHandshake(Duration.ofSeconds(1));
+    private final DistributionHandshake handshake = new DistributionHandshake(HANG);
+
+    /// Kept until the end, or the garbage collector would close them at any time.
+    private final List<AliveConnection> registrations = new ArrayList<>();
 
     @AfterEach
-    void close() {
+    void close() throws IOException {
         handshake.close();
+        for (AliveConnection each : registrations) {
+            each.close();
+        }
+    }
+
+    private void register(int epmdPort, String name, int port) {
+        var alive = client(epmdPort).alive(new NodeName(name), PortInfo.ofErlangNode(port));
+        registrations.add(((EpmdResult.Registered) alive).connection());
     }
 
     private Takeover takeover(int port) {
-        return new Takeover(port, ListeningSockets::read, handshake, PortInfo::isBeam);
+        return takeover(port, _ -> HANG);
+    }
+
+    private Takeover takeover(int port, Deadlines deadlines) {
+        return new Takeover(port, ListeningSockets::read, handshake, PortInfo::isBeam, deadlines);
     }
 
     private static EpmdClient client(int port) {
-        return new EpmdClient(new InetSocketAddress(ListeningNode.LOOPBACK, port), PATIENCE);
+        return new EpmdClient(new InetSocketAddress(ListeningNode.LOOPBACK, port), HANG);
     }
 
     private static int freePort() throws IOException {
@@ -86,7 +109,8 @@ class TakeoverTest {
                 List.of(System.getenv("PATH").split(":", -1)).stream()
                         .anyMatch(directory -> new File(directory, "epmd").canExecute()),
                 "epmd is not installed");
-        ProcessBuilder command = new ProcessBuilder("epmd", "-port", "" + port);
+        ProcessBuilder command =
+                new ProcessBuilder("epmd", "-port", "" + port, "-packet_timeout", "600");
         command.command().addAll(List.of(flags));
         command.environment().remove("ERL_EPMD_RELAXED_COMMAND_CHECK");
         Process epmd = command.start();
@@ -104,7 +128,8 @@ class TakeoverTest {
     void end_systemListsNoSockets_endsOnlyAnEpmdWithoutNodes() throws Exception {
         int port = freePort();
         Process epmd = startEpmd(port);
-        Takeover takeover = new Takeover(port, _ -> Optional.empty(), handshake, PortInfo::isBeam);
+        Takeover takeover =
+                new Takeover(port, _ -> Optional.empty(), handshake, PortInfo::isBeam, _ -> HANG);
         try {
             try (Socket node = new Socket(ListeningNode.LOOPBACK, port)) {
                 node.getOutputStream().write(REGISTRATION);
@@ -129,8 +154,8 @@ class TakeoverTest {
         int port = freePort();
         Process epmd = startEpmd(port);
         try (ListeningNode node = ListeningNode.silent()) {
-            var _ = client(port).alive(new NodeName("old"), PortInfo.ofErlangNode(0));
-            var _ = client(port).alive(new NodeName("a"), PortInfo.ofErlangNode(node.port()));
+            register(port, "old", 0);
+            register(port, "a", node.port());
 
             Takeover takeover = takeover(port);
             assertThat(takeover.inspect())
@@ -148,7 +173,7 @@ class TakeoverTest {
                             });
             assertThat(epmd.isAlive()).isTrue();
             assertThat(takeover.end()).isEmpty();
-            assertThat(epmd.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(epmd.waitFor(HANG.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(takeover.inspect()).isEqualTo(new Takeover.Found.Nothing());
         } finally {
             epmd.destroyForcibly();
@@ -161,10 +186,11 @@ class TakeoverTest {
         int port = freePort();
         Process epmd = startEpmd(port);
         try {
+            assumeShareable(epmd);
             Takeover takeover = takeover(port);
             assertThat(takeover.shareSockets(List.of(ListeningNode.LOOPBACK))).isEmpty();
             List<Integer> sockets = takeover.shareSockets(List.of());
-            assumeTrue(!sockets.isEmpty(), "cannot share sockets with another process here");
+            assertThat(sockets).isNotEmpty();
             StartResult started =
                     EpmdServer.start(
                             EpmdSettings.DEFAULTS.withPort(port),
@@ -176,8 +202,8 @@ class TakeoverTest {
                 assertThat(server.port()).isEqualTo(port);
                 assertThat(epmd.isAlive()).isTrue();
                 assertThat(takeover.end()).isEmpty();
-                assertThat(epmd.waitFor(60, TimeUnit.SECONDS)).isTrue();
-                var _ = client(port).alive(new NodeName("a"), PortInfo.ofErlangNode(0));
+                assertThat(epmd.waitFor(HANG.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                register(port, "a", 0);
                 assertThat(client(port).names()).isInstanceOf(EpmdResult.Listed.class);
                 assertThat(server.registrations().get()).hasSize(1);
             }
@@ -214,14 +240,15 @@ class TakeoverTest {
             try (Socket client = accepted(epmd, port)) {
                 client.getOutputStream().write(LOOKUP, 0, early);
                 long before = switches(epmd);
-                FutureTask<Optional<String>> end = new FutureTask<>(() -> shareAndEnd(port));
+                FutureTask<Optional<String>> end =
+                        new FutureTask<>(() -> shareAndEnd(takeover(port)));
                 Thread.ofPlatform().start(end);
                 await("several checks").until(() -> end.isDone() || switches(epmd) > before + 8);
                 client.getOutputStream().write(LOOKUP, early, LOOKUP.length - early);
 
                 assertThat(client.getInputStream().readAllBytes()).containsExactly(119, 1);
                 assertThat(end.get()).isEmpty();
-                assertThat(epmd.waitFor(60, TimeUnit.SECONDS)).isTrue();
+                assertThat(epmd.waitFor(HANG.toSeconds(), TimeUnit.SECONDS)).isTrue();
             }
         } finally {
             epmd.destroyForcibly();
@@ -232,36 +259,50 @@ class TakeoverTest {
     @Test
     void end_clientStaysSilent_endsTheEpmd() throws Exception {
         int port = freePort();
-        Process epmd = startEpmd(port, "-packet_timeout", "600");
+        Process epmd = startEpmd(port);
         try {
             assumeShareable(epmd);
             try (Socket _ = accepted(epmd, port)) {
-                assertThat(shareAndEnd(port)).isEmpty();
-                assertThat(epmd.waitFor(60, TimeUnit.SECONDS)).isTrue();
+                assertThat(shareAndEnd(takeover(port, _ -> Duration.ofMillis(50)))).isEmpty();
+                assertThat(epmd.waitFor(HANG.toSeconds(), TimeUnit.SECONDS)).isTrue();
             }
         } finally {
             epmd.destroyForcibly();
         }
     }
 
-    private Optional<String> shareAndEnd(int port) throws InterruptedException {
-        Takeover takeover = takeover(port);
+    private static Optional<String> shareAndEnd(Takeover takeover) throws InterruptedException {
         List<Integer> sockets = takeover.shareSockets(List.of());
         assertThat(sockets).isNotEmpty();
         sockets.forEach(ForeignProcess::close);
         return takeover.end();
     }
 
+    /// Asks the kernel without the product's code, so that a fault there cannot cause a skip.
     private static void assumeShareable(Process epmd) {
-        OptionalInt copy = OptionalInt.empty();
-        Optional<ForeignProcess> opened = ForeignProcess.open(epmd.pid());
-        if (opened.isPresent()) {
-            try (ForeignProcess process = opened.get()) {
-                copy = process.copy(0);
-            }
+        long process = syscall(PIDFD_OPEN, epmd.pid());
+        long copy = process < 0 ? -1 : syscall(PIDFD_GETFD, process);
+        LongStream.of(process, copy)
+                .filter(it -> it >= 0)
+                .forEach(it -> ForeignProcess.close((int) it));
+        assumeTrue(copy >= 0, "cannot share sockets with another process here");
+    }
+
+    /// Makes a system call whose other arguments are 0.
+    @SuppressWarnings("restricted")
+    private static long syscall(long number, long argument) {
+        Linker linker = Linker.nativeLinker();
+        MethodHandle syscall =
+                linker.downcallHandle(
+                        linker.defaultLookup().findOrThrow("syscall"),
+                        FunctionDescriptor.of(
+                                JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+                        Linker.Option.firstVariadicArg(1));
+        try {
+            return (long) syscall.invokeExact(number, argument, 0L, 0L);
+        } catch (Throwable bug) {
+            throw new AssertionError("syscall does not throw", bug);
         }
-        copy.ifPresent(ForeignProcess::close);
-        assumeTrue(copy.isPresent(), "cannot share sockets with another process here");
     }
 
     /// A new connection that the epmd has accepted.
@@ -299,7 +340,8 @@ class TakeoverTest {
             assumeShareable(epmd);
             try (Socket _ = accepted(epmd, port)) {
                 long before = switches(epmd);
-                FutureTask<Optional<String>> end = new FutureTask<>(() -> shareAndEnd(port));
+                FutureTask<Optional<String>> end =
+                        new FutureTask<>(() -> shareAndEnd(takeover(port)));
                 Thread thread = Thread.ofPlatform().start(end);
                 await("a check").until(() -> switches(epmd) > before + 2);
                 thread.interrupt();
@@ -324,9 +366,9 @@ class TakeoverTest {
         int port = freePort();
         Process epmd = startEpmd(port, "-relaxed_command_check");
         try {
-            var _ = client(port).alive(new NodeName("a"), PortInfo.ofErlangNode(0));
+            register(port, "a", 0);
             assertThat(takeover(port).end()).isEmpty();
-            assertThat(epmd.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(epmd.waitFor(HANG.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(epmd.exitValue()).isZero();
         } finally {
             epmd.destroyForcibly();
@@ -342,7 +384,7 @@ class TakeoverTest {
                             _ -> Optional.empty(),
                             handshake,
                             PortInfo::isBeam,
-                            Duration.ofMillis(300));
+                            _ -> Duration.ofMillis(300));
             assertThat(takeover.inspect()).isNotInstanceOf(Takeover.Found.Epmd.class);
         }
     }
@@ -361,7 +403,7 @@ class TakeoverTest {
         try (EpmdServer server =
                 ((StartResult.Started) EpmdServer.start(settings, new NobodyKnown(), Map.of()))
                         .server()) {
-            var _ = client(server.port()).alive(new NodeName("a"), PortInfo.ofErlangNode(0));
+            register(server.port(), "a", 0);
             assertThat(takeover(server.port()).end().orElse(""))
                     .contains("java (pid " + ProcessHandle.current().pid() + ")");
             assertThat(client(server.port()).names()).isInstanceOf(EpmdResult.Listed.class);
@@ -376,8 +418,9 @@ class TakeoverTest {
         try {
             assumeShareable(epmd);
             CopiedSockets sockets =
-                    CopiedSockets.of(new Holder(epmd.pid(), "epmd"), Set.of()).orElseThrow();
-            var _ = client(port).alive(new NodeName("a"), PortInfo.ofErlangNode(0));
+                    CopiedSockets.of(new Holder(epmd.pid(), "epmd"), Set.of(), _ -> HANG)
+                            .orElseThrow();
+            register(port, "a", 0);
             assertThat(sockets.hasWaitingClient()).isFalse();
             try (Socket _ = accepted(epmd, port)) {
                 assertThat(sockets.hasWaitingClient()).isTrue();

@@ -1,5 +1,8 @@
 package io.epmesh.node.adoption;
 
+import static io.epmesh.base.Waits.HANG;
+import java.util.concurrent.CompletableFuture;
+import io.epmesh.node.handshake.Handshakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.ListeningSockets;
@@ -21,11 +24,15 @@ import org.junit.jupiter.api.condition.OS;
 class UndecidedNodesTest {
     private static final SelfDescription A = new SelfDescription("a", "h", 77);
 
-    /// Enough rounds for a busy machine to answer in one of them.
     private static final int MANY = 30;
 
+    /// A handshake's deadline passes at once while the node is silent, and otherwise never.
     private final DistributionHandshake handshake =
-            new DistributionHandshake(Duration.ofSeconds(1));
+            Handshakes.timedBy(_ ->
+                    this.isSilent
+                            ? CompletableFuture.completedFuture(null)
+                            : new CompletableFuture<>());
+
     private final List<RecordedNode> proven = new ArrayList<>();
     private final List<RecordedNode> givenUp = new ArrayList<>();
 
@@ -33,6 +40,7 @@ class UndecidedNodesTest {
     private Runnable beforeRound = () -> {};
 
     private int rounds;
+    private boolean isSilent;
 
     @AfterEach
     void close() {
@@ -52,7 +60,10 @@ class UndecidedNodesTest {
                         PortInfo::isBeam);
         UndecidedNodes late =
                 new UndecidedNodes(
-                        List.of(node), prover, Collections.nCopies(times, Duration.ZERO));
+                        List.of(node),
+                        prover,
+                        Collections.nCopies(times, Duration.ZERO),
+                        _ -> HANG);
         while (late.pause().isPresent()) {
             late.runRound(proven::add, givenUp::add);
         }
@@ -62,17 +73,19 @@ class UndecidedNodesTest {
     void runRound_nodeThatAnswersLate_isProvenOnceAndAskedNoMore() throws Exception {
         try (ListeningNode node = ListeningNode.withDescription(A)) {
             node.freeze();
+            isSilent = true;
             beforeRound =
                     () -> {
                         if (rounds == 3) {
                             node.thaw();
+                            isSilent = false;
                         }
                     };
             RecordedNode remembered = node.remembered().withDescription(A);
             ask(remembered, MANY);
             assertThat(proven).containsExactly(remembered);
             assertThat(givenUp).isEmpty();
-            assertThat(rounds).isBetween(3, MANY - 1);
+            assertThat(rounds).isEqualTo(3);
         }
     }
 
@@ -84,13 +97,14 @@ class UndecidedNodesTest {
             ask(remembered, MANY);
             assertThat(proven).isEmpty();
             assertThat(givenUp).containsExactly(remembered);
-            assertThat(rounds).isLessThan(MANY);
+            assertThat(rounds).isOne();
         }
     }
 
     @Test
     void runRound_nodeThatStaysSilent_isGivenUpInTheEnd() throws Exception {
         try (ListeningNode node = ListeningNode.silent()) {
+            isSilent = true;
             RecordedNode remembered = node.remembered().withDescription(A);
             ask(remembered, 2);
             assertThat(proven).isEmpty();

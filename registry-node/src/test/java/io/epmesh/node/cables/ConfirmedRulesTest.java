@@ -1,5 +1,6 @@
 package io.epmesh.node.cables;
 
+import io.epmesh.base.threads.Deadlines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Effect;
@@ -109,7 +110,8 @@ class ConfirmedRulesTest {
                         () -> mesh.table(1),
                         this::survey,
                         () -> millis * 1_000_000,
-                        this::sleep);
+                        this::sleep,
+                        Deadlines.USUAL);
         Sides sides = Sides.parse(List.of("h1"), List.of("h2"));
         return confirmed
                 .cut(new RuleRequest(sides, Effect.reset(), false, Optional.empty()))

@@ -1,5 +1,6 @@
 package io.epmesh.node.cables;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.FullName;
@@ -103,7 +104,7 @@ class ConnectionSourcesTest {
                             (InetSocketAddress) client.getLocalSocketAddress(),
                             (InetSocketAddress) client.getRemoteSocketAddress())
                     .toCompletableFuture()
-                    .get(60, TimeUnit.SECONDS);
+                    .get(HANG.toSeconds(), TimeUnit.SECONDS);
         }
     }
 }

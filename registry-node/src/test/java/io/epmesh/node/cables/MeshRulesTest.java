@@ -1,5 +1,6 @@
 package io.epmesh.node.cables;
 
+import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,8 +58,8 @@ class MeshRulesTest {
     private final FakeRelay relay = new FakeRelay();
     private final List<Event.Draft> events = new CopyOnWriteArrayList<>();
 
-    /// How far the clocks used for cuts are ahead of this machine's.
-    private final AtomicLong aheadMillis = new AtomicLong();
+    /// The clock of the rules. Only [#pass] moves it.
+    private final AtomicLong millis = new AtomicLong(System.currentTimeMillis());
 
     @TempDir private Path temp;
 
@@ -386,7 +387,7 @@ class MeshRulesTest {
     }
 
     @Test
-    @Timeout(120)
+    @Timeout(value = 2, unit = TimeUnit.MINUTES)
     void attach_relayWithABug_tellsItAndReturns() throws Exception {
         relay.broken = true;
         CompletableFuture<Throwable> told = new CompletableFuture<>();
@@ -402,14 +403,12 @@ class MeshRulesTest {
     }
 
     private KnownRules.Time time() {
-        long ahead = aheadMillis.get();
-        return new KnownRules.Time(
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ahead),
-                System.currentTimeMillis() + ahead);
+        long now = millis.get();
+        return new KnownRules.Time(TimeUnit.MILLISECONDS.toNanos(now), now);
     }
 
     private void pass(Duration time) {
-        aheadMillis.addAndGet(time.toMillis());
+        millis.addAndGet(time.toMillis());
     }
 
     private static MappingChange stored(int number) {
@@ -462,7 +461,7 @@ class MeshRulesTest {
     }
 
     private static <T> T outcome(CompletionStage<T> stage) {
-        return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+        return stage.toCompletableFuture().orTimeout(HANG.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     private static CableEntry cable(String source, String target) {

@@ -1,5 +1,6 @@
 package io.epmesh.node.cables;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -56,7 +57,6 @@ import org.junit.jupiter.api.io.TempDir;
 class PeerRelayTest {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final InetAddress MESH = InetAddress.ofLiteral("127.77.0.1");
-    private static final int PATIENCE_MILLIS = 60_000;
 
     @TempDir private Path temp;
 
@@ -69,7 +69,7 @@ class PeerRelayTest {
     @BeforeEach
     void listen() throws IOException {
         x = new ServerSocket(0, 50, LOOPBACK);
-        x.setSoTimeout(PATIENCE_MILLIS);
+        x.setSoTimeout(HANG_MILLIS);
         mesh.describe(1, "127.0.0.1", "h1");
         mesh.describe(2, "127.0.0.1", "h2");
     }
@@ -334,7 +334,7 @@ class PeerRelayTest {
         Socket reached = x.accept();
         open.add(source); // or the garbage collector would close them
         open.add(reached);
-        reached.setSoTimeout(PATIENCE_MILLIS);
+        reached.setSoTimeout(HANG_MILLIS);
         assertThat(reached.getInputStream().readNBytes(hello().length)).isEqualTo(hello());
         byte[] status = {0, 3, 's', 'o', 'k'};
         reached.getOutputStream().write(status);
@@ -343,7 +343,7 @@ class PeerRelayTest {
 
     private static Socket connect(InetAddress address, int port) throws IOException {
         Socket socket = new Socket(address, port);
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(HANG_MILLIS);
         socket.getOutputStream().write(hello());
         return socket;
     }
@@ -380,6 +380,6 @@ class PeerRelayTest {
     }
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+        return stage.toCompletableFuture().get(HANG_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

@@ -1,5 +1,8 @@
 package io.epmesh.node.dns;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
+import static io.epmesh.base.Waits.HANG;
+import io.epmesh.base.threads.Deadlines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -32,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /// The DNS port as BIND's `dig` sees it.
 @Tag("integration")
 class DnsServerTest {
-    private static final int LONGER_THAN_DIG_MILLIS = 120_000;
+    private static final int LONGER_THAN_DIG_MILLIS = 2 * HANG_MILLIS;
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(LOOPBACK, 0);
 
@@ -42,6 +45,7 @@ class DnsServerTest {
     private final List<InetSocketAddress> system = new CopyOnWriteArrayList<>();
     private final ServerSocket epmd = new ServerSocket(0, 1, LOOPBACK);
     private final DnsServer server;
+    private volatile Deadlines deadlines = _ -> HANG;
     private volatile HostsFile listed = HostsFile.EMPTY;
     private volatile HostsFile resolved = HostsFile.EMPTY;
 
@@ -156,6 +160,7 @@ class DnsServerTest {
     /// The server would wait for the dead one until after `dig` has given up.
     @Test
     void deadServer_holdsUpNeitherTheNextOneNorTheMesh() throws Exception {
+        deadlines = Deadlines.USUAL;
         try (DatagramSocket dead = new DatagramSocket(ANY_PORT);
                 DnsServer upstream = upstream()) {
             assertThat(records("h1")).containsExactly("10.0.0.1");
@@ -170,7 +175,7 @@ class DnsServerTest {
     void nameOfTheZoneWithASearchDomain_isNotForwarded() throws Exception {
         try (DatagramSocket silent = new DatagramSocket(ANY_PORT)) {
             system.add((InetSocketAddress) silent.getLocalSocketAddress());
-            assertThat(dig("+time=5 +tries=1 a.epmesh.internal.corp.test")).contains("NXDOMAIN");
+            assertThat(dig("+tries=1 a.epmesh.internal.corp.test")).contains("NXDOMAIN");
         }
     }
 
@@ -221,7 +226,8 @@ class DnsServerTest {
         mesh.map("c@H3", "127.0.0.1", 9100);
         InetAddress alias = InetAddress.ofLiteral(records("h3").getFirst());
         assertThat(aliases.hostAt(alias)).contains("H3");
-        assertThat(new DnsClient(server.address()).resolve("h3")).containsExactly(alias);
+        assertThat(new DnsClient(server.address(), HANG_MILLIS).resolve("h3"))
+                .containsExactly(alias);
     }
 
     @Test
@@ -291,7 +297,8 @@ class DnsServerTest {
                 of,
                 () -> HostsSelection.Result.restored(listed, resolved),
                 new Forwarder(() -> servers, LONGER_THAN_DIG_MILLIS),
-                new MappedHosts(aliases, epmd.getLocalPort()));
+                new MappedHosts(aliases, epmd.getLocalPort()),
+                usual -> deadlines.of(usual));
     }
 
     /// The system's server, which knows `www.example` and `h2` at 10.9.9.9.
@@ -308,7 +315,8 @@ class DnsServerTest {
     private String dig(String arguments) throws Exception {
         view.publish();
         String command =
-                "dig @127.0.0.1 -p %d +time=60 %s".formatted(server.address().getPort(), arguments);
+                "dig @127.0.0.1 -p %d +time=%d %s"
+                        .formatted(server.address().getPort(), HANG.toSeconds(), arguments);
         Process dig = new ProcessBuilder("sh", "-c", command).start();
         String said = new String(dig.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assumeTrue(dig.waitFor() != 127, "dig is not installed (Debian: bind9-dnsutils)");

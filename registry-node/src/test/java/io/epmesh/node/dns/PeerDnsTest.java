@@ -1,5 +1,7 @@
 package io.epmesh.node.dns;
 
+import static io.epmesh.base.Waits.HANG;
+import java.time.Duration;
 import static io.epmesh.node.Polling.await;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -60,7 +62,9 @@ class PeerDnsTest {
         Files.setPosixFilePermissions(inetrc, PosixFilePermissions.fromString("rw-r-----"));
         try (PeerDns _ = start(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0"))) {
             await("all may read the inetrc")
-                    .until(() -> Files.getPosixFilePermissions(inetrc).contains(OTHERS_READ));
+                    .until(() ->
+                            Files.getPosixFilePermissions(inetrc).contains(OTHERS_READ)
+                                    && !Files.readString(inetrc).equals("old"));
         }
         assertThat(inetrc).content().contains(directory.resolve("hosts").toString());
         assertThat(Files.getPosixFilePermissions(directory.resolve("hosts"))).contains(OTHERS_READ);
@@ -71,7 +75,10 @@ class PeerDnsTest {
         Path inetrc = directory.resolve("inetrc");
         Path hosts = directory.resolve("hosts");
         Path answers = Files.writeString(directory.resolve("hosts.system"), "10.0.0.9 db");
-        try (PeerDns _ = start(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0"))) {
+        try (PeerDns _ =
+                start(
+                        configuration(directory, Map.of(ConfigurationKey.DNS, "127.0.0.1:0")),
+                        Duration.ofMillis(20))) {
             await("both are written").until(() -> Files.exists(inetrc) && Files.exists(hosts));
             Files.delete(inetrc);
             Files.delete(answers);
@@ -91,10 +98,14 @@ class PeerDnsTest {
     }
 
     private static PeerDns start(Configuration configuration) throws Exception {
+        return start(configuration, HANG);
+    }
+
+    private static PeerDns start(Configuration configuration, Duration refresh) throws Exception {
         FakeView view = new FakeView();
         view.isJoined = false;
         PeerDns dns = new PeerDns(configuration, view, new HostAliases(), _ -> {});
-        dns.start(1);
+        dns.start(1, refresh);
         return dns;
     }
 

@@ -1,5 +1,6 @@
 package io.epmesh.node.handshake;
 
+import static io.epmesh.base.Waits.HANG;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -8,7 +9,6 @@ import io.epmesh.node.handshake.HandshakeResult.Identified;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -71,7 +71,7 @@ final class CookieTest {
             first.connect(node.address());
             first.getOutputStream().write(new byte[ClientHello.BYTES]);
         }
-        try (DistributionHandshake handshake = new DistributionHandshake(Duration.ofMinutes(1))) {
+        try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
             Identified expected = new Identified(name, OptionalLong.empty());
             return handshake
                     .checkCookie(node.address(), expected, read("s3cret"))

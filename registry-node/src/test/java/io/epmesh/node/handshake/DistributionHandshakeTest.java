@@ -1,5 +1,8 @@
 package io.epmesh.node.handshake;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
+import static io.epmesh.base.Waits.HANG;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,7 +28,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,25 +37,15 @@ final class DistributionHandshakeTest {
     private static final String CHALLENGE =
             "0016" + "4e" + "0000000d07df7fbd" + "1a2b3c4d" + "673a1b2c" + "0003" + "614068";
     private static final HandshakeResult NODE = new Identified("a@h", OptionalLong.of(0x673a1b2cL));
-    private static final Duration SHORT = Duration.ofSeconds(1);
 
-    private final DistributionHandshake handshake =
-            new DistributionHandshake(Duration.ofMinutes(1));
-    private final DistributionHandshake impatient = new DistributionHandshake(SHORT);
-
-    /// The first question loads classes, which can take longer than [#SHORT].
-    @BeforeEach
-    void warmUp() throws Exception {
-        try (FakeNode node = new FakeNode(hex(OK + CHALLENGE));
-                DistributionHandshake first = new DistributionHandshake(Duration.ofMinutes(1))) {
-            assertThat(result(first, node, 6)).isEqualTo(NODE);
-        }
-    }
+    private final DistributionHandshake handshake = new DistributionHandshake(HANG);
+    private final ManualTimers timers = new ManualTimers();
+    private final DistributionHandshake timed = Handshakes.timedBy(timers::sleep);
 
     @AfterEach
     void close() {
         handshake.close();
-        impatient.close();
+        timed.close();
     }
 
     @Test
@@ -71,17 +63,24 @@ final class DistributionHandshakeTest {
         InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 1);
         try (DistributionHandshake poor =
                 new DistributionHandshake(
-                        SHORT,
+                        HANG,
                         Optional::empty,
                         () -> {
                             throw new ChannelException(
                                     "Failed to open a socket.",
                                     new SocketException("Too many open files"));
-                        })) {
+                        },
+                        timers::sleep)) {
             HandshakeResult none = new OutOfSockets("Too many open files");
-            assertThat(poor.ask(address, 6).toCompletableFuture().get(60, TimeUnit.SECONDS))
+            assertThat(
+                            poor.ask(address, 6)
+                                    .toCompletableFuture()
+                                    .get(HANG.toSeconds(), TimeUnit.SECONDS))
                     .isEqualTo(none);
-            assertThat(poor.reach(address).toCompletableFuture().get(60, TimeUnit.SECONDS))
+            assertThat(
+                            poor.reach(address)
+                                    .toCompletableFuture()
+                                    .get(HANG.toSeconds(), TimeUnit.SECONDS))
                     .isEqualTo(none);
         }
     }
@@ -146,10 +145,10 @@ final class DistributionHandshakeTest {
             CompletionStage<HandshakeResult> reached =
                     handshake.reach((InetSocketAddress) server.getLocalSocketAddress());
             try (Socket socket = server.accept()) {
-                socket.setSoTimeout(60_000);
+                socket.setSoTimeout(HANG_MILLIS);
                 assertThat(socket.getInputStream().read()).isEqualTo(-1);
             }
-            assertThat(reached.toCompletableFuture().get(60, TimeUnit.SECONDS))
+            assertThat(reached.toCompletableFuture().get(HANG.toSeconds(), TimeUnit.SECONDS))
                     .isEqualTo(new Accepts());
         }
     }
@@ -164,7 +163,13 @@ final class DistributionHandshakeTest {
     @Test
     void ask_noAnswer_acceptsAtTheDeadlineAndDisconnects() throws Exception {
         try (FakeNode node = new FakeNode(hex(OK))) {
-            assertThat(result(impatient, node, 6)).isEqualTo(new Accepts());
+            CompletionStage<HandshakeResult> result = timed.ask(node.address(), 6);
+            var _ = node.sendName();
+            assertThat(result).isNotDone();
+
+            timers.pass();
+
+            assertThat(result).succeedsWithin(HANG).isEqualTo(new Accepts());
             assertThat(node.hungUp()).isTrue();
         }
     }
@@ -172,10 +177,28 @@ final class DistributionHandshakeTest {
     @Test
     void ask_noAnswerWithinTheGrace_acceptsAndDisconnects() throws Exception {
         try (FakeNode node = new FakeNode(hex(OK))) {
-            assertThat(impatient.ask(node.address(), 6, Duration.ofMillis(1)))
-                    .succeedsWithin(Duration.ofMinutes(1))
-                    .isEqualTo(new Accepts());
+            Duration grace = Duration.ofSeconds(10);
+            CompletionStage<HandshakeResult> result = timed.ask(node.address(), 6, grace);
+            var _ = node.sendName();
+            timers.pass();
+            assertThat(timers.next()).isEqualTo(grace);
+            assertThat(result).isNotDone();
+
+            timers.pass();
+
+            assertThat(result).succeedsWithin(HANG).isEqualTo(new Accepts());
             assertThat(node.hungUp()).isTrue();
+        }
+    }
+
+    /// A peer that had stalled took the open port for a closed one, and dropped its node.
+    @Test
+    void ask_deadlinePassesBeforeTheConnectionIsMade_accepts() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                DistributionHandshake late =
+                        Handshakes.timedBy(CompletableFuture::completedFuture)) {
+            assertThat(ask(late, (InetSocketAddress) silent.getLocalSocketAddress(), 6))
+                    .isEqualTo(new Accepts());
         }
     }
 
@@ -237,7 +260,7 @@ final class DistributionHandshakeTest {
         return handshake
                 .ask(address, highestVersion)
                 .toCompletableFuture()
-                .get(60, TimeUnit.SECONDS);
+                .get(HANG.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static byte[] hex(String text) {

@@ -1,5 +1,6 @@
 package io.epmesh.node.handshake;
 
+import static io.epmesh.base.Waits.HANG;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -50,12 +51,12 @@ public final class FakeNode implements AutoCloseable {
 
     /// The received `send_name`, without its length.
     byte[] sendName() throws Exception {
-        return sendName.get(60, TimeUnit.SECONDS);
+        return sendName.get(HANG.toSeconds(), TimeUnit.SECONDS);
     }
 
     /// Whether the client closed without sending anything after `send_name`.
     boolean hungUp() throws Exception {
-        return hungUp.get(60, TimeUnit.SECONDS);
+        return hungUp.get(HANG.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Override

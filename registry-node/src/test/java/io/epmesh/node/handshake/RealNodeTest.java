@@ -1,5 +1,7 @@
 package io.epmesh.node.handshake;
 
+import static io.epmesh.base.Waits.HANG;
+import java.io.BufferedReader;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -15,7 +17,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -46,10 +47,8 @@ final class RealNodeTest {
             Idle(),
             io:format("forgot all callers~n").
             """;
-    private static final int START_SECONDS = 120;
 
-    private final DistributionHandshake handshake =
-            new DistributionHandshake(Duration.ofMinutes(1));
+    private final DistributionHandshake handshake = new DistributionHandshake(HANG);
     private @Nullable Process epmd;
     private @Nullable Process node;
     private String fullName = "";
@@ -70,6 +69,9 @@ final class RealNodeTest {
                         "-noshell",
                         "-start_epmd",
                         "false",
+                        "-kernel",
+                        "net_setuptime",
+                        "" + HANG.toSeconds(),
                         "-setcookie",
                         "unknown",
                         "-eval",
@@ -108,11 +110,9 @@ final class RealNodeTest {
 
     @Test
     void ask_stoppedNode_accepts() throws Exception {
-        // The first question loads classes, which can take longer than the deadline below.
-        assertThat(ask(handshake)).isInstanceOf(Identified.class);
         signal("STOP");
-        try (DistributionHandshake impatient =
-                new DistributionHandshake(DistributionHandshake.DEFAULT_DEADLINE)) {
+        await("the node has stopped").until(this::isStopped);
+        try (DistributionHandshake impatient = Handshakes.impatient()) {
             assertThat(ask(impatient)).isEqualTo(new Accepts());
         }
 
@@ -123,13 +123,20 @@ final class RealNodeTest {
     }
 
     private HandshakeResult ask(DistributionHandshake asking) throws Exception {
-        return asking.ask(address, 6).toCompletableFuture().get(60, TimeUnit.SECONDS);
+        return asking.ask(address, 6).toCompletableFuture().get(HANG.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void signal(String name) throws Exception {
         // `erl` replaces itself with the emulator, so the process that we started is the node.
         assertThat(new ProcessBuilder("kill", "-" + name, "" + running().pid()).start().waitFor())
                 .isZero();
+    }
+
+    private boolean isStopped() throws IOException {
+        Process ps = new ProcessBuilder("ps", "-o", "state=", "-p", "" + running().pid()).start();
+        try (BufferedReader state = ps.inputReader()) {
+            return state.readAllAsString().strip().startsWith("T");
+        }
     }
 
     private Process running() {
@@ -146,7 +153,7 @@ final class RealNodeTest {
                             }
                         },
                         Thread.ofPlatform().daemon()::start)
-                .get(START_SECONDS, TimeUnit.SECONDS);
+                .get(HANG.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static boolean isOnPath(String program) {
@@ -162,7 +169,6 @@ final class RealNodeTest {
 
     private static void awaitListening(int port) {
         await("the node listens on " + port)
-                .atMost(Duration.ofSeconds(START_SECONDS))
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
     }

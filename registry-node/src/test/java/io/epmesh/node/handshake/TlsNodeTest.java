@@ -1,5 +1,6 @@
 package io.epmesh.node.handshake;
 
+import static io.epmesh.base.Waits.HANG;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,8 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The handshake of a host that has a node certificate.
 final class TlsNodeTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
-
     @TempDir private Path directory;
 
     private NodeCertificate own;
@@ -48,7 +47,7 @@ final class TlsNodeTest {
     void ask_nodeOfThisMesh_givesNameAndCertificate() throws Exception {
         try (ServerSocket node = listenWithTls(own)) {
             var _ = serve(node, true);
-            assertThat(ask(node, LONG))
+            assertThat(ask(node, HANG))
                     .isEqualTo(
                             new HandshakeResult.Identified(
                                     "a@h1", OptionalLong.of(7), Optional.of(own.certificate())));
@@ -59,7 +58,7 @@ final class TlsNodeTest {
     void ask_nodeOfAnotherMesh_isEncrypted() throws Exception {
         try (ServerSocket node = listenWithTls(certificate("other"))) {
             var _ = serve(node, true);
-            assertThat(ask(node, LONG)).isEqualTo(new HandshakeResult.Encrypted());
+            assertThat(ask(node, HANG)).isEqualTo(new HandshakeResult.Encrypted());
         }
     }
 
@@ -67,18 +66,18 @@ final class TlsNodeTest {
     void ask_nodeOfAnotherMesh_getsNoAlertToLog() throws Exception {
         try (ServerSocket node = listenWithTls(certificate("other"))) {
             CompletableFuture<String> failure = serve(node, true);
-            ask(node, LONG);
-            assertThat(failure.get(60, TimeUnit.SECONDS)).doesNotContain("alert");
+            ask(node, HANG);
+            assertThat(failure.get(HANG.toSeconds(), TimeUnit.SECONDS)).doesNotContain("alert");
         }
     }
 
     @Test
     void ask_withoutCertificate_isEncrypted() throws Exception {
         try (ServerSocket node = listenWithTls(own);
-                DistributionHandshake handshake = new DistributionHandshake(LONG)) {
+                DistributionHandshake handshake = new DistributionHandshake(HANG)) {
             var _ = serve(node, true);
             assertThat(handshake.ask((InetSocketAddress) node.getLocalSocketAddress(), 6))
-                    .succeedsWithin(LONG)
+                    .succeedsWithin(HANG)
                     .isEqualTo(new HandshakeResult.Encrypted());
         }
     }
@@ -88,19 +87,14 @@ final class TlsNodeTest {
     void ask_nodeDisconnectsAfterTls_isEncrypted() throws Exception {
         try (ServerSocket node = listenWithTls(own)) {
             var _ = serve(node, false);
-            assertThat(ask(node, LONG)).isEqualTo(new HandshakeResult.Encrypted());
+            assertThat(ask(node, HANG)).isEqualTo(new HandshakeResult.Encrypted());
         }
     }
 
     @Test
     void ask_suspendedNode_onlyAccepts() throws Exception {
-        // The first question loads classes, which can take longer than the deadline below.
-        try (ServerSocket running = listenWithTls(own)) {
-            var _ = serve(running, true);
-            assertThat(ask(running, LONG)).isInstanceOf(HandshakeResult.Identified.class);
-        }
         try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(ask(node, Duration.ofSeconds(1))).isEqualTo(new HandshakeResult.Accepts());
+            assertThat(ask(node, Duration.ofMillis(20))).isEqualTo(new HandshakeResult.Accepts());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.epmesh.node.hosts;
 
+import java.net.UnknownHostException;
+import java.util.Locale;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -13,16 +15,25 @@ import org.junit.jupiter.api.Test;
 class ResolverCheckTest {
     @Test
     void reverseLookup_inAnOutage_hasFailed() throws Exception {
-        String printed = RestrictedJvm.run("unshare --map-root-user --net", Lookups.class, "");
+        String printed =
+                RestrictedJvm.run("env LC_ALL=C unshare --map-root-user --net", Lookups.class, "");
 
-        assumeTrue(printed.contains("outage: true"), "the resolver answers without a network");
-        assertThat(printed).contains("failed: true", "loopback has a name: true");
+        // Java's own lookup decides the skip, so that a fault of the checks cannot cause it.
+        assumeTrue(
+                printed.toLowerCase(Locale.ROOT).contains("temporary failure"),
+                "the resolver answers without a network");
+        assertThat(printed).contains("outage: true", "failed: true", "loopback has a name: true");
     }
 
     static final class Lookups {
         private Lookups() {}
 
         static void main() {
+            try {
+                System.out.println("libc: " + InetAddress.getByName("h.test"));
+            } catch (UnknownHostException e) {
+                System.out.println("libc: " + e.getMessage());
+            }
             System.out.println("outage: " + new ResolverCheck.Resolves("h.test").run().hasFailed());
             System.out.println("failed: " + reverse("192.0.2.1").hasFailed());
             System.out.println("loopback has a name: " + reverse("127.0.0.1").isYes());

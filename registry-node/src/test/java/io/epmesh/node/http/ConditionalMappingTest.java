@@ -1,5 +1,6 @@
 package io.epmesh.node.http;
 
+import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.node.RunningPeer;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reads single mappings of a whole peer, and writes them under conditions.
-@Timeout(60)
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConditionalMappingTest {
     private static final String[] ABSENT = {"If-None-Match", "*"};

@@ -1,5 +1,6 @@
 package io.epmesh.node.http;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.node.config.Operator;
@@ -30,7 +31,7 @@ class HttpCloseTest {
                             Operator.ANY_USER,
                             new FakeMonitoring(new AtomicBoolean(true)));
             try (Socket client = new Socket(loopback, http.address().getPort())) {
-                client.setSoTimeout(10_000);
+                client.setSoTimeout(HANG_MILLIS);
                 client.getOutputStream().write(REQUEST);
                 InputStream answer = client.getInputStream();
                 assertThat(answer.read()).isEqualTo('H');

@@ -1,5 +1,6 @@
 package io.epmesh.node.http;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.base.network.Addresses.LOOPBACK_V4;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -305,8 +306,7 @@ class HttpInterfaceTest {
 
     @Test
     void statusThatFails_is500() throws IOException {
-        mesh.status =
-                CompletableFuture.failedFuture(new IllegalStateException("a bug, on purpose"));
+        mesh.status = CompletableFuture.failedFuture(new IllegalStateException("a planned bug"));
         assertError(get("/api/v1/status"), 500, "internal error; see the peer's log");
     }
 
@@ -481,7 +481,7 @@ class HttpInterfaceTest {
 
     private Socket connect() throws IOException {
         Socket socket = new Socket(http.address().getAddress(), http.address().getPort());
-        socket.setSoTimeout(5_000);
+        socket.setSoTimeout(HANG_MILLIS);
         return socket;
     }
 

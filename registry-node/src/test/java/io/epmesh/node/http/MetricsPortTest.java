@@ -1,5 +1,6 @@
 package io.epmesh.node.http;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -107,7 +108,7 @@ class MetricsPortTest {
                         server.address().getPort(),
                         InetAddress.ofLiteral(from),
                         0);
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(HANG_MILLIS);
         return socket;
     }
 

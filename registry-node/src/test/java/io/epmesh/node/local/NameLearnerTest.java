@@ -1,5 +1,10 @@
 package io.epmesh.node.local;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
+import static io.epmesh.base.Waits.HANG;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.epmesh.node.handshake.ManualTimers;
+import io.epmesh.node.handshake.Handshakes;
 import static io.epmesh.node.Polling.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,11 +26,12 @@ import org.junit.jupiter.api.Test;
 
 class NameLearnerTest {
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
-    private final DistributionHandshake handshake =
-            new DistributionHandshake(Duration.ofMinutes(1));
+    private final ManualTimers timers = new ManualTimers();
+    private final DistributionHandshake handshake = Handshakes.timedBy(timers::sleep);
     private final LocalNodes nodes =
             new LocalNodes(new PeerDescription(1, "1", "", List.of("h1"), List.of("127.0.0.1")));
-    private final NameLearner learner = new NameLearner(handshake, scheduler, nodes, _ -> true);
+    private final NameLearner learner =
+            new NameLearner(handshake, scheduler, nodes, _ -> true, _ -> HANG);
 
     @AfterEach
     void close() {
@@ -39,9 +45,8 @@ class NameLearnerTest {
                 Socket question = handOverDuringQuestion(node)) {
             question.getOutputStream().write("\0\fsnot_allowed".getBytes(US_ASCII));
 
-            node.setSoTimeout(300);
-            assertThatThrownBy(node::accept).isInstanceOf(SocketTimeoutException.class);
             await("no lookup waits for it").until(() -> !learner.isPending("a"));
+            assertNoQuestion(node);
         }
     }
 
@@ -56,19 +61,20 @@ class NameLearnerTest {
 
     @Test
     void node_refusesAfterTheDeadline_isAskedOnce() throws Exception {
-        Duration deadline = DistributionHandshake.DEFAULT_DEADLINE;
-        try (ServerSocket node = new ServerSocket(0, 5, Nodes.LOOPBACK);
-                DistributionHandshake usual = new DistributionHandshake(deadline)) {
-            node.setSoTimeout(60_000);
+        try (ServerSocket node = new ServerSocket(0, 5, Nodes.LOOPBACK)) {
+            node.setSoTimeout(HANG_MILLIS);
             Registration slow = Nodes.node(1, "a", node.getLocalPort());
             nodes.registered(slow);
-            new NameLearner(usual, scheduler, nodes, _ -> true).learn(slow);
+            askAtOnce(slow);
+            try (Socket question = FakeNode.afterClientHello(node)) {
+                assertThat(question.getInputStream().read()).as("the question").isZero();
+                timers.pass();
+                assertThat(timers.next()).as("the grace").isEqualTo(Duration.ofSeconds(10));
 
-            try (Socket question = firstInClearText(node)) {
-                node.setSoTimeout((int) deadline.plusSeconds(1).toMillis());
-                assertThatThrownBy(node::accept).isInstanceOf(SocketTimeoutException.class);
                 question.getOutputStream().write("\0\fsnot_allowed".getBytes(US_ASCII));
+
                 await("the refusal counts").until(() -> nodes.hasDeclined(slow));
+                assertNoQuestion(node);
             }
         }
     }
@@ -77,7 +83,7 @@ class NameLearnerTest {
     @Test
     void newNode_atThePortOfAnOpenQuestion_isAskedWithoutWaiting() throws Exception {
         try (ServerSocket port = new ServerSocket(0, 5, Nodes.LOOPBACK)) {
-            port.setSoTimeout(30_000);
+            port.setSoTimeout(HANG_MILLIS);
             Registration ended = Nodes.node(1, "a", port.getLocalPort());
             Registration restarted = Nodes.node(2, "a", port.getLocalPort());
             nodes.registered(ended);
@@ -93,19 +99,15 @@ class NameLearnerTest {
         }
     }
 
-    /// On a busy machine, several attempts may end before they get past TLS.
-    private static Socket firstInClearText(ServerSocket node) throws Exception {
-        Socket socket = node.accept();
-        while (socket.getInputStream().read() != 0) {
-            socket.close();
-            socket = node.accept();
-        }
-        return socket;
+    /// Looks for longer than the pause before a first retry.
+    private static void assertNoQuestion(ServerSocket node) throws Exception {
+        node.setSoTimeout(600);
+        assertThatThrownBy(node::accept).isInstanceOf(SocketTimeoutException.class);
     }
 
     /// Returns the connection of the first question, once the second is due.
     private Socket handOverDuringQuestion(ServerSocket node) throws Exception {
-        node.setSoTimeout(60_000);
+        node.setSoTimeout(HANG_MILLIS);
         Registration adopted = Nodes.node(1, "a", node.getLocalPort());
         Registration successor = Nodes.successor(adopted);
         nodes.adopted(adopted, Optional.empty());

@@ -1,5 +1,6 @@
 package io.epmesh.node.local;
 
+import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -14,7 +15,6 @@ import io.epmesh.node.handshake.DistributionHandshake;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
@@ -38,14 +38,16 @@ class NodeInspectionTest {
                 @Override
                 public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
                     return super.schedule(
-                            unit.toMillis(delay) == 1_000 ? () -> {} : task, delay, unit);
+                            unit == TimeUnit.MILLISECONDS && delay == 1_000 ? () -> {} : task,
+                            delay,
+                            unit);
                 }
             };
-    private final DistributionHandshake handshake =
-            new DistributionHandshake(Duration.ofMinutes(1));
+    private final DistributionHandshake handshake = new DistributionHandshake(HANG);
     private final LocalNodes nodes =
             new LocalNodes(new PeerDescription(1, "1", "", List.of("h1"), List.of("127.0.0.1")));
-    private final NameLearner learner = new NameLearner(handshake, scheduler, nodes, _ -> true);
+    private final NameLearner learner =
+            new NameLearner(handshake, scheduler, nodes, _ -> true, _ -> HANG);
 
     @AfterEach
     void close() {

@@ -1,5 +1,7 @@
 package io.epmesh.node.log;
 
+import java.util.concurrent.TimeUnit;
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests a log whose output nobody reads. If threads wrote it themselves, Ctrl-S in a terminal or a
 /// hanging log driver would block them, and other hosts would show the peer as orphaned.
-@Timeout(60)
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
 class LogQueueTest {
     private final Pipe pipe = new Pipe();
     private final LogQueue log = new LogQueue(pipe, new Plain());
@@ -28,9 +30,9 @@ class LogQueueTest {
         assertThat(dropped).isBetween(99L, 100L); // one may be on its way out
 
         pipe.read.countDown();
-        flushUntil("dropped");
+        awaitText("dropped");
         say("later");
-        flushUntil("later");
+        awaitText("later");
 
         assertThat(pipe.text().lines())
                 .hasSize(LogQueue.MAX_LINES + 102 - (int) dropped)
@@ -56,14 +58,11 @@ class LogQueueTest {
         log.flush();
         assertThat(pipe.text()).isEmpty();
         pipe.read.countDown();
-        flushUntil("last words\n");
+        awaitText("last words\n");
     }
 
-    /// On a busy machine, one flush may give up too early.
-    private void flushUntil(String text) {
-        while (!pipe.text().contains(text)) {
-            log.flush();
-        }
+    private void awaitText(String text) {
+        await("the log has " + text).until(() -> pipe.text().contains(text));
     }
 
     private void say(String text) {

@@ -1,5 +1,9 @@
 package io.epmesh.node.mesh;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
+import static io.epmesh.base.Waits.HANG;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledFuture;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,12 +26,10 @@ import io.epmesh.node.local.Nodes;
 import io.epmesh.node.mesh.OrphanFindings.Probe;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -42,6 +44,9 @@ class OrphanVerificationTest {
     private static final NodeRegistration ASSUMED = MeshState.assumed("a@h", 1);
     private static final NodeRegistration NO_CREATION =
             ASSUMED.verified("h", Optional.<Long>empty());
+
+    /// Time passes this much faster for the verification.
+    private static final int SPEED = 100;
 
     static Stream<Arguments> cases() {
         return Stream.of(
@@ -92,17 +97,18 @@ class OrphanVerificationTest {
         mesh.register(2, at("nowhere@h2", "no..address"));
         mesh.phase(2, Phase.ORPHANED);
         CompletableFuture<Map<Key, Finding>> verdict = new CompletableFuture<>();
-        ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
-        try (DistributionHandshake handshake = new DistributionHandshake(Duration.ofMinutes(1))) {
+        ScheduledExecutorService scheduler = fastScheduler();
+        try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
             new OrphanVerification(
                             handshake,
                             scheduler,
                             () -> mesh.table(1),
                             (_, findings) -> verdict.complete(findings),
-                            verdict::completeExceptionally)
+                            verdict::completeExceptionally,
+                            OrphanVerificationTest::fastTime)
                     .start();
 
-            assertThat(verdict.get(120, TimeUnit.SECONDS))
+            assertThat(verdict.get(HANG.toSeconds(), TimeUnit.SECONDS))
                     .containsOnlyKeys(
                             NodeRegistration.key("refused"),
                             NodeRegistration.key("portless"),
@@ -119,10 +125,10 @@ class OrphanVerificationTest {
         MeshState mesh = new MeshState();
         mesh.describe(1, "10.0.0.1", "h1");
         mesh.describe(2, "127.0.0.1", "h2");
-        ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
-        try (DistributionHandshake handshake = new DistributionHandshake(Duration.ofMinutes(1));
+        ScheduledExecutorService scheduler = fastScheduler();
+        try (DistributionHandshake handshake = new DistributionHandshake(HANG);
                 ServerSocket node = new ServerSocket(0, 8, Nodes.LOOPBACK)) {
-            node.setSoTimeout(120_000);
+            node.setSoTimeout(HANG_MILLIS);
             mesh.register(2, MeshState.assumed("choosy@h2", node.getLocalPort()));
             mesh.phase(2, Phase.ORPHANED);
             new OrphanVerification(
@@ -130,7 +136,8 @@ class OrphanVerificationTest {
                             scheduler,
                             () -> mesh.table(1),
                             (_, _) -> {},
-                            OrphanVerificationTest::isNone)
+                            OrphanVerificationTest::isNone,
+                            OrphanVerificationTest::fastTime)
                     .start();
 
             try (Socket first = FakeNode.afterClientHello(node)) {
@@ -150,7 +157,7 @@ class OrphanVerificationTest {
     void bug_inARound_isReported() throws Exception {
         CompletableFuture<Throwable> reported = new CompletableFuture<>();
         TaskThread scheduler = new TaskThread("verify", reported::complete);
-        try (DistributionHandshake handshake = new DistributionHandshake(Duration.ofMinutes(1))) {
+        try (DistributionHandshake handshake = new DistributionHandshake(HANG)) {
             new OrphanVerification(
                             handshake,
                             scheduler,
@@ -158,13 +165,32 @@ class OrphanVerificationTest {
                                 throw new IllegalStateException("a bug");
                             },
                             OrphanVerificationTest::noVerdict,
-                            OrphanVerificationTest::isNone)
+                            OrphanVerificationTest::isNone,
+                            OrphanVerificationTest::fastTime)
                     .start();
 
-            assertThat(reported.get(120, TimeUnit.SECONDS)).hasMessage("a bug");
+            assertThat(reported.get(HANG.toSeconds(), TimeUnit.SECONDS)).hasMessage("a bug");
         } finally {
             scheduler.shutdownNow();
         }
+    }
+
+    private static long fastTime() {
+        return System.nanoTime() * SPEED;
+    }
+
+    private static ScheduledExecutorService fastScheduler() {
+        return new ScheduledThreadPoolExecutor(1) {
+            @Override
+            public ScheduledFuture<?> scheduleWithFixedDelay(
+                    Runnable task, long first, long delay, TimeUnit unit) {
+                return super.scheduleWithFixedDelay(
+                        task,
+                        unit.toNanos(first) / SPEED,
+                        unit.toNanos(delay) / SPEED,
+                        TimeUnit.NANOSECONDS);
+            }
+        };
     }
 
     private static void isNone(Throwable bug) {

@@ -1,5 +1,6 @@
 package io.epmesh.node.mesh;
 
+import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.names.MeshState.id;
 import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -341,7 +342,7 @@ class ReplicatedMeshTest {
     }
 
     private static WriteOutcome outcome(CompletionStage<WriteOutcome> write) {
-        return write.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+        return write.toCompletableFuture().orTimeout(HANG.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     private static void failOnBug(Throwable bug) {

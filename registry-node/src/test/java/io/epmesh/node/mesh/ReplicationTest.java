@@ -1,5 +1,7 @@
 package io.epmesh.node.mesh;
 
+import static io.epmesh.base.Waits.HANG;
+import java.time.Duration;
 import static io.epmesh.node.Polling.await;
 import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests replication in a mesh of one, over a network that reaches no peer.
 class ReplicationTest {
     private static final FullName MAPPED = FullName.parse("d@elsewhere");
+    private static final Duration SOON = Duration.ofMillis(20);
 
     private final LocalNodes nodes =
             new LocalNodes(new PeerDescription(4369, "1", "", List.of("h1"), List.of("10.0.0.1")));
@@ -181,12 +184,15 @@ class ReplicationTest {
                         nodes,
                         this::network,
                         bugs::add,
-                        directory -> {
-                            if (hangs.get()) {
-                                awaitQuietly(disk);
-                            }
-                            return DataDirectory.open(directory, "epmesh");
-                        });
+                        new Replication.Disk(
+                                directory -> {
+                                    if (hangs.get()) {
+                                        awaitQuietly(disk);
+                                    }
+                                    return DataDirectory.open(directory, "epmesh");
+                                },
+                                SOON,
+                                SOON));
         open = Optional.of(replication);
         replication.start();
         put(replication);
@@ -225,7 +231,13 @@ class ReplicationTest {
 
     private Replication open(Path directory) throws Exception {
         Replication replication =
-                new Replication(directory, "epmesh", nodes, this::network, bugs::add);
+                new Replication(
+                        directory,
+                        "epmesh",
+                        nodes,
+                        this::network,
+                        bugs::add,
+                        new Replication.Disk(it -> DataDirectory.open(it, "epmesh"), HANG, SOON));
         open = Optional.of(replication);
         return replication;
     }
@@ -254,7 +266,7 @@ class ReplicationTest {
                 .running()
                 .put(NodeMapping.key(MAPPED), mapping.encode())
                 .toCompletableFuture()
-                .orTimeout(60, TimeUnit.SECONDS)
+                .orTimeout(HANG.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 }

@@ -1,5 +1,6 @@
 package io.epmesh.node.metrics;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.EpmdStatistics;
@@ -55,7 +56,7 @@ class PeerMetricsTest {
                                     Optional::empty,
                                     () -> 0L,
                                     () -> DnsStatistics.NONE));
-            return metrics.text().toCompletableFuture().get(60, TimeUnit.SECONDS);
+            return metrics.text().toCompletableFuture().get(HANG.toSeconds(), TimeUnit.SECONDS);
         }
     }
 

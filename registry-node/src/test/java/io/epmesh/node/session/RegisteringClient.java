@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.cables.Endpoint;
 import java.io.DataInputStream;
@@ -35,6 +36,7 @@ public final class RegisteringClient implements AutoCloseable {
     /// @throws IOException if no peer answers
     public RegisteringClient(int port, String node) throws IOException {
         socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), port);
+        socket.setSoTimeout(HANG_MILLIS);
         in = new DataInputStream(socket.getInputStream());
         SessionHello hello = new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, node, "", 0);
         socket.getOutputStream().write(MeshCodec.encodeHello(hello));

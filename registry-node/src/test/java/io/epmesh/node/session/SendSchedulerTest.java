@@ -1,5 +1,7 @@
 package io.epmesh.node.session;
 
+import static io.epmesh.base.Waits.HANG;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.bootstrap.ServerBootstrap;
@@ -19,9 +21,20 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class SendSchedulerTest {
-    /// Lookups once waited a second each while clients were sent long lists.
     @Test
     void turns_thatNeverEnd_leaveTimeForTheSockets() throws Exception {
+        var _ = acceptClientsDuringEndlessTurns();
+    }
+
+    /// Lookups once waited a second each while clients were sent long lists.
+    @Tag("timing")
+    @Test
+    void turns_thatNeverEnd_delayNoClientForLong() throws Exception {
+        assertThat(acceptClientsDuringEndlessTurns()).isLessThan(Duration.ofSeconds(5));
+    }
+
+    /// Checks that 20 clients are accepted, and returns how long that took.
+    private static Duration acceptClientsDuringEndlessTurns() throws Exception {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try {
             Semaphore accepted = new Semaphore(0);
@@ -45,11 +58,10 @@ class SendSchedulerTest {
             long begin = System.nanoTime();
             for (int i = 0; i < 20; i++) {
                 try (Socket _ = new Socket(address.getAddress(), address.getPort())) {
-                    assertThat(accepted.tryAcquire(10, TimeUnit.SECONDS)).isTrue();
+                    assertThat(accepted.tryAcquire(HANG.toSeconds(), TimeUnit.SECONDS)).isTrue();
                 }
             }
-            assertThat(Duration.ofNanos(System.nanoTime() - begin))
-                    .isLessThan(Duration.ofSeconds(5));
+            return Duration.ofNanos(System.nanoTime() - begin);
         } finally {
             group.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
         }

@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.names.NodeEntry;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests who gets a stream from a whole peer with `remote-access = false`, and the frames for that.
-@Timeout(120)
+@Timeout(value = 2, unit = TimeUnit.MINUTES)
 class StreamSessionTest {
     private static final String TICKET = "0123456789abcdef".repeat(2);
 

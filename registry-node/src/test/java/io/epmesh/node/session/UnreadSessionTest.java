@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.threads.IoThread;
@@ -10,7 +11,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -99,7 +99,7 @@ class UnreadSessionTest {
 
             assertThat(output.write(frame(), new Answer.Done())).isTrue();
         } finally {
-            thread.stop(Duration.ofSeconds(2));
+            thread.stop(HANG);
         }
     }
 

@@ -2,7 +2,7 @@ package io.epmesh.node.tls;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.epmesh.node.hosts.Inetrc;
 import java.io.IOException;
@@ -31,13 +31,12 @@ class ArgumentsFileTest {
 
     @BeforeAll
     static void erlang() throws IOException {
-        assumeTrue(
+        assumeFalse(shell("command -v erl", Map.of()).isEmpty(), "erl is not installed");
+        String ssl =
                 shell(
-                                "erl -noshell -eval 'io:put_chars(atom_to_list(ssl:module_info(module))),"
-                                        + " halt().'",
-                                Map.of())
-                        .equals("ssl"),
-                "erlang-ssl is not installed");
+                        "erl -noshell -eval 'io:format(\"~p\", [code:which(ssl)]), halt().'",
+                        Map.of());
+        assumeFalse(ssl.equals("non_existing"), "erlang-ssl is not installed");
     }
 
     @BeforeEach

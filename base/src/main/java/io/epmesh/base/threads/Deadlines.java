@@ -1,0 +1,14 @@
+package io.epmesh.base.threads;
+
+import java.time.Duration;
+
+/// Says how long a part waits for an answer before it goes on without one. Each part names its
+/// usual time. Tests hand in other times, so that a busy machine does not decide their verdict.
+@FunctionalInterface
+public interface Deadlines {
+    /// The deadlines of a real peer.
+    Deadlines USUAL = usual -> usual;
+
+    /// {@return the time to wait in place of the usual one}
+    Duration of(Duration usual);
+}
