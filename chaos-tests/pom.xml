@@ -107,6 +107,30 @@
   </build>
 
   <profiles>
+    <!-- The timing run also has the tests with the tag "timed", and lets their times decide. -->
+    <profile>
+      <id>timing</id>
+      <activation>
+        <property>
+          <name>test.tags</name>
+          <value>timing</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <groups>timing | timed</groups>
+              <forkCount>1</forkCount>
+              <systemPropertyVariables>
+                <epmesh.timing>true</epmesh.timing>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The tests run the jars in the directory epmesh.app. Without that property they run what this
          build packages, so that must come first. They must not see its classes. -->
     <profile>

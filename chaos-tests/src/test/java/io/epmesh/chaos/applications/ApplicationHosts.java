@@ -1,7 +1,6 @@
 package io.epmesh.chaos.applications;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,14 +17,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 
 /// The hosts that all cells of [ApplicationsTest] share: the servers `h1` and `h2`, each with a
 /// peer, and the laptop `h3`. A server's first address is a public one that no other host reaches.
 final class ApplicationHosts implements AutoCloseable {
-    /// Enough for a broker on a busy machine.
-    static final Duration BOOT = Duration.ofMinutes(2);
 
     static final String PEER = "epmesh start --key-file mesh.pem --join 10.0.0.1 --node-tls true";
 
@@ -92,7 +88,7 @@ final class ApplicationHosts implements AutoCloseable {
             hosts.write(host, "hosts", names.toString());
         }
         for (Host host : servers()) {
-            within(SETTLED).untilAsserted(() -> assertThat(nodes(host)).isEmpty());
+            eventually().untilAsserted(() -> assertThat(nodes(host)).isEmpty());
             if (!resolving) {
                 awaitText(host, "data/hosts", "\\b" + (host.name().equals("h1") ? "h2" : "h1"));
             }
@@ -155,7 +151,7 @@ final class ApplicationHosts implements AutoCloseable {
     /// Waits until a file has a match of this pattern.
     static void awaitText(Host host, String file, String pattern) {
         Path path = host.directory().resolve(file);
-        within(BOOT).untilAsserted(() -> assertThat(path).content().containsPattern(pattern));
+        eventually().untilAsserted(() -> assertThat(path).content().containsPattern(pattern));
     }
 
     /// Puts the compiled client's directory into a line of the manual.

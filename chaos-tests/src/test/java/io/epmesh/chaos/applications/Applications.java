@@ -1,6 +1,5 @@
 package io.epmesh.chaos.applications;
 
-import static io.epmesh.chaos.applications.ApplicationHosts.BOOT;
 import static io.epmesh.chaos.applications.ApplicationHosts.awaitText;
 import static io.epmesh.chaos.applications.ApplicationHosts.launch;
 import static io.epmesh.chaos.applications.ApplicationHosts.run;
@@ -8,7 +7,7 @@ import static io.epmesh.chaos.applications.ApplicationHosts.selectOtp;
 import static io.epmesh.chaos.applications.ApplicationHosts.withClient;
 import static io.epmesh.chaos.applications.ApplicationHosts.withRepository;
 import static io.epmesh.chaos.applications.ApplicationHosts.write;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.manual.Recipe.quote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -190,7 +189,7 @@ final class Applications {
         public void checkCluster(Host host) throws IOException {
             String other = node(hosts.servers().getFirst());
             String list = script(host) + "rpc 'IO.inspect Node.list()'";
-            within(BOOT).untilAsserted(() -> assertThat(run(host, list)).contains(other));
+            eventually().untilAsserted(() -> assertThat(run(host, list)).contains(other));
             if (way.isTls()) {
                 assertThat(host.epmesh("doctor").out()).doesNotContain("lacks", "clear text");
             }

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.applications;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangNode;
@@ -226,7 +225,7 @@ final class ApplicationsTest {
         awaitVerified(first, one, other);
         for (Host host : hosts.servers()) {
             if (application.stop(host)) {
-                within(SETTLED)
+                eventually()
                         .untilAsserted(() ->
                                 assertThat(ApplicationHosts.nodes(first))
                                         .noneMatch(it ->
@@ -280,7 +279,7 @@ final class ApplicationsTest {
     }
 
     private static void awaitVerified(Host host, String... nodes) {
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(ApplicationHosts.nodes(host))
                                 .filteredOn(it -> it.path("hostIs").asText().equals("verified"))

@@ -1,12 +1,10 @@
 package io.epmesh.chaos.applications;
 
-import static io.epmesh.chaos.applications.ApplicationHosts.BOOT;
 import static io.epmesh.chaos.applications.ApplicationHosts.awaitText;
 import static io.epmesh.chaos.applications.ApplicationHosts.launch;
 import static io.epmesh.chaos.applications.ApplicationHosts.selectOtp;
 import static io.epmesh.chaos.applications.ApplicationHosts.write;
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -102,7 +100,7 @@ final class UnmodifiedImagesTest {
                     .forEach(ProcessHandle::destroyForcibly);
         }
         for (Host host : List.of(host(4), host(5))) {
-            within(BOOT).untilAsserted(() -> assertThat(ApplicationHosts.nodes(host)).isEmpty());
+            eventually().untilAsserted(() -> assertThat(ApplicationHosts.nodes(host)).isEmpty());
         }
         for (Host container : hosts.all().subList(0, 3)) {
             run(container, "ls -A | grep -vx bin | xargs rm -rf");
@@ -144,7 +142,7 @@ final class UnmodifiedImagesTest {
         assertThat(node(host(3), "other@h3").eval(ask)).isIn("noport", "closed");
 
         first.kill();
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(run(host(1), "epmd -names"))
                                 .contains("second")
@@ -164,13 +162,13 @@ final class UnmodifiedImagesTest {
         ErlangNode namesake = node(host(container), "my_app@web");
         assertThat(run(host(container), RPC)).isEqualTo("\"h%d\"[]", container);
         String warning = "is taken by " + holder;
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() -> assertThat(namesake.logged().toString()).contains(warning));
         assertThat(namesake.eval("nodes().")).isEqualTo("[]");
         assertThat(other.eval("rpc:call(my_app@web, net_adm, localhost, []).")).isEqualTo("\"h1\"");
 
         old.kill();
-        within(SETTLED)
+        eventually()
                 .untilAsserted(
                         () -> assertThat(namesake.eval("nodes().")).isEqualTo("[my_app@other]"));
         assertThat(namesake.logged().toString()).containsOnlyOnce(warning);
@@ -192,7 +190,7 @@ final class UnmodifiedImagesTest {
         try {
             String erl = "erl -sname my_app -setcookie chaos -noinput -eval 'io:write({nodes()})'";
             launch(host(1), variables() + erl);
-            within(SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(run(host(1), "epmd -names")).contains("my_app"));
         } finally {
@@ -259,8 +257,7 @@ final class UnmodifiedImagesTest {
         for (String tool : List.of(script, "USE_NODETOOL=1 " + script)) {
             assertThat(run(host(2), tool + "ping")).isEqualTo("pong\n");
             String nodes = tool + "eval 'lists:member(my_app@h1, nodes()).'";
-            within(SETTLED)
-                    .untilAsserted(() -> assertThat(run(host(2), nodes)).isEqualTo("true\n"));
+            eventually().untilAsserted(() -> assertThat(run(host(2), nodes)).isEqualTo("true\n"));
         }
         run(host(2), script + "stop");
     }
@@ -325,8 +322,7 @@ final class UnmodifiedImagesTest {
 
     private static void awaitListed(String... nodes) {
         for (Host host : List.of(host(4), host(5))) {
-            within(SETTLED)
-                    .untilAsserted(() -> assertThat(host.get("/api/v1/names")).contains(nodes));
+            eventually().untilAsserted(() -> assertThat(host.get("/api/v1/names")).contains(nodes));
         }
     }
 

@@ -10,9 +10,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Runs short commands to their end.
 public final class Commands {
-    /// Few commands take longer than seconds, even on a busy machine: those that compile or wait
-    /// for a broker.
-    private static final int DEADLINE_SECONDS = 180;
+    /// A command that itself waits for [Polling#HANG] has time to say what it missed.
+    private static final long DEADLINE_SECONDS = Polling.HANG.plusMinutes(1).toSeconds();
 
     private Commands() {}
 

@@ -1,11 +1,14 @@
 package io.epmesh.chaos.hosts;
 
+import static io.epmesh.chaos.hosts.Polling.awaitExit;
+
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /// Keeps looking nodes up from a host, in its own process, at most a thousand times a second.
 public final class ConstantLookups implements AutoCloseable {
@@ -60,7 +63,8 @@ public final class ConstantLookups implements AutoCloseable {
     /// A command that runs a class of these tests.
     public static List<String> inJava(Class<?> program) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String classes = Path.of("target", "test-classes").toAbsolutePath().toString();
+        URL location = program.getProtectionDomain().getCodeSource().getLocation();
+        String classes = Path.of(URI.create(location.toString())).toString();
         return List.of(
                 java,
                 "-XX:+UseSerialGC",
@@ -87,6 +91,6 @@ public final class ConstantLookups implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().orTimeout(10, TimeUnit.SECONDS).join();
+        awaitExit(process.destroyForcibly());
     }
 }

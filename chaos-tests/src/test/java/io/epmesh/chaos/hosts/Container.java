@@ -1,5 +1,8 @@
 package io.epmesh.chaos.hosts;
 
+import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
+import static io.epmesh.chaos.hosts.Polling.eventually;
+
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.WaitContainerResultCallback;
 import java.io.IOException;
@@ -17,8 +20,6 @@ import org.testcontainers.containers.GenericContainer;
 /// A host that is a container. Processes enter its namespaces and its freezer's group, as with
 /// `docker exec`, but without going through the engine. One thread kills and starts it.
 public final class Container implements Entry {
-    private static final int END_SECONDS = 20;
-    private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(20);
     private static final Path GROUPS = Path.of("/sys/fs/cgroup");
     private static final String INTO_GROUP = "echo $$ >\"$0\" && exec \"$@\"";
 
@@ -42,7 +43,7 @@ public final class Container implements Entry {
         docker().killContainerCmd(id()).exec();
         docker().waitContainerCmd(id())
                 .exec(new WaitContainerResultCallback())
-                .awaitStatusCode(END_SECONDS, TimeUnit.SECONDS);
+                .awaitStatusCode(HANG_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /// Starts it after [#kill], with the same address.
@@ -58,7 +59,7 @@ public final class Container implements Entry {
     /// Freezes everything in it until [#unpause]. With cgroup v1, the engine gives up if a process
     /// gets no processor time for a moment, so this tries again.
     public void pause() {
-        Polling.within(FREEZE_TIMEOUT).untilAsserted(() -> docker().pauseContainerCmd(id()).exec());
+        eventually().untilAsserted(() -> docker().pauseContainerCmd(id()).exec());
         paused = true;
     }
 

@@ -15,6 +15,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,10 @@ import org.testcontainers.utility.DockerImageName;
 /// Everything that belongs to a run has its prefix, and a lock, so that several can run side by
 /// side. What a killed run left behind is removed by the next one.
 public final class Containers implements AutoCloseable {
+    /// How long a client of a run under faults waits for an answer. A fault may keep its peer
+    /// silent, and the client must go on.
+    public static final Duration PATIENCE = Duration.ofSeconds(5);
+
     private static final String LABEL = "io.epmesh.chaos";
     private static final int RUNS = 9;
     private static final String IMAGE = System.getenv().getOrDefault("CHAOS_IMAGE", "");

@@ -1,7 +1,7 @@
 package io.epmesh.chaos.hosts;
 
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.hosts.Polling.throughout;
-import static io.epmesh.chaos.hosts.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -21,7 +21,6 @@ import org.testcontainers.DockerClientFactory;
 
 /// Tests the harness's own containers: a failure here says nothing about peers.
 final class ContainersTest {
-    private static final Duration SOON = Duration.ofSeconds(10);
 
     @SuppressWarnings("NullAway.Init") // set before each test
     private Containers hosts;
@@ -69,7 +68,7 @@ final class ContainersTest {
 
         hosts.container(host).kill();
         hosts.disk(host).losePower();
-        within(SOON).untilAsserted(() -> assertThat(sleeper.isAlive()).isFalse());
+        eventually().untilAsserted(() -> assertThat(sleeper.isAlive()).isFalse());
         hosts.container(host).start();
 
         assertThat(out(host, "cat %s/a".formatted(data))).isEqualTo("kept");
@@ -94,14 +93,14 @@ final class ContainersTest {
         Process ticker =
                 host.process("sh", "-c", "while :; do echo >>%s; sleep 0.01; done".formatted(ticks))
                         .start();
-        within(SOON).untilAsserted(() -> assertThat(Files.size(ticks)).isPositive());
+        eventually().untilAsserted(() -> assertThat(Files.size(ticks)).isPositive());
 
         hosts.container(host).pause();
         long size = Files.size(ticks);
         throughout(Duration.ofMillis(300), () -> assertThat(Files.size(ticks)).isEqualTo(size));
         hosts.container(host).unpause();
 
-        within(SOON).untilAsserted(() -> assertThat(Files.size(ticks)).isGreaterThan(size));
+        eventually().untilAsserted(() -> assertThat(Files.size(ticks)).isGreaterThan(size));
         host.kill(ticker);
     }
 

@@ -1,5 +1,7 @@
 package io.epmesh.chaos.hosts;
 
+import static io.epmesh.chaos.hosts.Polling.HANG;
+
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -9,12 +11,12 @@ import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /// Sends EPMD requests from the calling thread, which is inside a host's network. It builds the
 /// bytes as the distribution protocol draws them, because the project's own codec is under test.
 public final class EpmdClient {
     private static final int PORT = 4369;
-    private static final int TIMEOUT_MILLIS = 5_000;
 
     private EpmdClient() {}
 
@@ -29,7 +31,13 @@ public final class EpmdClient {
 
     /// Sends PORT_PLEASE2_REQ.
     public static Found lookup(String address, String name) throws IOException {
-        try (Socket socket = request(address, 'z', name.getBytes(StandardCharsets.UTF_8))) {
+        return lookup(address, name, HANG);
+    }
+
+    /// The same with a peer that may stay silent.
+    public static Found lookup(String address, String name, Duration timeout) throws IOException {
+        try (Socket socket =
+                request(address, 'z', name.getBytes(StandardCharsets.UTF_8), timeout)) {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             expect(in, 119);
             if (in.readUnsignedByte() != 0) {
@@ -45,6 +53,11 @@ public final class EpmdClient {
 
     /// Sends ALIVE2_REQ to the peer of this host.
     public static Held register(String name, int port) throws IOException {
+        return register(name, port, HANG);
+    }
+
+    /// The same with a peer that may stay silent.
+    public static Held register(String name, int port, Duration timeout) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(body);
         byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
@@ -56,7 +69,7 @@ public final class EpmdClient {
         out.writeShort(bytes.length);
         out.write(bytes);
         out.writeShort(0);
-        Socket socket = request("127.0.0.1", 'x', body.toByteArray());
+        Socket socket = request("127.0.0.1", 'x', body.toByteArray(), timeout);
         try {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             expect(in, 118);
@@ -81,13 +94,14 @@ public final class EpmdClient {
         }
     }
 
-    private static Socket request(String address, char opcode, byte[] body) throws IOException {
+    private static Socket request(String address, char opcode, byte[] body, Duration timeout)
+            throws IOException {
+        int millis = Math.toIntExact(timeout.toMillis());
         Namespace.renew();
         Socket socket = new Socket();
         try {
-            socket.connect(
-                    new InetSocketAddress(InetAddress.ofLiteral(address), PORT), TIMEOUT_MILLIS);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.connect(new InetSocketAddress(InetAddress.ofLiteral(address), PORT), millis);
+            socket.setSoTimeout(millis);
             ByteArrayOutputStream frame = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(frame);
             out.writeShort(body.length + 1);

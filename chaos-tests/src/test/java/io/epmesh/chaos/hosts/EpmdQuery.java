@@ -1,5 +1,7 @@
 package io.epmesh.chaos.hosts;
 
+import static io.epmesh.chaos.hosts.Polling.HANG;
+
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -41,7 +43,9 @@ public record EpmdQuery(Host from, String target) {
                 od -An -v -tx1 <&3
                 """
                         .formatted(PORT, body.length() >> 8, body.length() & 0xff);
-        String hex = from.run("timeout", "5", "bash", "-c", script, target, body).orFail().out();
+        String seconds = "" + HANG.toSeconds();
+        String hex =
+                from.run("timeout", seconds, "bash", "-c", script, target, body).orFail().out();
         return HexFormat.of().parseHex(hex.replaceAll("\\s+", ""));
     }
 }

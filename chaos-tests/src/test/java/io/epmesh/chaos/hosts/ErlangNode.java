@@ -1,8 +1,12 @@
 package io.epmesh.chaos.hosts;
 
+import static io.epmesh.chaos.hosts.Polling.HANG;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -12,8 +16,11 @@ import java.util.concurrent.TimeUnit;
 /// A real Erlang node as a child process. It evaluates expressions, one per line, and listens at a
 /// port that the test chose, so that the test knows the right answer.
 public final class ErlangNode implements AutoCloseable {
+    /// Flags that give a node time to connect on a busy machine. The timing run has Erlang's 7 s.
+    public static final String SETUP_TIME =
+            "-kernel net_setuptime " + Timing.bound(Duration.ofSeconds(7)).toSeconds();
+
     private static final String ANSWER = "=> ";
-    private static final int ANSWER_SECONDS = 60;
     private static final String PROGRAM =
             """
             Loop = fun Next() ->
@@ -91,6 +98,9 @@ public final class ErlangNode implements AutoCloseable {
                         "-eval",
                         PROGRAM));
         command.addAll(List.of(flags));
+        if (!command.contains("net_setuptime")) {
+            command.addAll(List.of(SETUP_TIME.split(" ")));
+        }
         ProcessBuilder builder = host.process(command.toArray(String[]::new));
         builder.directory(host.directory().toFile());
         return new ErlangNode(host, builder.redirectErrorStream(true).start(), name, port);
@@ -121,6 +131,20 @@ public final class ErlangNode implements AutoCloseable {
     /// Whether `net_adm:ping` of the node is answered.
     public boolean reaches(String node) throws IOException, InterruptedException {
         return eval("net_adm:ping('" + node + "').").equals("pong");
+    }
+
+    /// Whether a ping is answered within three seconds, for pings that must fail and may get no
+    /// answer. A busy machine can only make it false. The node keeps trying to connect.
+    public boolean reachesSoon(String node) throws IOException, InterruptedException {
+        String ping =
+                """
+                {_, Ping} = spawn_monitor(fun() -> exit(net_adm:ping('%s')) end), \
+                receive {'DOWN', Ping, _, _, Answer} -> Answer \
+                after 3000 -> demonitor(Ping, [flush]), pang end.\
+                """;
+        String answer = eval(ping.formatted(node));
+        assertThat(answer).isIn("pong", "pang");
+        return answer.equals("pong");
     }
 
     /// What it has printed so far besides its answers, such as log lines.
@@ -169,7 +193,7 @@ public final class ErlangNode implements AutoCloseable {
     }
 
     private String answer() throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(ANSWER_SECONDS);
+        long end = System.nanoTime() + HANG.toNanos();
         while (true) {
             String line = lines.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (line == null || line.isEmpty()) {

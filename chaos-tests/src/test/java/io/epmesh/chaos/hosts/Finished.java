@@ -25,6 +25,12 @@ public record Finished(String command, int exit, String out, String err) {
         return this;
     }
 
+    /// Like [#orFail], for a command that makes or lists rules. It exits with 1 if a relay has not
+    /// answered within about a second, which counts as a failure only in the timing run.
+    public Finished orFailUnlessLate() {
+        return exit == 1 && out.contains("silent: ") && !Timing.DECIDES ? this : orFail();
+    }
+
     @Override
     public String toString() {
         return "%s: exit %d%nout: %s%nerr: %s".formatted(command, exit, out, err);

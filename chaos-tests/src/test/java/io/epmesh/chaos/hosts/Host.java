@@ -1,5 +1,8 @@
 package io.epmesh.chaos.hosts;
 
+import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
+import static io.epmesh.chaos.hosts.Polling.awaitExit;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.testkit.Launcher;
 import io.epmesh.testkit.PeerHandle;
@@ -18,7 +21,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// One host: a network, a host name, an address, a directory for its files.
@@ -28,7 +30,6 @@ import java.util.stream.Collectors;
 /// @param address its IPv4 address
 /// @param directory where its peer keeps configuration, data and log
 public record Host(Entry entry, String name, String address, Path directory) {
-    private static final int API_MILLIS = 10_000;
 
     /// Prepares a process on this host. Like a service it gets its own session: a kernel that
     /// schedules by session then treats it like any other program on the machine, not as one of the
@@ -41,7 +42,7 @@ public record Host(Entry entry, String name, String address, Path directory) {
     public void kill(Process process) {
         entry.inside(process).destroyForcibly();
         signal("CONT", process.toHandle()); // a launcher stops together with its child
-        process.onExit().orTimeout(10, TimeUnit.SECONDS).join();
+        awaitExit(process);
     }
 
     /// Sends a signal to a process started by [#process].
@@ -86,8 +87,8 @@ public record Host(Entry entry, String name, String address, Path directory) {
                     try (Socket socket = new Socket()) {
                         socket.connect(
                                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 4371),
-                                API_MILLIS);
-                        socket.setSoTimeout(API_MILLIS);
+                                HANG_MILLIS);
+                        socket.setSoTimeout(HANG_MILLIS);
                         socket.getOutputStream()
                                 .write(
                                         "GET %s HTTP/1.0\r\nHost: 127.0.0.1:4371\r\n\r\n"

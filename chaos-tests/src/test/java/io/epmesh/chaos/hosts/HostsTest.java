@@ -1,16 +1,14 @@
 package io.epmesh.chaos.hosts;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests the harness itself, with the C epmd: a failure here says nothing about peers.
 final class HostsTest {
-    private static final Duration SOON = Duration.ofSeconds(10);
 
     /// A node gives up an unanswered connection after two seconds instead of seven.
     private static final String[] GIVE_UP = {"-kernel", "net_setuptime", "2"};
@@ -23,7 +21,7 @@ final class HostsTest {
         hosts = Hosts.start(2);
         for (Host host : hosts.all()) {
             host.process("epmd").redirectErrorStream(true).start();
-            within(SOON).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
+            eventually().untilAsserted(() -> host.epmdOf("127.0.0.1").names());
         }
     }
 
@@ -62,6 +60,6 @@ final class HostsTest {
 
         node.kill();
 
-        within(SOON).untilAsserted(() -> assertThat(h1.epmdOf("h1").lookup("a")).isEmpty());
+        eventually().untilAsserted(() -> assertThat(h1.epmdOf("h1").lookup("a")).isEmpty());
     }
 }

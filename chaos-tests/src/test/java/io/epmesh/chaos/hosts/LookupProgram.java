@@ -1,5 +1,7 @@
 package io.epmesh.chaos.hosts;
 
+import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -14,7 +16,6 @@ import java.util.concurrent.locks.LockSupport;
 /// because it must run within a host.
 final class LookupProgram {
     private static final int EPMD_PORT = 4369;
-    private static final int PATIENCE_MILLIS = 10_000;
     private static final String CUT_OFF = "cut off";
     private static final long PAUSE_NANOS = 1_000_000;
 
@@ -57,8 +58,8 @@ final class LookupProgram {
                 ("\0" + (char) (name.length() + 1) + "z" + name)
                         .getBytes(StandardCharsets.ISO_8859_1);
         try (Socket socket = new Socket()) {
-            socket.setSoTimeout(PATIENCE_MILLIS);
-            socket.connect(new InetSocketAddress(host, EPMD_PORT), PATIENCE_MILLIS);
+            socket.setSoTimeout(HANG_MILLIS);
+            socket.connect(new InetSocketAddress(host, EPMD_PORT), HANG_MILLIS);
             socket.getOutputStream().write(request);
             byte[] reply = socket.getInputStream().readAllBytes();
             if (reply.length < 2) {

@@ -1,6 +1,6 @@
 package io.epmesh.chaos.hosts;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,11 +12,9 @@ import java.util.function.Consumer;
 
 /// Hosts that each have a peer, joined to one mesh. The peers' logs are kept in `target/logs`.
 public final class Mesh implements AutoCloseable {
-    /// Within this time, by design, the mesh knows what happens on a reachable host.
+    /// Within this time, by design, the mesh knows what happens on a reachable host. It is for
+    /// [Timing#promised].
     public static final Duration PROMPT = Duration.ofSeconds(1);
-
-    /// Enough, on a busy machine, for things without a promised time, such as joining.
-    public static final Duration SETTLED = Duration.ofSeconds(20);
 
     private final Hosts hosts;
     private final String name;
@@ -70,7 +68,7 @@ public final class Mesh implements AutoCloseable {
 
     private void awaitPeers() {
         peers.forEach(Peer::awaitEpmd);
-        within(SETTLED).untilAsserted(this::checkAllPeersAreUp);
+        eventually().untilAsserted(this::checkAllPeersAreUp);
     }
 
     /// Ends all nodes and faults, and waits until no trace of them is left, for the next test.
@@ -78,8 +76,8 @@ public final class Mesh implements AutoCloseable {
         hosts.heal();
         nodes.forEach(ErlangNode::kill);
         nodes.clear();
-        within(SETTLED).untilAsserted(this::checkAllPeersAreUp);
-        within(SETTLED).untilAsserted(this::checkNoNodes);
+        eventually().untilAsserted(this::checkAllPeersAreUp);
+        eventually().untilAsserted(this::checkNoNodes);
     }
 
     private void checkNoNodes() {

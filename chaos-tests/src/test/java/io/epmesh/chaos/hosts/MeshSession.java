@@ -1,5 +1,6 @@
 package io.epmesh.chaos.hosts;
 
+import static io.epmesh.chaos.hosts.Polling.HANG;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
@@ -11,6 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// `docs/internals/mesh-protocol.md`.
 public final class MeshSession implements AutoCloseable {
     private static final int PORT = 4369;
-    private static final int TIMEOUT_MILLIS = 5_000;
     private static final int TAKES_WARNINGS = 1;
     private static final int ADD_MAPPING = 5;
     private static final int REMOVE_MAPPING = 6;
@@ -33,20 +34,19 @@ public final class MeshSession implements AutoCloseable {
     private static final int SLOW = 50;
     private static final int CONNECT = 53;
 
-    /// Longer, because a peer asks all others about the effect of an order.
-    private static final int ORDER_MILLIS = 10_000;
-
     private static final int WELCOME = 128;
     private static final int WARNING = 254;
     private static final int ERROR = 255;
 
     private final Socket socket;
     private final DataInputStream in;
+    private final int timeoutMillis;
     private int requests;
     private String warning = "";
 
     private MeshSession(Socket socket) throws IOException {
         this.socket = socket;
+        this.timeoutMillis = socket.getSoTimeout();
         this.in = new DataInputStream(socket.getInputStream());
     }
 
@@ -61,19 +61,29 @@ public final class MeshSession implements AutoCloseable {
 
     /// Opens a session with the host's own peer.
     public static MeshSession open() throws IOException {
-        return open("127.0.0.1", "", "");
+        return open(HANG);
+    }
+
+    /// The same with a peer that may stay silent.
+    public static MeshSession open(Duration timeout) throws IOException {
+        return open("127.0.0.1", "", "", timeout);
     }
 
     /// Opens a session with the peer at an address.
     ///
     /// @param node the client's name, in ASCII or other characters of at most three bytes
     public static MeshSession open(String address, String node, String token) throws IOException {
+        return open(address, node, token, HANG);
+    }
+
+    private static MeshSession open(String address, String node, String token, Duration timeout)
+            throws IOException {
+        int millis = Math.toIntExact(timeout.toMillis());
         Namespace.renew();
         Socket socket = new Socket();
         try {
-            socket.connect(
-                    new InetSocketAddress(InetAddress.ofLiteral(address), PORT), TIMEOUT_MILLIS);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.connect(new InetSocketAddress(InetAddress.ofLiteral(address), PORT), millis);
+            socket.setSoTimeout(millis);
             ByteArrayOutputStream hello = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(hello);
             out.writeShort(1 + 2 + 2 + 2 + 2 + 4 + (node + token).getBytes(UTF_8).length);
@@ -205,7 +215,7 @@ public final class MeshSession implements AutoCloseable {
     /// The answer to an order comes in as many frames as it needs.
     private void order(int type, byte[] body) throws IOException {
         send(type, body);
-        socket.setSoTimeout(ORDER_MILLIS);
+        socket.setSoTimeout(2 * timeoutMillis); // the peer asks all others about its effect
         boolean hasMore = true;
         while (hasMore) {
             hasMore = read(type + 128).readBoolean();
@@ -267,7 +277,7 @@ public final class MeshSession implements AutoCloseable {
 
     /// Skips what the peer sends until it closes the session.
     public void awaitEnd() throws IOException {
-        socket.setSoTimeout(ORDER_MILLIS);
+        socket.setSoTimeout(timeoutMillis);
         var _ = in.readAllBytes();
     }
 

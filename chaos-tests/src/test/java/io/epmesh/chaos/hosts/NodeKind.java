@@ -1,5 +1,6 @@
 package io.epmesh.chaos.hosts;
 
+import static io.epmesh.chaos.hosts.Polling.awaitExit;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// A kind of node that speaks Erlang's distribution protocol, and how to start one.
@@ -58,7 +58,7 @@ public enum NodeKind {
     /// @param port where the node says that it listens
     public record Running(Process process, String fullName, int port) implements AutoCloseable {
         public void kill() {
-            process.destroyForcibly().onExit().orTimeout(10, TimeUnit.SECONDS).join();
+            awaitExit(process.destroyForcibly());
         }
 
         @Override

@@ -1,16 +1,15 @@
 package io.epmesh.chaos.hosts;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.awaitExit;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
@@ -32,8 +31,6 @@ public final class Peer implements AutoCloseable {
 
     /// A package has its own jars.
     static final boolean IS_PACKAGE = System.getProperty("epmesh.launcher") != null;
-
-    private static final Duration START = Duration.ofSeconds(30);
 
     private final Host host;
     private Process process;
@@ -164,7 +161,7 @@ public final class Peer implements AutoCloseable {
 
     private void await(Action answer) {
         try {
-            within(START)
+            eventually()
                     .untilAsserted(() -> {
                         if (process.isAlive()) {
                             answer.run();
@@ -214,7 +211,7 @@ public final class Peer implements AutoCloseable {
     /// Asks it to end (SIGTERM), as a service manager does, and waits for it.
     public void stop() {
         host.signal("TERM", process);
-        process.onExit().orTimeout(20, TimeUnit.SECONDS).join();
+        awaitExit(process);
     }
 
     /// Starts it again with the same configuration and data, after [#kill] or [#stop].

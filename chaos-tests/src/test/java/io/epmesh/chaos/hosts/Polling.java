@@ -3,13 +3,17 @@ package io.epmesh.chaos.hosts;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ThrowingRunnable;
 
 /// Awaitility's settings for assertions about hosts.
 public final class Polling {
+    /// [#HANG] for sockets.
+    public static final int HANG_MILLIS = 120_000;
+
     /// The bound of every wait. It only bounds a hang, so it decides no verdict on a busy machine.
-    public static final Duration HANG = Duration.ofMinutes(2);
+    public static final Duration HANG = Duration.ofMillis(HANG_MILLIS);
 
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
@@ -19,6 +23,11 @@ public final class Polling {
     /// Waits for at most [#HANG].
     public static ConditionFactory eventually() {
         return within(HANG);
+    }
+
+    /// Waits for the end of a process, for at most [#HANG].
+    public static void awaitExit(Process process) {
+        process.onExit().orTimeout(HANG_MILLIS, TimeUnit.MILLISECONDS).join();
     }
 
     /// Waits for at most `bound`, and tries again after an exception. The pauses grow, since a try

@@ -1,6 +1,6 @@
 package io.epmesh.chaos.hosts;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +19,7 @@ public final class SavedNodes {
 
     /// Waits for the registration of a short name.
     public static void await(Host host, String name) {
-        within(Mesh.SETTLED).untilAsserted(() -> assertThat(journal(host)).contains(field(name)));
+        eventually().untilAsserted(() -> assertThat(journal(host)).contains(field(name)));
     }
 
     /// Waits until a node's last record has the name that it gave in a handshake. A node in another
@@ -27,7 +27,7 @@ public final class SavedNodes {
     public static void awaitFullName(Host host, ErlangNode node) {
         String[] parts = node.fullName().split("@", 2);
         String name = field(parts[0]);
-        within(Mesh.SETTLED)
+        eventually()
                 .untilAsserted(() -> {
                     String journal = journal(host);
                     assertThat(journal).contains(name);

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.hosts;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -116,7 +115,8 @@ public final class TlsMesh implements AutoCloseable {
     public ErlangNode launch(int host, Otp otp, String setup, String flags) throws IOException {
         return ErlangNode.shell(
                 Workplace.of(host(host)),
-                "%s%s; exec erl -start_epmd false %s".formatted(otp.select, setup, flags),
+                "%s%s; exec erl -start_epmd false %s %s"
+                        .formatted(otp.select, setup, ErlangNode.SETUP_TIME, flags),
                 flags);
     }
 
@@ -133,7 +133,7 @@ public final class TlsMesh implements AutoCloseable {
 
     /// Waits until the peer of `h1` lists these nodes under the names that they gave themselves.
     public void awaitVerified(String... nodes) {
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(host(1).api("names?scope=mesh").findParents("hostIs"))
                                 .filteredOn(it -> it.path("hostIs").asText().equals("verified"))

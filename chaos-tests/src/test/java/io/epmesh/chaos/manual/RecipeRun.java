@@ -1,6 +1,7 @@
 package io.epmesh.chaos.manual;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.awaitExit;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
@@ -10,13 +11,11 @@ import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Workplace;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,10 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs recipes on some hosts, to the letter, with the programs that they name.
 public final class RecipeRun {
-    /// Time for what a recipe waits for, such as the end of a one-minute cut, on a busy machine.
-    private static final Duration SHOWN = Duration.ofMinutes(2);
-
-    private static final Duration START = Duration.ofSeconds(60);
 
     /// How a program makes its headings bold.
     private static final String STYLE = "\u001b\\[[0-9;]*m";
@@ -72,7 +67,7 @@ public final class RecipeRun {
                     if (step.shown().isEmpty()) {
                         var _ = perform(step);
                     } else {
-                        within(SHOWN).untilAsserted(() -> check(step));
+                        eventually().untilAsserted(() -> check(step));
                     }
                 }
             }
@@ -145,7 +140,7 @@ public final class RecipeRun {
         if (step.text().equals("^C")) {
             Process peer = there(peers.get(host), step);
             host.signal("TERM", peer);
-            peer.onExit().get(START.toSeconds(), TimeUnit.SECONDS);
+            awaitExit(peer);
             return "";
         }
         Matcher eval = EVAL.matcher(step.text());
@@ -195,7 +190,7 @@ public final class RecipeRun {
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                         .start();
         peers.put(host, process);
-        within(START)
+        eventually()
                 .untilAsserted(() -> {
                     String said = Files.readString(log).substring((int) before);
                     assertThat(process.isAlive()).as("%s: %s", command, said).isTrue();

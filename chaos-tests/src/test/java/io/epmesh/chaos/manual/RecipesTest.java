@@ -1,7 +1,6 @@
 package io.epmesh.chaos.manual;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -30,7 +29,7 @@ final class RecipesTest {
         run = new RecipeRun(hosts);
         run.follow(Recipe.read(PAGE, "Three hosts to try it on"));
         for (Host host : hosts.all()) {
-            within(SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(host.api("peers").findParents("id")).hasSize(3));
         }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -211,7 +212,11 @@ public final class Cluster {
             }
         }
         if (hasErlang(host) && !erlang.containsKey(host)) {
-            String[] flags = plan.erlFlags().apply(host).toArray(String[]::new);
+            // Erlang's default, so that a ping across a partition ends.
+            Stream<String> setupTime = Stream.of("-kernel", "net_setuptime", "7");
+            String[] flags =
+                    Stream.concat(setupTime, plan.erlFlags().apply(host).stream())
+                            .toArray(String[]::new);
             erlangSince.put(host, history.now());
             erlang.put(host, ErlangNode.start(host, "erl", port(host), flags));
         }
@@ -269,7 +274,9 @@ public final class Cluster {
                         () -> {
                             try {
                                 eventually()
-                                        .untilAsserted(() -> EpmdClient.lookup("127.0.0.1", "x"));
+                                        .untilAsserted(() ->
+                                                EpmdClient.lookup(
+                                                        "127.0.0.1", "x", Containers.PATIENCE));
                                 ended(host, "down", downSince.remove(host));
                             } catch (ConditionTimeoutException e) {
                                 error(host, "the peer does not start: " + e.getCause());

@@ -3,6 +3,7 @@ package io.epmesh.chaos.nemesis;
 import io.epmesh.chaos.history.History;
 import io.epmesh.chaos.history.Operation;
 import io.epmesh.chaos.history.Outcome;
+import io.epmesh.chaos.hosts.Containers;
 import io.epmesh.chaos.hosts.EpmdClient;
 import io.epmesh.chaos.hosts.Host;
 import java.io.DataInputStream;
@@ -135,7 +136,7 @@ final class RawNode {
         }
 
         private Socket register(long asked) throws IOException {
-            EpmdClient.Held held = EpmdClient.register(name, port);
+            EpmdClient.Held held = EpmdClient.register(name, port, Containers.PATIENCE);
             registered(Outcome.OK, asked, "" + held.creation());
             creation.complete(held.creation());
             return held.socket();

@@ -1,11 +1,10 @@
 package io.epmesh.chaos.programs;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
-import io.epmesh.chaos.hosts.Mesh;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +46,7 @@ public final class NameServer {
             resolvConf(each, "nameserver " + host.address() + "\n");
         }
         process = host.process(command.toArray(String[]::new)).start();
-        within(Mesh.SETTLED).untilAsserted(() -> host.run("getent", "hosts", SEED).orFail());
+        eventually().untilAsserted(() -> host.run("getent", "hosts", SEED).orFail());
     }
 
     /// Rewrites the `/etc/resolv.conf` of a host, also for its running processes.

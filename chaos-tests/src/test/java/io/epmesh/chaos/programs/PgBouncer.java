@@ -1,10 +1,9 @@
 package io.epmesh.chaos.programs;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Host;
-import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +42,7 @@ public final class PgBouncer {
         List<String> command = new ArrayList<>(Postgres.NOT_AS_ROOT);
         command.addAll(List.of("" + program(), "" + settings));
         host.process(command.toArray(String[]::new)).redirectError(logFile().toFile()).start();
-        within(Mesh.SETTLED).untilAsserted(() -> assertThat(log()).contains("process up"));
+        eventually().untilAsserted(() -> assertThat(log()).contains("process up"));
     }
 
     private static Path program() {

@@ -1,6 +1,7 @@
 package io.epmesh.chaos.programs;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.HANG;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.Commands;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,6 @@ import java.util.Map;
 /// @param host where it runs
 /// @param process its virtual machine
 public record RabbitMq(Host host, Process process) {
-    private static final Duration START = Duration.ofSeconds(60);
     private static final Path UNPACKED = Peer.ROOT.resolve("target/otp/rabbitmq");
 
     /// Starts `rabbit@HOST`; [#awaitStart] waits until it is up.
@@ -86,7 +85,7 @@ public record RabbitMq(Host host, Process process) {
     /// Waits until it has started.
     public void awaitStart() {
         // This fails at once while the node is not registered.
-        within(START).untilAsserted(() -> ctl("await_startup", "--timeout", "30"));
+        eventually().untilAsserted(() -> ctl("await_startup", "--timeout", "" + HANG.toSeconds()));
     }
 
     /// Runs `rabbitmqctl` with these arguments, which must succeed.

@@ -1,13 +1,12 @@
 package io.epmesh.chaos.programs;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
-import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,7 +118,7 @@ public final class SshForward {
     }
 
     private void awaitListener(Host host, String port, String program) {
-        within(Mesh.SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(host.run("ss", "-Hltn", "sport = :" + port).out())
                                 .as(

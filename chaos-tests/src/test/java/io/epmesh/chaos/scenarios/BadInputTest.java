@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
@@ -51,7 +50,7 @@ final class BadInputTest {
         try (Hosts hosts = Hosts.start(1)) {
             Host host = hosts.host(1);
             host.process("epmd").redirectErrorStream(true).start();
-            within(SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
+            eventually().untilAsserted(() -> host.epmdOf("127.0.0.1").names());
 
             Finished start = host.epmesh("start", "--data-dir", host.directory() + "/data");
 
@@ -81,9 +80,9 @@ final class BadInputTest {
                 }
             }
 
-            within(SETTLED).untilAsserted(mesh::checkAllPeersAreUp);
+            eventually().untilAsserted(mesh::checkAllPeersAreUp);
             mesh.checkLookup("rabbit@h1", OptionalInt.of(9101));
-            within(SETTLED).untilAsserted(mesh::checkAllAreConverged);
+            eventually().untilAsserted(mesh::checkAllAreConverged);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangClient;
@@ -27,7 +27,7 @@ final class BehindTest {
         Host h1 = mesh.host(1);
         Host h2 = mesh.host(2);
         h2.epmesh("add-node", "kept@h1", "1").orFail();
-        within(Mesh.SETTLED).untilAsserted(() -> h1.epmesh("lookup", "kept@h1").orFail());
+        eventually().untilAsserted(() -> h1.epmesh("lookup", "kept@h1").orFail());
         mesh.hosts().cut(h1, h2);
         h1.epmesh("add-node", "kept@h1", "2").orFail();
         h1.epmesh("add-node", "db@h1", "3").orFail();
@@ -81,11 +81,11 @@ final class BehindTest {
         Host h1 = mesh.host(1);
         Host h2 = mesh.host(2);
         mesh.hosts().heal();
-        within(Mesh.SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(h2.epmesh("remove-node", "db@h1").orFail().err()).isEmpty());
 
-        within(Mesh.SETTLED)
+        eventually()
                 .untilAsserted(
                         () -> assertThat(h1.get("/api/v1/mappings")).doesNotContain("db@h1"));
         assertThat(h1.get("/api/v1/nodes/kept@h1")).contains("\"port\":1,");

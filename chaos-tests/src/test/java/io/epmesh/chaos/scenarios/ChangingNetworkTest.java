@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangNode;
@@ -21,7 +20,7 @@ final class ChangingNetworkTest {
 
     private static void awaitMet(Hosts hosts) {
         for (Host host : hosts.all()) {
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(host.api("peers").findParents("id"))
                                     .as("peers on %s", host)
@@ -59,7 +58,7 @@ final class ChangingNetworkTest {
     }
 
     private static void awaitAddress(Host observer, String address) {
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(observer.api("peers").findParents("id"))
                                 .filteredOn(peer -> peer.path("state").asText().equals("up"))
@@ -131,7 +130,7 @@ final class ChangingNetworkTest {
             peer.restartWith(names, Path.of("/etc/hosts"));
             peer.awaitHttp();
             awaitAddress(seed, "192.0.2.7");
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(seed.run("ss", "-ltn").out())
                                     .as("without a key, only private addresses are added")
@@ -169,7 +168,7 @@ final class ChangingNetworkTest {
 
             Peer.joining(hosts.host(3), seed).awaitHttp();
 
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(hosts.host(3).epmesh("peers").out())
                                     .contains(seed.address() + ",fd63::1"));
@@ -190,7 +189,7 @@ final class ChangingNetworkTest {
                     Peer.start(moving, JOIN + "\ngossip-address = eth0\nadvertise = 10.9.0.0/16");
             Peer.start(other, JOIN + "\ngossip-address = 10.213.0.0/16").awaitHttp();
             peer.awaitHttp();
-            within(SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(peer.log()).containsOnlyOnce("no address in eth0"));
             assertThat(moving.epmesh("doctor").out()).contains("no address in 10.9.0.0/16");
@@ -207,7 +206,7 @@ final class ChangingNetworkTest {
             assertThat(other.get("/api/v1/peers")).contains("[\"10.9.0.5\"]");
 
             moving.run("ip", "address", "del", "10.9.0.5/32", "dev", "lo").orFail();
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(other.get("/api/v1/peers")).contains("[\"10.9.0.3\"]"));
         }
@@ -225,7 +224,7 @@ final class ChangingNetworkTest {
                             Peer.start(hosts.host(1), JOIN),
                             Peer.start(pinned, JOIN + "\ngossip-address = " + pinned.address()));
             peers.forEach(Peer::awaitEpmd);
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(peers.getLast().log())
                                     .containsOnlyOnce("does not have " + pinned.address()));
@@ -246,7 +245,7 @@ final class ChangingNetworkTest {
             try (ErlangNode node = ErlangNode.start(moving, "a", 9101)) {
                 move(moving, "10.213.77.101");
 
-                within(SETTLED)
+                eventually()
                         .untilAsserted(() ->
                                 assertThat(hosts.host(2).api("names").findParents("node"))
                                         .singleElement()

@@ -1,10 +1,11 @@
 package io.epmesh.chaos.scenarios;
 
+import static io.epmesh.chaos.hosts.Polling.awaitExit;
+
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.TcpSocket;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 
 /// A process on a host that registers a name with raw bytes, at any EPMD port and for any
 /// distribution port, and keeps the connection until it is killed. It does not listen at that port;
@@ -92,7 +93,7 @@ final class Claimant implements AutoCloseable {
 
     /// Sends it SIGKILL and waits for its end.
     void kill() {
-        process.destroyForcibly().onExit().orTimeout(10, TimeUnit.SECONDS).join();
+        awaitExit(process.destroyForcibly());
     }
 
     @Override

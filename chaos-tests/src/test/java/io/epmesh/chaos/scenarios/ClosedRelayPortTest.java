@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangNode;
@@ -21,7 +20,7 @@ final class ClosedRelayPortTest {
             Peer.start(h2, "join = h1\nrelay = module\nrelay-port = 5000").awaitEpmd();
             first.awaitHttp();
             try (ErlangNode node = ErlangNode.start(h2, "b", 9101)) {
-                within(SETTLED)
+                eventually()
                         .untilAsserted(() ->
                                 assertThat(h1.get("/api/v1/names")).contains(node.fullName()));
                 assertThat(h1.epmesh("doctor").out()).doesNotContain("relay-port of");

@@ -1,12 +1,11 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
-import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.programs.RabbitMq;
 import java.util.ArrayList;
@@ -91,7 +90,7 @@ final class ClusterMoveTest {
     private static void startEpmds(Hosts hosts) throws Exception {
         for (Host host : hosts.all()) {
             host.process("epmd").redirectError(ProcessBuilder.Redirect.DISCARD).start();
-            within(Mesh.SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
+            eventually().untilAsserted(() -> host.epmdOf("127.0.0.1").names());
         }
     }
 
@@ -150,7 +149,7 @@ final class ClusterMoveTest {
         Peer peer = Peer.start(host, mesh + "\ntakeover = true");
         peer.awaitHttp();
         assertThat(peer.log()).contains("adopted 2 of 2");
-        within(Mesh.SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(host.api("names?scope=local").findParents("node"))
                                 .hasSize(2)

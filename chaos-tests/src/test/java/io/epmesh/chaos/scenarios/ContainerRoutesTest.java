@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -74,7 +73,7 @@ final class ContainerRoutesTest {
         ebin = ErlangClient.install(files.resolve("lib"));
         peers.forEach(Peer::awaitHttp);
         for (Host host : mesh) {
-            within(SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(host.api("peers").findParents("state")).hasSize(4));
         }
@@ -110,7 +109,7 @@ final class ContainerRoutesTest {
         } finally {
             host(2).epmesh("fix", "--all").orFail();
         }
-        within(SETTLED).untilAsserted(() -> assertThat(far.reaches("app@decade")).isTrue());
+        eventually().untilAsserted(() -> assertThat(far.reaches("app@decade")).isTrue());
 
         first.kill();
         second.kill();
@@ -141,7 +140,7 @@ final class ContainerRoutesTest {
     void ordinaryNode_andContainersBehindARelay_reachEachOther() throws Exception {
         inContainer(container(2), "web@facade", PORT);
         inContainer(container(1), "named@h1", PORT);
-        within(SETTLED)
+        eventually()
                 .untilAsserted(
                         () -> assertThat(Path.of(data(3, "hosts"))).content().contains("facade"));
         ErlangNode plain =
@@ -267,7 +266,7 @@ final class ContainerRoutesTest {
     }
 
     private static void awaitCluster(ErlangNode node, String others) {
-        within(SETTLED)
+        eventually()
                 .untilAsserted(
                         () -> assertThat(node.eval("lists:sort(nodes()).")).isEqualTo(others));
     }
@@ -308,8 +307,7 @@ final class ContainerRoutesTest {
             return node; // only its own peer lists it
         }
         for (Host each : hosts.all().subList(0, 4)) {
-            within(SETTLED)
-                    .untilAsserted(() -> assertThat(each.get("/api/v1/names")).contains(name));
+            eventually().untilAsserted(() -> assertThat(each.get("/api/v1/names")).contains(name));
         }
         return node;
     }

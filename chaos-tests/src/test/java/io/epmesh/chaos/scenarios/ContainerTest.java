@@ -1,7 +1,8 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
+import static io.epmesh.chaos.hosts.Polling.eventually;
+import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +16,7 @@ import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.RawCable;
 import io.epmesh.chaos.hosts.SavedNodes;
+import io.epmesh.chaos.hosts.Timed;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -28,9 +30,6 @@ import org.junit.jupiter.api.Test;
 /// its loopback is redirected to h1, as a container's network would do.
 final class ContainerTest {
     private static final int PORT = 9105;
-
-    /// The longest pause between two questions, the time they take, and some reserve.
-    private static final Duration LATE = Duration.ofSeconds(20);
 
     private static void lead(Host container, Host host) {
         container.run("sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1").orFail();
@@ -80,7 +79,7 @@ final class ContainerTest {
             try (ErlangNode node = ErlangNode.start(container, "c", PORT)) {
                 assertThat(node.fullName()).isEqualTo("c@h2");
                 for (Host each : List.of(h1, h3)) {
-                    within(SETTLED)
+                    eventually()
                             .untilAsserted(() -> checkAddress(each, "c@h2", "10.213.77.2", "live"));
                 }
                 // Hosts that may register may also ask, and so may hosts with a peer; nobody else.
@@ -100,13 +99,13 @@ final class ContainerTest {
                             .hasSize(start)
                             .allMatch(line -> line.contains("dropped: []"));
                     for (Host each : List.of(h1, h3)) {
-                        within(SETTLED)
+                        eventually()
                                 .untilAsserted(
                                         () -> checkAddress(each, "c@h2", "10.213.77.2", "live"));
                     }
                 }
             }
-            within(SETTLED).untilAsserted(() -> Mesh.checkLookup(h3, "c@h2", OptionalInt.empty()));
+            eventually().untilAsserted(() -> Mesh.checkLookup(h3, "c@h2", OptionalInt.empty()));
         }
     }
 
@@ -118,8 +117,7 @@ final class ContainerTest {
             Host container = hosts.host(2);
             Peer peer = startPeer(h1, container, "register-allow = 10.213.77.2/32");
             try (ErlangNode node = ErlangNode.start(container, "c", PORT)) {
-                within(SETTLED)
-                        .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
+                eventually().untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
                 String since = h1.api("nodes/c@h2").path("since").asText();
                 SavedNodes.awaitFullName(h1, node);
                 container.signal("STOP", node.process());
@@ -135,14 +133,13 @@ final class ContainerTest {
 
                 container.signal("CONT", node.process());
 
-                within(LATE)
+                eventually()
                         .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "adopted"));
                 assertThat(h1.epmdOf("127.0.0.1").lookup("c")).hasValue(PORT);
                 assertThat(h1.api("nodes/c@h2").path("since").asText()).isEqualTo(since);
                 assertThat(peer.log()).contains("adopted late");
                 refuseEpmd("-D", container, h1);
-                within(SETTLED)
-                        .untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
+                eventually().untilAsserted(() -> checkAddress(h1, "c@h2", "10.213.77.2", "live"));
             }
         }
     }
@@ -165,9 +162,9 @@ final class ContainerTest {
                                             h1.address(),
                                             EpmdClient.lookup(h1.address(), "c").port()))) {
                 source.getOutputStream().write(hello);
-                node.setSoTimeout(RawCable.TIMEOUT_MILLIS);
+                node.setSoTimeout(HANG_MILLIS);
                 // The peer connects too, to ask for the node's name.
-                within(LATE)
+                eventually()
                         .untilAsserted(() ->
                                 assertThat(
                                                 container.call(() -> {
@@ -193,6 +190,7 @@ final class ContainerTest {
 
     /// The peer writes nothing to an ordinary node, but tells one with the client of each change.
     @Test
+    @Timed
     void node_ofAContainerThatVanishes_isWithdrawnWithinHalfAMinute() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host h1 = hosts.host(1);
@@ -203,11 +201,10 @@ final class ContainerTest {
             try (ErlangNode _ = ErlangNode.start(container, "c", PORT);
                     ErlangNode _ = ErlangNode.start(container, "d", PORT + 1, client)) {
                 assertThat(h1.epmdOf("127.0.0.1").lookup("c")).hasValue(PORT);
-                within(SETTLED)
-                        .untilAsserted(() -> checkAddress(h1, "d@h2", "10.213.77.2", "live"));
+                eventually().untilAsserted(() -> checkAddress(h1, "d@h2", "10.213.77.2", "live"));
                 h1.dropFrom(container);
                 try (ErlangNode _ = ErlangNode.start(h1, "news", PORT)) {
-                    within(Duration.ofSeconds(40))
+                    promised(Duration.ofSeconds(40))
                             .untilAsserted(() -> {
                                 assertThat(h1.epmdOf("127.0.0.1").lookup("c")).isEmpty();
                                 assertThat(h1.epmdOf("127.0.0.1").lookup("d")).isEmpty();

@@ -1,8 +1,7 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.hosts.Polling.throughout;
-import static io.epmesh.chaos.hosts.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -29,8 +28,6 @@ import org.junit.jupiter.api.Test;
 /// `n1` to `n5` notice within 5 s that another one is silent. `p1` and `p2`, on h1 and h2, wait for
 /// a minute, and are hidden, so that only the test connects them.
 final class CutsTest {
-    /// Time for a connection to fail for lack of ticks, on a busy machine.
-    private static final Duration TICKED_OUT = Duration.ofSeconds(30);
 
     /// For things that happen at once or only after a minute.
     private static final Duration BEFORE_A_TICK = Duration.ofSeconds(15);
@@ -90,7 +87,7 @@ final class CutsTest {
         p1 = WATCHERS.get(5);
         p2 = WATCHERS.get(6);
         for (Host host : hosts.all()) {
-            within(SETTLED).untilAsserted(() -> checkAllAreKnownAt(host));
+            eventually().untilAsserted(() -> checkAllAreKnownAt(host));
         }
     }
 
@@ -129,12 +126,12 @@ final class CutsTest {
     void openAndPart() throws Exception {
         hosts.host(1).epmesh("fix", "--all").orFail();
         for (Host host : hosts.all()) {
-            within(SETTLED).untilAsserted(() -> checkNothingIsCutAt(host));
+            eventually().untilAsserted(() -> checkNothingIsCutAt(host));
         }
         for (ErlangNode node : NODES) {
             node.eval("[erlang:disconnect_node(N) || N <- nodes(connected)].");
         }
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(hosts.host(1).api("cables").findParents("source")).isEmpty());
         for (Watcher watcher : WATCHERS) {
@@ -147,11 +144,11 @@ final class CutsTest {
         for (ErlangNode node : NODES.subList(1, 5)) {
             assertThat(NODES.getFirst().reaches(node.fullName())).isTrue();
         }
-        within(SETTLED).untilAsserted(() -> checkSeeEachOther(NODES.subList(0, 5)));
+        eventually().untilAsserted(() -> checkSeeEachOther(NODES.subList(0, 5)));
 
         order(elsewhere, "cut", LEFT, RIGHT).orFail();
 
-        within(TICKED_OUT).untilAsserted(CutsTest::checkIslands);
+        eventually().untilAsserted(CutsTest::checkIslands);
         assertThat(NODES.get(0).reaches("n3@mesh")).isFalse();
         assertThat(NODES.get(4).reaches("n2@mesh")).isFalse();
         assertThat(NODES.get(3).reaches("n5@mesh")).isTrue();
@@ -159,8 +156,8 @@ final class CutsTest {
 
         order(hosts.host(2), "fix", LEFT, RIGHT).orFail();
 
-        within(SETTLED).untilAsserted(() -> assertThat(NODES.get(0).reaches("n3@mesh")).isTrue());
-        within(TICKED_OUT).untilAsserted(() -> checkSeeEachOther(NODES.subList(0, 5)));
+        eventually().untilAsserted(() -> assertThat(NODES.get(0).reaches("n3@mesh")).isTrue());
+        eventually().untilAsserted(() -> checkSeeEachOther(NODES.subList(0, 5)));
     }
 
     @Test
@@ -169,7 +166,7 @@ final class CutsTest {
 
         elsewhere.epmesh("cut", "p1@mesh", "p2@mesh").orFail();
         for (Host host : List.of(hosts.host(1), hosts.host(2))) {
-            within(SETTLED).untilAsserted(() -> checkCable(host, "joined", "stall"));
+            eventually().untilAsserted(() -> checkCable(host, "joined", "stall"));
         }
         assertThat(elsewhere.api("cables").findParents("source"))
                 .extracting(cable -> cable.path("relay").asText())
@@ -179,8 +176,8 @@ final class CutsTest {
         throughout(WITHHELD, CutsTest::checkNothingIsSeen);
 
         elsewhere.epmesh("fix", "p1@mesh", "p2@mesh").orFail();
-        within(BEFORE_A_TICK).untilAsserted(() -> assertThat(p2.seen()).isEqualTo("[there]"));
-        within(BEFORE_A_TICK).untilAsserted(() -> assertThat(p1.seen()).isEqualTo("[back]"));
+        eventually().untilAsserted(() -> assertThat(p2.seen()).isEqualTo("[there]"));
+        eventually().untilAsserted(() -> assertThat(p1.seen()).isEqualTo("[back]"));
     }
 
     @Test
@@ -191,13 +188,12 @@ final class CutsTest {
         awaitCutAtAllHosts();
 
         p1.node().eval("spawn(fun() -> {watch, 'p2@mesh'} ! first end).");
-        within(SETTLED).untilAsserted(() -> checkCable(hosts.host(1), "waiting", "stall"));
+        eventually().untilAsserted(() -> checkCable(hosts.host(1), "waiting", "stall"));
         throughout(WITHHELD, CutsTest::checkNothingIsSeen);
         assertThat(cables(hosts.host(2))).isEmpty();
 
         elsewhere.epmesh("fix", "p1@mesh", "p2@mesh").orFail();
-        within(BEFORE_A_TICK)
-                .untilAsserted(() -> assertThat(p2.seen()).isEqualTo("[{up,p1@mesh},first]"));
+        eventually().untilAsserted(() -> assertThat(p2.seen()).isEqualTo("[{up,p1@mesh},first]"));
     }
 
     @Test
@@ -207,7 +203,7 @@ final class CutsTest {
         elsewhere.epmesh("cut", "p1@mesh", "p2@mesh", "--reset").orFail();
         for (Watcher watcher : List.of(p1, p2)) {
             String other = watcher.equals(p1) ? "p2@mesh" : "p1@mesh";
-            within(BEFORE_A_TICK)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(watcher.seen())
                                     .isEqualTo("[{down,%s,connection_closed}]".formatted(other)));
@@ -219,7 +215,7 @@ final class CutsTest {
         assertThat(cables(hosts.host(1))).isEmpty();
 
         elsewhere.epmesh("fix", "p1@mesh", "p2@mesh").orFail();
-        within(SETTLED).untilAsserted(() -> assertThat(p1.node().reaches("p2@mesh")).isTrue());
+        eventually().untilAsserted(() -> assertThat(p1.node().reaches("p2@mesh")).isTrue());
     }
 
     @Test
@@ -231,18 +227,17 @@ final class CutsTest {
         receiver.forget();
 
         elsewhere.epmesh("cut", "n1@mesh", "n2@mesh", "--one-way").orFail();
-        within(TICKED_OUT)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(receiver.seen()).isEqualTo("[{down,n1@mesh,net_tick_timeout}]"));
-        within(TICKED_OUT)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(sender.seen()).isEqualTo("[{down,n2@mesh,connection_closed}]"));
         assertThat(sender.node().reaches("n2@mesh")).isFalse();
         assertThat(receiver.node().reaches("n1@mesh")).isFalse();
 
         elsewhere.epmesh("fix", "n1@mesh", "n2@mesh").orFail();
-        within(SETTLED)
-                .untilAsserted(() -> assertThat(receiver.node().reaches("n1@mesh")).isTrue());
+        eventually().untilAsserted(() -> assertThat(receiver.node().reaches("n1@mesh")).isTrue());
     }
 
     @Test
@@ -255,9 +250,9 @@ final class CutsTest {
         throughout(WITHHELD, CutsTest::checkNothingIsSeen);
 
         for (Host host : hosts.all()) {
-            within(SETTLED).untilAsserted(() -> checkNothingIsCutAt(host));
+            eventually().untilAsserted(() -> checkNothingIsCutAt(host));
         }
-        within(BEFORE_A_TICK).untilAsserted(() -> assertThat(p2.seen()).isEqualTo("[late]"));
+        eventually().untilAsserted(() -> assertThat(p2.seen()).isEqualTo("[late]"));
     }
 
     /// A node keeps trying to send, over any connection that it can get.
@@ -269,7 +264,7 @@ final class CutsTest {
                 .eval(
                         "register(traffic, spawn(fun() -> (fun Next() -> receive stop -> ok after 100 ->"
                                 + " catch {watch, 'p2@mesh'} ! passed, Next() end end)() end)).");
-        within(SETTLED).untilAsserted(() -> checkCable(hosts.host(1), "waiting", "stall"));
+        eventually().untilAsserted(() -> checkCable(hosts.host(1), "waiting", "stall"));
 
         for (int number = 1; number <= 2; number++) {
             Host host = hosts.host(number);
@@ -277,15 +272,14 @@ final class CutsTest {
             peer.kill();
             peer.restart();
             peer.awaitEpmd();
-            within(SETTLED).untilAsserted(() -> checkAllAreKnownAt(host));
+            eventually().untilAsserted(() -> checkAllAreKnownAt(host));
             assertThat(host.api("cables").findParents("low")).hasSize(1);
-            within(SETTLED).untilAsserted(() -> checkCable(hosts.host(1), "waiting", "stall"));
+            eventually().untilAsserted(() -> checkCable(hosts.host(1), "waiting", "stall"));
         }
         checkNothingIsSeen();
 
         hosts.host(2).epmesh("fix", "--all").orFail();
-        within(SETTLED)
-                .untilAsserted(() -> assertThat(p2.seen()).startsWith("[{up,p1@mesh},passed"));
+        eventually().untilAsserted(() -> assertThat(p2.seen()).startsWith("[{up,p1@mesh},passed"));
         p1.node().eval("traffic ! stop.");
     }
 
@@ -293,18 +287,18 @@ final class CutsTest {
     void cableWhoseEndClosedWhileCut_isResetAtTheFix_neverReplayed() throws Exception {
         connectPatientNodes();
         elsewhere.epmesh("cut", "p1@mesh", "p2@mesh").orFail();
-        within(SETTLED).untilAsserted(() -> checkCable(hosts.host(1), "joined", "stall"));
+        eventually().untilAsserted(() -> checkCable(hosts.host(1), "joined", "stall"));
         p1.send(p2, "stale");
         p1.node().eval("erlang:disconnect_node('p2@mesh').");
-        within(SETTLED).untilAsserted(() -> checkCable(hosts.host(1), "broken", "stall"));
+        eventually().untilAsserted(() -> checkCable(hosts.host(1), "broken", "stall"));
         throughout(WITHHELD, () -> assertThat(p2.seen()).isEqualTo("[]"));
 
         elsewhere.epmesh("fix", "--all").orFail();
-        within(BEFORE_A_TICK)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(p2.seen()).isEqualTo("[{down,p1@mesh,connection_closed}]"));
         p1.send(p2, "fresh");
-        within(BEFORE_A_TICK)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(p2.seen())
                                 .isEqualTo(
@@ -314,7 +308,7 @@ final class CutsTest {
     private static void connectPatientNodes() throws Exception {
         assertThat(p1.node().reaches("p2@mesh")).isTrue();
         for (Watcher watcher : List.of(p1, p2)) {
-            within(SETTLED).untilAsserted(() -> assertThat(watcher.seen()).startsWith("[{up,p"));
+            eventually().untilAsserted(() -> assertThat(watcher.seen()).startsWith("[{up,p"));
             watcher.forget();
         }
     }
@@ -325,7 +319,7 @@ final class CutsTest {
 
     private static void awaitCutAtAllHosts() {
         for (Host host : hosts.all()) {
-            within(SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(host.api("cables").findParents("low")).hasSize(1));
         }

@@ -1,6 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
@@ -11,7 +11,6 @@ import io.epmesh.chaos.hosts.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `bin/epmesh demo` as a user without rights, whose variables lead to the host's epmd.
 final class DemoTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /// The machine has the name of a host of the tour, as the tutorial's machines do.
     @Test
@@ -90,7 +88,7 @@ final class DemoTest {
                     demo(host, directory, "PATH=$PWD/path", "")
                             .redirectOutput(out.toFile())
                             .start();
-            within(PATIENCE).untilAsserted(() -> assertThat(out).content().contains("commands  "));
+            eventually().untilAsserted(() -> assertThat(out).content().contains("commands  "));
             String asStranger =
                     """
                     port=$(sed -n 's/.*ERL_EPMD_PORT=\\([0-9]*\\) .*/\\1/p' tmp/*/h1)
@@ -109,7 +107,7 @@ final class DemoTest {
                     .containsPattern("remote-access\\W+false");
 
             host.signal("TERM", demo);
-            within(PATIENCE).untilAsserted(() -> checkNothingLeft(directory));
+            eventually().untilAsserted(() -> checkNothingLeft(directory));
         }
     }
 
@@ -126,11 +124,11 @@ final class DemoTest {
                                 .redirectErrorStream(true)
                                 .redirectOutput(out.toFile())
                                 .start();
-                within(PATIENCE).untilAsserted(() -> assertThat(out).content().contains("h3$"));
+                eventually().untilAsserted(() -> assertThat(out).content().contains("h3$"));
 
                 host.signal(signal, demo);
 
-                within(PATIENCE).untilAsserted(() -> checkNothingLeft(own));
+                eventually().untilAsserted(() -> checkNothingLeft(own));
                 assertThat(out).content().doesNotContain("failed");
             }
         }

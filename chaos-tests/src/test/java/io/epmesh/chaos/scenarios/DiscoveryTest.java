@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Host;
@@ -16,7 +15,7 @@ final class DiscoveryTest {
     private static final String PREFIX = "fd00:213:77::";
 
     private static void awaitUp(Host host, int count) {
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(host.api("peers").findParents("id"))
                                 .as("peers on %s", host)
@@ -58,7 +57,7 @@ final class DiscoveryTest {
             peers.add(Peer.joining(hosts.host(3), hosts.host(1)));
             hosts.all().forEach(host -> awaitUp(host, 3));
             // Its file is written within seconds, and on shutdown.
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(
                                             hosts.host(2)

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangNode;
@@ -80,7 +79,7 @@ final class DoctorAdviceTest {
         ErlangNode node =
                 ErlangNode.shell(Workplace.of(host), "exec erl %s %s".formatted(flag, name), name);
         node.awaitStart();
-        within(SETTLED).untilAsserted(() -> Mesh.checkState(host, name, "up"));
+        eventually().untilAsserted(() -> Mesh.checkState(host, name, "up"));
         return node;
     }
 }

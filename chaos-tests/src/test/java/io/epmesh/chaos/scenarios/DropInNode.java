@@ -1,12 +1,11 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
-import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.NodeKind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -135,8 +134,7 @@ record DropInNode(Kind kind, Host host, Process process, Path output) {
     }
 
     void awaitStart() {
-        within(Mesh.SETTLED.multipliedBy(4))
-                .untilAsserted(() -> assertThat(output).content().contains(READY));
+        eventually().untilAsserted(() -> assertThat(output).content().contains(READY));
     }
 
     /// Connects to it as its users do, by its host's epmd.

@@ -1,12 +1,11 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
-import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.SavedNodes;
 import io.epmesh.chaos.hosts.TlsMesh;
@@ -116,7 +115,7 @@ final class DropInTest {
         PEERS.values().forEach(Peer::awaitHttp);
         for (Host host : List.of(Column.TAKEOVER.host(), withEpmd())) {
             host.run("epmd", "-daemon").orFail();
-            within(Mesh.SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
+            eventually().untilAsserted(() -> host.epmdOf("127.0.0.1").names());
         }
     }
 
@@ -150,7 +149,7 @@ final class DropInTest {
     private static void awaitAsked(Column column) {
         String expected = column == Column.NEVER_ASKED ? "assumed" : "verified";
         DropInNode last = node(Kind.EMBEDDED_RELEASE, column);
-        within(Mesh.SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(entry(column.host(), last.fullName()).path("hostIs").asText())
                                 .isEqualTo(expected));
@@ -197,8 +196,7 @@ final class DropInTest {
                 List.of(
                         ErlangNode.start(column.host(), "first", 9300),
                         ErlangNode.start(column.host(), "second", 9301));
-        within(Mesh.SETTLED)
-                .untilAsserted(() -> doomed.forEach(it -> entry(verifier(), it.fullName())));
+        eventually().untilAsserted(() -> doomed.forEach(it -> entry(verifier(), it.fullName())));
         peer(column).kill();
         for (ErlangNode node : doomed) {
             node.kill();
@@ -207,7 +205,7 @@ final class DropInTest {
     }
 
     private static void awaitGone(Host at, ErlangNode node) {
-        within(Mesh.SETTLED.multipliedBy(2))
+        eventually()
                 .untilAsserted(() ->
                         assertThat(names(at))
                                 .noneMatch(it -> it.path("name").asText().equals(node.name())));

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -66,7 +65,7 @@ final class EpmdPortTest {
                     "epmd-address = 127.0.0.1\n",
                     StandardOpenOption.APPEND);
             unit.startPeer();
-            within(SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
+            eventually().untilAsserted(() -> host.epmdOf("127.0.0.1").names());
 
             assertThatThrownBy(() -> hosts.host(2).epmdOf("h1").names())
                     .isInstanceOf(AssertionError.class);
@@ -77,7 +76,7 @@ final class EpmdPortTest {
 
     private static void startEpmd(Host host, String flags) {
         host.run("sh", "-c", "epmd -daemon " + flags).orFail();
-        within(SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
+        eventually().untilAsserted(() -> host.epmdOf("127.0.0.1").names());
     }
 
     private static Peer up(Host host, String setting) throws IOException {

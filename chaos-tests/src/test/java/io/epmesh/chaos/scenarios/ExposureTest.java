@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Host;
@@ -21,7 +20,7 @@ final class ExposureTest {
             Peer peer = Peer.first(host);
             peer.awaitEpmd();
             Peer.joining(hosts.host(2), host).awaitEpmd();
-            within(SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(host.api("peers").findParents("id")).hasSize(2));
 

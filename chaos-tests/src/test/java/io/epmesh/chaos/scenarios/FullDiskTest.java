@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
@@ -135,7 +134,7 @@ final class FullDiskTest {
     }
 
     private void awaitUnwritten(String... kinds) {
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(host.api("status").findParents("path"))
                                 .allMatch(it -> it.path("reason").asText().equals(FULL))

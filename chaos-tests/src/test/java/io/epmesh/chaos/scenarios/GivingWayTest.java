@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
@@ -71,7 +70,7 @@ final class GivingWayTest {
 
                 Files.delete(filler);
 
-                within(SETTLED)
+                eventually()
                         .untilAsserted(
                                 () -> assertThat(data.resolve("port-base")).hasContent("14370"));
             } finally {
@@ -95,7 +94,7 @@ final class GivingWayTest {
                             + " inet_dist_listen_min 4370 inet_dist_listen_max 4372";
             Process node = host.process("sh", "-c", erl + " -setcookie chaos").start();
             try {
-                within(SETTLED)
+                eventually()
                         .untilAsserted(() ->
                                 assertThat(peer.log())
                                         .contains(

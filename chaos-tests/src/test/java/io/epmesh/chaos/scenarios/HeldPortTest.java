@@ -1,6 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
@@ -10,7 +10,6 @@ import io.epmesh.chaos.hosts.ConstantLookups.Outcome;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
-import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.SavedNodes;
 import io.epmesh.chaos.hosts.SocketUnit;
@@ -51,7 +50,7 @@ final class HeldPortTest {
         for (int i = 1; i <= 3; i++) {
             nodes.add(ErlangNode.start(host, "n" + i, 9100 + i));
         }
-        within(Mesh.SETTLED).untilAsserted(() -> checkAllAreLive(host, nodes));
+        eventually().untilAsserted(() -> checkAllAreLive(host, nodes));
         int before = otherDescriptors(unit.peerPid());
         Outcome outcome;
         try (ConstantLookups lookups = ConstantLookups.start(host, targets(nodes))) {
@@ -61,7 +60,7 @@ final class HeldPortTest {
                 // Started the usual way: it would start an epmd if that could have the port.
                 ErlangNode fresh =
                         ErlangNode.launch(host, "f" + cycle, 9200 + cycle, "-start_epmd", "true");
-                within(Mesh.SETTLED).untilAsserted(() -> assertThat(toEpmd(fresh)).isEqualTo(1));
+                eventually().untilAsserted(() -> assertThat(toEpmd(fresh)).isEqualTo(1));
                 unit.startPeer();
                 fresh.awaitStart();
                 nodes.add(fresh);
@@ -85,9 +84,9 @@ final class HeldPortTest {
         // What a program has accepted dies with it, and there is one look-up at a time.
         assertThat(outcome.cutOff()).isLessThanOrEqualTo(CYCLES);
 
-        within(Mesh.SETTLED).untilAsserted(() -> checkAllAreLive(host, nodes));
+        eventually().untilAsserted(() -> checkAllAreLive(host, nodes));
         assertThat(toEpmdOfAll(nodes)).isEqualTo(nodes.size());
-        within(Mesh.SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(otherDescriptors(unit.peerPid())).isLessThanOrEqualTo(before));
         assertThat(atEpmdPort(unit.peerPid())).isEqualTo(nodes.size() + 1);

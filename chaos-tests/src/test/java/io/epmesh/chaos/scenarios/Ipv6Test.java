@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangNode;
@@ -34,7 +33,7 @@ final class Ipv6Test {
                     ErlangNode.start(hosts.host(2), "rabbit", 9102, "-proto_dist", "inet6_tcp")) {
                 assertThat(node.fullName()).isEqualTo("rabbit@h2");
                 Host h1 = hosts.host(1);
-                within(SETTLED)
+                eventually()
                         .untilAsserted(() ->
                                 Mesh.checkLookup(h1, "rabbit@h2", OptionalInt.of(node.port())));
                 assertThat(h1.epmdOf(PREFIX + 2).lookup("rabbit")).hasValue(node.port());

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -98,11 +97,11 @@ final class JoinDatabaseTest {
     }
 
     private void awaitRows(String query, String... rows) {
-        within(SETTLED).untilAsserted(() -> assertThat(database.sql(query)).containsExactly(rows));
+        eventually().untilAsserted(() -> assertThat(database.sql(query)).containsExactly(rows));
     }
 
     private static void awaitLog(Peer peer, String... texts) {
-        within(SETTLED).untilAsserted(() -> assertThat(peer.log()).contains(texts));
+        eventually().untilAsserted(() -> assertThat(peer.log()).contains(texts));
     }
 
     /// PostgreSQL does not notice that a client has gone while its statement waits for a lock.

@@ -1,13 +1,14 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.hosts.Polling.throughout;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Timed;
 import io.epmesh.chaos.programs.NameServer;
 import io.epmesh.chaos.programs.Postgres;
 import java.io.IOException;
@@ -23,14 +24,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Fleets without a fixed host, against a real name server and a real database.
 final class JoinSourcesTest {
     private static final String ON_REQUEST = "takes minutes: bin/verify --long runs it";
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static void awaitMet(List<Host> hosts) {
-        awaitMet(hosts, PATIENCE);
+        eventually().untilAsserted(() -> checkMet(hosts));
     }
 
-    private static void awaitMet(List<Host> hosts, Duration bound) {
-        within(bound).untilAsserted(() -> hosts.forEach(host -> checkAreUp(host, hosts.size())));
+    private static void checkMet(List<Host> hosts) {
+        hosts.forEach(host -> checkAreUp(host, hosts.size()));
     }
 
     private static void checkAreUp(Host host, int peers) {
@@ -85,24 +85,26 @@ final class JoinSourcesTest {
             NameServer.resolvConf(early, "");
             Peer.start(hosts.host(1), "gossip-port = 20001\njoin = h1:20001").awaitEpmd();
             Peer peer = start(early, "srv:" + NameServer.SERVICE);
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() -> assertThat(peer.log()).contains("no name server answers"));
             NameServer.resolvConf(early, "nameserver " + hosts.host(1).address() + "\n");
-            awaitMet(hosts.all(), SETTLED);
+            awaitMet(hosts.all());
         }
     }
 
     /// The JVM used to keep the old address for 30 s.
     @Test
+    @Timed
     void dns_recordChanged_isFollowed() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             NameServer dns = new NameServer(hosts);
             Peer.first(hosts.host(2)).awaitEpmd();
             long before = dns.queries();
             Peer.start(hosts.host(1), "join = dns:" + NameServer.SEED).awaitHttp();
-            within(SETTLED).untilAsserted(() -> assertThat(dns.queries()).isGreaterThan(before));
+            eventually().untilAsserted(() -> assertThat(dns.queries()).isGreaterThan(before));
             dns.point(hosts.host(2));
-            awaitMet(hosts.all(), SETTLED);
+
+            promised(Duration.ofSeconds(20)).untilAsserted(() -> checkMet(hosts.all()));
         }
     }
 
@@ -124,7 +126,7 @@ final class JoinSourcesTest {
             Host late = hosts.host(6);
             Peer peer = start(late, join(database));
             peer.awaitEpmd();
-            within(SETTLED).untilAsserted(() -> assertThat(peer.log()).contains("refused"));
+            eventually().untilAsserted(() -> assertThat(peer.log()).contains("refused"));
             String doctor = late.epmesh("doctor").out();
             assertThat(doctor).contains("WRONG join jdbc:postgresql://h1/postgres: Connection");
             awaitMet(five);
@@ -161,7 +163,7 @@ final class JoinSourcesTest {
             List<Host> fresh = hosts.all().subList(5, 10);
             List<String> rows =
                     fresh.stream().map(it -> it.address() + ":" + NameServer.port(it)).toList();
-            within(PATIENCE)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(database.sql("SELECT ip FROM epmesh_peers LIMIT 9"))
                                     .hasSameElementsAs(rows));
@@ -191,7 +193,7 @@ final class JoinSourcesTest {
             }
             // The mesh is at rest when it has been whole for some time.
             ThrowingRunnable whole = () -> checkAreUp(fleet.getFirst(), size);
-            within(PATIENCE).untilAsserted(() -> throughout(Duration.ofSeconds(30), whole));
+            eventually().untilAsserted(() -> throughout(Duration.ofSeconds(30), whole));
             awaitMet(fleet);
             long packets = -packets(fleet);
             long queries = -dns.queries();

@@ -1,15 +1,13 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
-import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.Peer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -18,9 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// A path that silently drops large packets, as a tunnel with a wrong MTU does.
 final class LargePacketsTest {
     private static final String CAUSE = "large packets are lost";
-
-    /// Three connections must stall, one after the other.
-    private static final Duration FOUND = Duration.ofSeconds(60);
 
     @Test
     void path_thatDropsLargePackets_isNamedByLogAndDoctorUntilItWorks(@TempDir Path directory)
@@ -50,14 +45,14 @@ final class LargePacketsTest {
             sender.epmesh("mappings", "import", mappings.toString()).orFail();
 
             String warning = receiver.address() + ": connections open, but " + CAUSE;
-            within(FOUND)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(peers.getFirst().log()).containsOnlyOnce(warning));
             assertThat(sender.epmesh("doctor").out()).contains(CAUSE, "MTU");
 
             receiver.dropNothing();
 
-            within(Mesh.SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(sender.get("/api/v1/status")).doesNotContain(CAUSE));
         }

@@ -1,14 +1,15 @@
 package io.epmesh.chaos.scenarios;
 
 import static io.epmesh.chaos.hosts.Mesh.PROMPT;
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
+import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.SharedMesh;
+import io.epmesh.chaos.hosts.Timed;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -23,16 +24,17 @@ final class MeshFaultsTest {
     }
 
     @Test
+    @Timed
     void kill_ofAPeer_keepsItsLivingNodesAndWithdrawsItsDeadOnes() throws Exception {
         mesh().startNode(2, "rabbit", 9102);
         ErlangNode mortal = mesh().startNode(2, "mortal", 9103);
-        within(SETTLED).untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
-        within(SETTLED).untilAsserted(() -> mesh().checkLookup("mortal@h2", OptionalInt.of(9103)));
+        eventually().untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
+        eventually().untilAsserted(() -> mesh().checkLookup("mortal@h2", OptionalInt.of(9103)));
 
         mesh().peer(2).kill();
         for (int number : new int[] {1, 3}) {
             Host host = mesh().host(number);
-            within(PROMPT).untilAsserted(() -> checkPeerOfH2(host, "orphaned"));
+            promised(PROMPT).untilAsserted(() -> checkPeerOfH2(host, "orphaned"));
             Mesh.checkLookup(host, "rabbit@h2", OptionalInt.of(9102));
             Mesh.checkState(host, "rabbit@h2", "orphaned");
         }
@@ -40,18 +42,18 @@ final class MeshFaultsTest {
         mortal.kill();
         for (int number : new int[] {1, 3}) {
             Host host = mesh().host(number);
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() -> Mesh.checkLookup(host, "mortal@h2", OptionalInt.empty()));
             Mesh.checkLookup(host, "rabbit@h2", OptionalInt.of(9102));
         }
 
         mesh().restartPeers();
         for (Host host : mesh().hosts().all()) {
-            within(SETTLED).untilAsserted(() -> Mesh.checkState(host, "rabbit@h2", "up"));
-            within(PROMPT)
+            eventually().untilAsserted(() -> Mesh.checkState(host, "rabbit@h2", "up"));
+            promised(PROMPT)
                     .untilAsserted(() -> Mesh.checkLookup(host, "mortal@h2", OptionalInt.empty()));
         }
-        within(SETTLED).untilAsserted(mesh()::checkAllAreConverged);
+        eventually().untilAsserted(mesh()::checkAllAreConverged);
     }
 
     /// Either host may be the verifier, so each cannot reach one node. The withdrawal of a node
@@ -61,7 +63,7 @@ final class MeshFaultsTest {
         mesh().startNode(2, "first", 9111);
         mesh().startNode(2, "third", 9113);
         mesh().startNode(2, "neither", 9110);
-        within(SETTLED).untilAsserted(() -> mesh().checkLookup("neither@h2", OptionalInt.of(9110)));
+        eventually().untilAsserted(() -> mesh().checkLookup("neither@h2", OptionalInt.of(9110)));
         Host lost = mesh().host(2);
         lost.dropPort(9110);
         lost.dropPortFrom(mesh().host(3), 9111);
@@ -71,7 +73,7 @@ final class MeshFaultsTest {
 
         for (int number : new int[] {1, 3}) {
             Host host = mesh().host(number);
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() -> {
                         Mesh.checkLookup(host, "neither@h2", OptionalInt.empty());
                         Mesh.checkLookup(host, "first@h2", OptionalInt.of(9111));
@@ -85,18 +87,18 @@ final class MeshFaultsTest {
     @Test
     void freeze_ofAPeer_orphansItsNodesUntilItGoesOn() throws Exception {
         mesh().startNode(2, "rabbit", 9102);
-        within(SETTLED).untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
+        eventually().untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
 
         mesh().peer(2).freeze();
         for (int number : new int[] {1, 3}) {
             Host host = mesh().host(number);
-            within(SETTLED).untilAsserted(() -> checkPeerOfH2(host, "orphaned"));
+            eventually().untilAsserted(() -> checkPeerOfH2(host, "orphaned"));
             Mesh.checkLookup(host, "rabbit@h2", OptionalInt.of(9102));
         }
 
         mesh().peer(2).thaw();
-        within(SETTLED).untilAsserted(mesh()::checkAllPeersAreUp);
-        within(SETTLED).untilAsserted(mesh()::checkAllAreConverged);
+        eventually().untilAsserted(mesh()::checkAllPeersAreUp);
+        eventually().untilAsserted(mesh()::checkAllAreConverged);
         mesh().hosts().all().forEach(host -> Mesh.checkState(host, "rabbit@h2", "up"));
     }
 

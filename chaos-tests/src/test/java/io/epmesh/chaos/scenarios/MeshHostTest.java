@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -42,7 +41,7 @@ final class MeshHostTest {
             PEERS.add(Peer.withKey(host, key, hosts.all(), "mesh-host = mesh,mesh.local"));
         }
         PEERS.forEach(Peer::awaitEpmd);
-        within(SETTLED).untilAsserted(MeshHostTest::checkAllPeersAreUp);
+        eventually().untilAsserted(MeshHostTest::checkAllPeersAreUp);
     }
 
     @AfterAll
@@ -58,7 +57,7 @@ final class MeshHostTest {
         hosts.heal();
         nodes.forEach(ErlangNode::kill);
         for (Host host : hosts.all()) {
-            within(SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(host.api("names").findParents("hostIs")).isEmpty());
         }
@@ -79,7 +78,7 @@ final class MeshHostTest {
         assertThat(first.reaches("nobody@mesh")).isFalse();
         assertThat(rabbit1.reaches(rabbit2.fullName())).isTrue();
         for (ErlangNode node : nodes.subList(0, 3)) {
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() -> assertThat(node.eval("length(nodes()).")).isEqualTo("2"));
         }
         assertThat(first.eval("lists:sort([N || {N, _} <- element(2, net_adm:names(mesh))])."))
@@ -139,14 +138,14 @@ final class MeshHostTest {
         for (ErlangNode twin : twins) {
             pids.add(twin.eval("os:getpid()."));
         }
-        within(SETTLED).untilAsserted(() -> checkAsked(askers.get(0), pids.get(0)));
-        within(SETTLED).untilAsserted(() -> checkAsked(askers.get(1), pids.get(1)));
-        within(SETTLED).untilAsserted(() -> checkAsked(askers.get(2), pids.get(1)));
+        eventually().untilAsserted(() -> checkAsked(askers.get(0), pids.get(0)));
+        eventually().untilAsserted(() -> checkAsked(askers.get(1), pids.get(1)));
+        eventually().untilAsserted(() -> checkAsked(askers.get(2), pids.get(1)));
 
         hosts.heal();
 
         for (Host host : hosts.all()) {
-            within(SETTLED).untilAsserted(() -> checkConflictAt(host, winnerAt(hosts.host(1))));
+            eventually().untilAsserted(() -> checkConflictAt(host, winnerAt(hosts.host(1))));
         }
         for (Host host : hosts.all()) {
             assertThat(host.epmesh("events").orFail().out().lines())
@@ -155,7 +154,7 @@ final class MeshHostTest {
         }
         int winner = winnerAt(hosts.host(1)).equals(hosts.host(1).address()) ? 0 : 1;
         for (ErlangNode asker : askers) {
-            within(SETTLED).untilAsserted(() -> checkAsked(asker, pids.get(winner)));
+            eventually().untilAsserted(() -> checkAsked(asker, pids.get(winner)));
         }
         for (ErlangNode twin : twins) {
             assertThat(twin.process().isAlive()).isTrue();
@@ -173,15 +172,15 @@ final class MeshHostTest {
         ErlangNode t1 = start(h1, "t1@mesh", 9101, certified);
         start(hosts.host(2), "t2@mesh", 9101, certified);
         start(hosts.host(3), "t3@mesh", 9101, tls("elsewhere"));
-        within(SETTLED).untilAsserted(() -> assertThat(t1.reaches("t2@mesh")).isTrue());
+        eventually().untilAsserted(() -> assertThat(t1.reaches("t2@mesh")).isTrue());
         assertThat(t1.reaches("t3@mesh")).as("whose certificate names another host").isFalse();
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() -> checkCables(h1, "h1: t1@mesh t2@mesh", "h2: t1@mesh t2@mesh"));
 
         int port = h1.epmdOf("mesh").lookup("t2").orElseThrow();
         Process stranger = tlsClient(h1, port);
         try {
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             checkCables(
                                     h1,
@@ -202,10 +201,10 @@ final class MeshHostTest {
         } finally {
             stranger.destroyForcibly();
         }
-        within(SETTLED).untilAsserted(() -> assertThat(t1.eval("nodes().")).isEqualTo("[]"));
+        eventually().untilAsserted(() -> assertThat(t1.eval("nodes().")).isEqualTo("[]"));
         assertThat(t1.reaches("t2@mesh")).isFalse();
         h1.epmesh("fix", "t1@mesh", "t2@mesh").orFail();
-        within(SETTLED).untilAsserted(() -> assertThat(t1.reaches("t2@mesh")).isTrue());
+        eventually().untilAsserted(() -> assertThat(t1.reaches("t2@mesh")).isTrue());
     }
 
     /// Starts a TLS handshake, and waits.
@@ -308,7 +307,7 @@ final class MeshHostTest {
 
     private static void awaitVerified(String names, int count) {
         for (Host host : hosts.all()) {
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(host.api("names?match=" + names).findParents("hostIs"))
                                     .as("nodes of the mesh host, as %s knows them", host)

@@ -1,14 +1,15 @@
 package io.epmesh.chaos.scenarios;
 
 import static io.epmesh.chaos.hosts.Mesh.PROMPT;
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
+import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Timed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,34 +18,33 @@ import org.junit.jupiter.api.Test;
 
 /// Peers that start where nobody answers, and peers that leave for good.
 final class MeshMembershipTest {
-    /// Enough to start a JVM on a busy machine, but less than the 30 s that the resolver waits.
-    private static final Duration START = Duration.ofSeconds(25);
 
     @Test
+    @Timed
     void leave_takesTheHostsNamesOffTheOthersAtOnce() throws Exception {
         try (Mesh mesh = Mesh.start(2, "leave")) {
             mesh.startNode(2, "rabbit", 9102);
-            within(SETTLED)
-                    .untilAsserted(() -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
+            eventually().untilAsserted(() -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
 
             mesh.host(2).epmesh("leave").orFail();
-            within(PROMPT)
+            promised(PROMPT)
                     .untilAsserted(
                             () -> Mesh.checkLookup(mesh.host(1), "rabbit@h2", OptionalInt.empty()));
-            within(SETTLED).untilAsserted(() -> assertThat(mesh.peer(2).isRunning()).isFalse());
+            eventually().untilAsserted(() -> assertThat(mesh.peer(2).isRunning()).isFalse());
             checkStates(mesh.host(1), "up", "left");
             assertThat(mesh.host(1).epmesh("status").exit()).isZero();
         }
     }
 
     @Test
+    @Timed
     void stop_withLeaveOnStop_isALeave() throws Exception {
         try (Hosts hosts = Hosts.start(2);
                 Peer _ = Peer.first(hosts.host(1));
                 Peer second = Peer.start(hosts.host(2), "join = h1\nleave-on-stop = true")) {
-            within(START).untilAsserted(() -> checkStates(hosts.host(1), "up", "up"));
+            eventually().untilAsserted(() -> checkStates(hosts.host(1), "up", "up"));
             second.stop();
-            within(PROMPT).untilAsserted(() -> checkStates(hosts.host(1), "up", "left"));
+            promised(PROMPT).untilAsserted(() -> checkStates(hosts.host(1), "up", "left"));
         }
     }
 
@@ -55,28 +55,29 @@ final class MeshMembershipTest {
     }
 
     @Test
+    @Timed
     void forget_takesADeadPeersNamesOff_untilItComesBack() throws Exception {
         try (Mesh mesh = Mesh.start(2, "forget")) {
             Host h1 = mesh.host(1);
             mesh.startNode(2, "rabbit", 9102);
-            within(SETTLED)
-                    .untilAsserted(() -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
+            eventually().untilAsserted(() -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
             assertThat(h1.epmesh("forget", "h2").exit()).as("a living peer").isEqualTo(1);
 
             mesh.peer(2).kill();
-            within(SETTLED).untilAsserted(() -> h1.epmesh("forget", "h2").orFail());
-            within(PROMPT)
+            eventually().untilAsserted(() -> h1.epmesh("forget", "h2").orFail());
+            promised(PROMPT)
                     .untilAsserted(() -> Mesh.checkLookup(h1, "rabbit@h2", OptionalInt.empty()));
             assertThat(h1.epmesh("forget", "h2").exit()).as("a forgotten peer").isEqualTo(1);
 
             mesh.peer(2).restart();
-            within(SETTLED)
-                    .untilAsserted(() -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
+            eventually().untilAsserted(() -> mesh.checkLookup("rabbit@h2", OptionalInt.of(9102)));
         }
     }
 
-    /// Neither the peer to join nor the DNS server answers.
+    /// Neither the peer to join nor the DNS server answers. The resolver waits for 150 s, which is
+    /// longer than the test does.
     @Test
+    @Timed
     void start_nobodyToJoinAnswers_isEpmdAtOnce() throws Exception {
         try (Hosts hosts = Hosts.start(2)) {
             Host host = hosts.host(1);
@@ -85,14 +86,14 @@ final class MeshMembershipTest {
                     Path.of("/etc/netns")
                             .resolve(host.entry().network().getFileName())
                             .resolve("resolv.conf"),
-                    "nameserver " + hosts.host(2).address() + "\noptions timeout:30\n");
-            long start = System.nanoTime();
-
+                    "nameserver " + hosts.host(2).address() + "\noptions timeout:30 attempts:5\n");
             Peer peer = Peer.start(host, "join = dns:mesh.test,10.213.77.2");
-            peer.awaitEpmd();
 
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(START);
-            within(START).untilAsserted(() -> assertThat(peer.log()).contains(" is up: "));
+            promised(Duration.ofSeconds(25))
+                    .untilAsserted(() -> {
+                        assertThat(peer.log()).contains(" is up: ");
+                        host.epmdOf("127.0.0.1").names();
+                    });
         }
     }
 }

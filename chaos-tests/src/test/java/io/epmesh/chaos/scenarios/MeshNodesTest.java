@@ -1,8 +1,8 @@
 package io.epmesh.chaos.scenarios;
 
 import static io.epmesh.chaos.hosts.Mesh.PROMPT;
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
+import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangNode;
@@ -10,6 +10,7 @@ import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.SharedMesh;
+import io.epmesh.chaos.hosts.Timed;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ final class MeshNodesTest {
     }
 
     @Test
+    @Timed
     void nodes_onThreeHosts_areFoundEverywhere() throws Exception {
         List<ErlangNode> nodes = startNodes();
 
@@ -35,7 +37,7 @@ final class MeshNodesTest {
             }
         }
         for (ErlangNode node : nodes) {
-            within(PROMPT)
+            promised(PROMPT)
                     .untilAsserted(
                             () -> mesh().checkLookup(node.fullName(), OptionalInt.of(node.port())));
         }
@@ -69,24 +71,26 @@ final class MeshNodesTest {
     }
 
     @Test
+    @Timed
     void kill_ofANode_takesItsNameOffAllHosts() throws Exception {
         List<ErlangNode> nodes = startNodes();
         ErlangNode victim = nodes.get(1);
-        within(SETTLED).untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
+        eventually().untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
 
         victim.kill();
 
-        within(PROMPT).untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.empty()));
+        promised(PROMPT).untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.empty()));
         mesh().checkLookup("rabbit@h1", OptionalInt.of(9101));
         mesh().checkLookup("rabbit@h3", OptionalInt.of(9103));
     }
 
     @Test
+    @Timed
     void addNode_onOneHost_isAnsweredOnAllUntilItIsRemoved() {
         String node = "mapped@elsewhere";
         mesh().host(1).epmesh("add-node", node, "10.0.0.9:8001").orFail();
 
-        within(PROMPT).untilAsserted(() -> mesh().checkLookup(node, OptionalInt.of(8001)));
+        promised(PROMPT).untilAsserted(() -> mesh().checkLookup(node, OptionalInt.of(8001)));
         for (Host host : mesh().hosts().all()) {
             Finished lookup = host.epmesh("lookup", node, "--format", "json").orFail();
             assertThat(lookup.json().findParents("address"))
@@ -98,7 +102,7 @@ final class MeshNodesTest {
 
         mesh().host(3).epmesh("remove-node", node).orFail();
 
-        within(PROMPT).untilAsserted(() -> mesh().checkLookup(node, OptionalInt.empty()));
+        promised(PROMPT).untilAsserted(() -> mesh().checkLookup(node, OptionalInt.empty()));
     }
 
     private List<ErlangNode> startNodes() throws Exception {

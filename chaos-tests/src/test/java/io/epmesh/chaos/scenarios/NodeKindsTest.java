@@ -1,6 +1,7 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
+import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangNode;
@@ -11,6 +12,7 @@ import io.epmesh.chaos.hosts.NodeKind;
 import io.epmesh.chaos.hosts.NodeKind.Running;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.SavedNodes;
+import io.epmesh.chaos.hosts.Timed;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.OptionalInt;
@@ -55,12 +57,13 @@ final class NodeKindsTest {
     }
 
     @ParameterizedTest
+    @Timed
     @EnumSource
     void node_isKnownAsLongAsItLives(NodeKind kind) throws Exception {
         String name = "as" + kind.name().toLowerCase(Locale.ROOT);
         try (Running node = kind.start(host, name, other)) {
             assertThat(node.fullName()).isEqualTo(name + "@h1");
-            within(Mesh.SETTLED).untilAsserted(() -> checkSource(node.fullName(), "live"));
+            eventually().untilAsserted(() -> checkSource(node.fullName(), "live"));
             checkAnswered(name, node);
             assertThat(other.eval("net_kernel:hidden_connect_node('" + name + "@h1')."))
                     .isEqualTo("true");
@@ -71,9 +74,9 @@ final class NodeKindsTest {
             peer.awaitEpmd();
 
             checkAnswered(name, node);
-            within(Mesh.SETTLED).untilAsserted(() -> checkSource(other.fullName(), "live"));
+            eventually().untilAsserted(() -> checkSource(other.fullName(), "live"));
             if (kind.registersAgain()) {
-                within(Mesh.SETTLED).untilAsserted(() -> checkSource(node.fullName(), "live"));
+                eventually().untilAsserted(() -> checkSource(node.fullName(), "live"));
             } else {
                 checkSource(node.fullName(), "adopted");
             }
@@ -81,7 +84,7 @@ final class NodeKindsTest {
 
             node.kill();
 
-            within(kind.registersAgain() ? Mesh.PROMPT : NOTICED)
+            promised(kind.registersAgain() ? Mesh.PROMPT : NOTICED)
                     .untilAsserted(() -> Mesh.checkLookup(host, name, OptionalInt.empty()));
         }
     }

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.hosts.TlsMesh.Otp.INSTALLED;
 import static io.epmesh.chaos.hosts.TlsMesh.Otp.NEWEST;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -72,12 +71,12 @@ final class NodeTlsTest {
             throws Exception {
         Path file = mesh.shared("capture");
         Process capture = mesh.host(1).process("perl", "-e", CAPTURE, file.toString()).start();
-        within(SETTLED).untilAsserted(() -> assertThat(file).exists());
+        eventually().untilAsserted(() -> assertThat(file).exists());
         assertThat(encrypted.eval("rpc:call(b@h2, erlang, byte_size, [<<\"secret-one\">>])."))
                 .isEqualTo("10");
         assertThat(clear.eval("rpc:call(clear@h2, erlang, byte_size, [<<\"secret-two\">>])."))
                 .isEqualTo("10");
-        within(SETTLED).untilAsserted(() -> assertThat(captured(file)).contains("secret-two"));
+        eventually().untilAsserted(() -> assertThat(captured(file)).contains("secret-two"));
         mesh.host(1).kill(capture);
         assertThat(captured(file)).contains("clear@h1").doesNotContain("secret-one", "a@h1");
     }
@@ -126,10 +125,10 @@ final class NodeTlsTest {
         c.kill();
         Process _ = mesh.host(1).process("epmd").start();
         Process _ = mesh.host(3).process("epmd").start();
-        within(SETTLED).untilAsserted(() -> mesh.host(3).epmdOf("127.0.0.1").names());
+        eventually().untilAsserted(() -> mesh.host(3).epmdOf("127.0.0.1").names());
         ErlangNode again = mesh.launch(3, NEWEST, "-sname c");
         again.awaitStart();
-        within(SETTLED).untilAsserted(() -> assertThat(again.reaches("a@h1")).isTrue());
+        eventually().untilAsserted(() -> assertThat(again.reaches("a@h1")).isTrue());
         assertThat(a.eval("{ok, Info} = net_kernel:node_info(c@h3, address), element(4, Info)."))
                 .isEqualTo("tls");
 

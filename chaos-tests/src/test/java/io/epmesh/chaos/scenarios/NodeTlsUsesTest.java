@@ -1,8 +1,7 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.hosts.Polling.throughout;
-import static io.epmesh.chaos.hosts.Polling.within;
 import static io.epmesh.chaos.hosts.TlsMesh.ENV;
 import static io.epmesh.chaos.hosts.TlsMesh.Otp.INSTALLED;
 import static io.epmesh.chaos.hosts.TlsMesh.Otp.NEWEST;
@@ -34,8 +33,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class NodeTlsUsesTest {
     /// What the manual says to wait after each step of a key change.
     private static final Duration KEY_STEP = Duration.ofSeconds(150);
-
-    private static final Duration START = Duration.ofMinutes(2);
 
     @ParameterizedTest
     @CsvSource({
@@ -79,7 +76,7 @@ final class NodeTlsUsesTest {
             mesh.awaitVerified(one, two);
             assertThat(a.reaches(two)).as("%s", a.logged()).isTrue();
             assertThat(b.eval("disconnect_node('%s').".formatted(one))).isEqualTo("true");
-            within(SETTLED).untilAsserted(() -> assertThat(b.reaches(one)).isTrue());
+            eventually().untilAsserted(() -> assertThat(b.reaches(one)).isTrue());
             assertThat(a.logged()).isEmpty();
             assertThat(b.logged()).isEmpty();
         }
@@ -95,14 +92,14 @@ final class NodeTlsUsesTest {
             TlsMesh.awaitStart(a, b, c);
             mesh.awaitVerified("a@10.213.77.1", "b@10.213.77.2", "c@10.213.77.2");
             assertThat(a.reaches("b@10.213.77.2")).isTrue();
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(mesh.host(1).epmesh("cables").orFail().out())
                                     .containsPattern("a@10.213.77.1 .*b@10.213.77.2"));
             a.kill();
 
             mesh.peers().get(1).kill();
-            within(SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> Mesh.checkState(mesh.host(1), "b@10.213.77.2", "orphaned"));
             throughout(
@@ -115,10 +112,10 @@ final class NodeTlsUsesTest {
             mesh.peers().getFirst().freeze();
             c.kill();
             Process _ = mesh.host(2).process("epmd").start();
-            within(SETTLED).untilAsserted(() -> mesh.host(2).epmdOf("127.0.0.1").names());
+            eventually().untilAsserted(() -> mesh.host(2).epmdOf("127.0.0.1").names());
             mesh.launch(2, NEWEST, "-name d@10.213.77.2 -erl_epmd_port 9103").awaitStart();
             mesh.peers().getFirst().thaw();
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             Mesh.checkLookup(mesh.host(1), "c@10.213.77.2", OptionalInt.empty()));
             Mesh.checkState(mesh.host(1), "b@10.213.77.2", "orphaned");
@@ -139,7 +136,7 @@ final class NodeTlsUsesTest {
                                 "erl -sname to_%1$s -setcookie chaos -remsh %1$s@h2"
                                         .formatted(otp));
                 type(shell, "register(visitor, self()).");
-                within(START)
+                eventually()
                         .untilAsserted(() ->
                                 assertThat(node.eval("is_pid(whereis(visitor))."))
                                         .isEqualTo("true"));
@@ -159,7 +156,7 @@ final class NodeTlsUsesTest {
                         .redirectErrorStream(true)
                         .redirectOutput(screen.toFile())
                         .start();
-        within(START)
+        eventually()
                 .untilAsserted(() -> assertThat(Files.readString(screen)).containsPattern("1>"));
         return process;
     }
@@ -184,7 +181,7 @@ final class NodeTlsUsesTest {
             assertThat(mesh.host(1).epmesh("doctor").out())
                     .contains("the release of shop@h1 lacks the application ssl");
             mesh.run(1, shop + "stop").orFail();
-            within(SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> Mesh.checkLookup(mesh.host(1), "shop@h1", OptionalInt.empty()));
         }
@@ -211,7 +208,7 @@ final class NodeTlsUsesTest {
             for (Path[] step : new Path[][] {{old, fresh}, {fresh, old}, {fresh}}) {
                 String before = files(mesh);
                 mesh.useKeys(step);
-                within(SETTLED).untilAsserted(() -> assertThat(files(mesh)).isNotEqualTo(before));
+                eventually().untilAsserted(() -> assertThat(files(mesh)).isNotEqualTo(before));
                 String name = "new" + all.size();
                 ErlangNode added = mesh.launch(3, NEWEST, "-hidden -sname " + name);
                 added.awaitStart();
@@ -236,7 +233,7 @@ final class NodeTlsUsesTest {
                             "-sname thief -proto_dist inet_tls -ssl_dist_optfile stolen/ssl_dist.conf");
             thief.awaitStart();
             assertThat(thief.eval(reconnect("a@h1", "b@h2"))).isEqualTo("[pang,pang]");
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(a.logged())
                                     .anyMatch(it -> it.contains("generated SERVER ALERT")));

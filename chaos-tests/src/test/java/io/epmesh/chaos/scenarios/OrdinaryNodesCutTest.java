@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -13,7 +12,6 @@ import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.testkit.Cut;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -23,8 +21,6 @@ import org.junit.jupiter.api.Test;
 /// Cuts between ordinary nodes on two hosts, which dial each other as always. Only the peers are
 /// configured, with `relay = all`.
 final class OrdinaryNodesCutTest {
-    /// Time for a connection to fail for lack of ticks, on a busy machine.
-    private static final Duration TICKED_OUT = Duration.ofSeconds(30);
 
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static Hosts hosts;
@@ -79,14 +75,14 @@ final class OrdinaryNodesCutTest {
             assertThat(a1.reaches(other)).isTrue();
             assertThat(b1.reaches(other)).isTrue();
         }
-        within(SETTLED).untilAsserted(() -> checkCables("a@h1 a@h2", "b@h1 a@h2"));
+        eventually().untilAsserted(() -> checkCables("a@h1 a@h2", "b@h1 a@h2"));
 
         hosts.host(2).epmesh("cut", "a@h1", "a@h2", "--for", "20s").orFail();
 
-        within(TICKED_OUT).untilAsserted(() -> assertThat(connected(a1)).doesNotContain("a@h2"));
+        eventually().untilAsserted(() -> assertThat(connected(a1)).doesNotContain("a@h2"));
         assertThat(connected(a1)).contains("b@h2");
         assertThat(connected(b1)).contains("a@h2");
-        within(TICKED_OUT).untilAsserted(() -> assertThat(a1.reaches("a@h2")).isTrue());
+        eventually().untilAsserted(() -> assertThat(a1.reaches("a@h2")).isTrue());
     }
 
     /// The cables end with their peer, but the nodes keep running.
@@ -96,11 +92,11 @@ final class OrdinaryNodesCutTest {
         assertThat(b1.reaches("b@h2")).isTrue();
         Peer peer = PEERS.get(1);
         peer.kill();
-        within(SETTLED).untilAsserted(() -> assertThat(connected(b1)).doesNotContain("b@h2"));
+        eventually().untilAsserted(() -> assertThat(connected(b1)).doesNotContain("b@h2"));
         peer.restart();
         peer.awaitEpmd();
-        within(SETTLED).untilAsserted(() -> assertThat(b1.reaches("b@h2")).isTrue());
-        within(SETTLED).untilAsserted(() -> checkCables("b@h1 b@h2"));
+        eventually().untilAsserted(() -> assertThat(b1.reaches("b@h2")).isTrue());
+        eventually().untilAsserted(() -> checkCables("b@h1 b@h2"));
     }
 
     @Test
@@ -157,7 +153,7 @@ final class OrdinaryNodesCutTest {
                 assertThat(cut.remarks()).isEmpty();
                 assertThat(node.eval(call)).isEqualTo("{badrpc,timeout}");
             }
-            within(SETTLED).untilAsserted(() -> assertThat(node.eval(call)).isEqualTo("undefined"));
+            eventually().untilAsserted(() -> assertThat(node.eval(call)).isEqualTo("undefined"));
         }
     }
 

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangNode;
@@ -52,7 +51,7 @@ final class PairRun {
         try (ErlangNode target = launchTarget();
                 ErlangNode caller = launchCaller()) {
             TlsMesh.awaitStart(target, caller);
-            within(SETTLED).untilAsserted(() -> Mesh.checkState(from, target.name(), "up"));
+            eventually().untilAsserted(() -> Mesh.checkState(from, target.name(), "up"));
             for (Twist twist : pair.twists()) {
                 apply(twist, caller, target);
             }
@@ -156,7 +155,7 @@ final class PairRun {
         String caller = "a%d@*".formatted(number);
         // The relay may not find out who calls with TLS. The exit code says that there is no cable.
         Finished cut = from.epmesh("cut", caller + ",unknown@*", target.name());
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(to.api("cables").toString())
                                 .as("%s", cut)

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangClient;
@@ -197,7 +196,7 @@ final class PangTest {
             plain.eval("net_kernel:monitor_nodes(true).");
             assertThat(doctor("b@h2", "chaos").orFail().out())
                     .contains("ok    cookie: b@h2 has the same cookie");
-            within(SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(plain.eval("nodes(connected).")).isEqualTo("[]"));
             assertThat(plain.eval("process_info(self(), messages).")).isEqualTo("{messages,[]}");
@@ -252,7 +251,7 @@ final class PangTest {
             String name = "a@" + hosts.here().address();
             try (ErlangNode local = ErlangNode.start(hosts.here(), name, 9300)) {
                 assertThat(local.reaches("b@h2")).isFalse();
-                within(SETTLED).untilAsserted(() -> Mesh.checkState(hosts.there(), name, "up"));
+                eventually().untilAsserted(() -> Mesh.checkState(hosts.there(), name, "up"));
                 assertThat(doctor("b@h2", "chaos").out())
                         .contains(
                                 "b@h2 has a short name, so %s on this host cannot".formatted(name));

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -111,7 +110,7 @@ final class RemoteAccessTest {
                     .containsPattern("h1 +%s +a@h2 ".formatted(me.fullName()))
                     .containsPattern("h1 +%s +b@h3 ".formatted(me.fullName()));
         }
-        within(SETTLED)
+        eventually()
                 .untilAsserted(
                         () -> assertThat(gateway.epmesh("cables").out()).doesNotContain("a@h2"));
     }
@@ -136,15 +135,14 @@ final class RemoteAccessTest {
                         .redirectOutput(screen.toFile())
                         .start();
         try {
-            within(SETTLED).untilAsserted(() -> assertThat(screen).content().contains(")1>"));
+            eventually().untilAsserted(() -> assertThat(screen).content().contains(")1>"));
             String line =
                     shell.equals("erl")
                             ? "io:format(\"on ~s~n\", [node()]).\n"
                             : "IO.puts(\"on #{node()}\")\n";
             terminal.outputWriter().append(line).flush();
             String node = shell.equals("erl") ? byAddress : "ex@h2";
-            within(SETTLED)
-                    .untilAsserted(() -> assertThat(screen).content().contains("on " + node));
+            eventually().untilAsserted(() -> assertThat(screen).content().contains("on " + node));
         } finally {
             terminal.descendants().forEach(ProcessHandle::destroyForcibly);
             laptop.kill(terminal);
@@ -175,14 +173,14 @@ final class RemoteAccessTest {
         try (ErlangNode me = onLaptop(otp, "laptop")) {
             for (int port : List.of(5010, 5011)) {
                 try (ErlangNode _ = ErlangNode.start(hosts.host(2), "app", port)) {
-                    within(SETTLED).untilAsserted(() -> assertThat(me.reaches("app@h2")).isTrue());
+                    eventually().untilAsserted(() -> assertThat(me.reaches("app@h2")).isTrue());
                 }
             }
             assertThat(me.reaches("a@h2")).isTrue();
 
             laptop.kill(ssh);
             try {
-                within(SETTLED)
+                eventually()
                         .untilAsserted(() -> assertThat(me.eval("nodes(hidden).")).isEqualTo("[]"));
                 assertThat(ping("a@h2").err())
                         .contains(CANNOT_REACH.formatted("a@h2", "nothing answers there."));
@@ -205,7 +203,7 @@ final class RemoteAccessTest {
 
         try (ErlangNode _ = ErlangNode.start(hosts.host(2), node, 5020, tls);
                 ErlangNode me = onLaptop(otp, "127.0.0.1", tls)) {
-            within(SETTLED).untilAsserted(() -> assertThat(me.reaches(node)).isTrue());
+            eventually().untilAsserted(() -> assertThat(me.reaches(node)).isTrue());
         }
     }
 
@@ -276,7 +274,7 @@ final class RemoteAccessTest {
     }
 
     private static void awaitKnown(String... nodes) {
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(gateway.api("names?scope=mesh").findParents("node"))
                                 .extracting(it -> it.path("node").asText())

@@ -1,12 +1,11 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
-import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.TlsMesh;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,7 @@ final class RenamedHostTest {
             String peer = Long.toString(mesh.peers().getFirst().process().pid());
             Commands.run("nsenter", "--uts", "--target", peer, "hostname", "leased").orFail();
 
-            within(Mesh.SETTLED)
+            eventually()
                     .untilAsserted(() -> {
                         assertThat(hostsFile).content().contains(renamed.address() + " leased");
                         assertThat(mesh.peers().getFirst().log())
@@ -46,8 +45,7 @@ final class RenamedHostTest {
             assertThat(caller.reaches("before@h1")).isTrue();
 
             before.kill();
-            within(Mesh.SETTLED)
-                    .untilAsserted(() -> assertThat(hostsFile).content().doesNotContain(" h1"));
+            eventually().untilAsserted(() -> assertThat(hostsFile).content().doesNotContain(" h1"));
         }
     }
 }

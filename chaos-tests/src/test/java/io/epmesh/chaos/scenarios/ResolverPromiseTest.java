@@ -1,6 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.programs.ScriptedNameServer.Behaviour.DEAD;
 import static io.epmesh.chaos.programs.ScriptedNameServer.Behaviour.EMPTY;
 import static io.epmesh.chaos.programs.ScriptedNameServer.Behaviour.HEALTHY;
@@ -14,7 +14,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Hosts;
-import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.Workplace;
 import io.epmesh.chaos.manual.Recipe;
@@ -156,7 +155,7 @@ final class ResolverPromiseTest {
                         + " io:format(\"~p ~p\", [node(), element(1, inet:getaddr(mapped, inet))]),"
                         + " halt().'";
         assertThat(run("erl" + program)).isEqualTo("'late@h1.corp.test' error");
-        within(Mesh.SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(run(run("epmesh env") + "erl" + program))
                                 .isEqualTo("'late@h1.corp.test' ok"));

@@ -1,8 +1,8 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.hosts.Polling.throughout;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +15,7 @@ import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.SavedNodes;
+import io.epmesh.chaos.hosts.Timed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,8 +29,6 @@ import org.junit.jupiter.api.TestInfo;
 /// A peer that is killed and restarted on a host with real nodes, or that replaces a C epmd. A node
 /// that is stopped (SIGSTOP) cannot register again, so what the peer answers about it was adopted.
 final class RestartTest {
-    /// Two seconds until a node tries to register again, and the rest for a busy machine.
-    private static final Duration HAND_OVER = Duration.ofSeconds(15);
 
     /// An adopted node is checked every three seconds.
     private static final Duration NOTICED = Duration.ofSeconds(5);
@@ -72,6 +71,7 @@ final class RestartTest {
     }
 
     @Test
+    @Timed
     void restart_nodesThatCannotRegisterAgain_areAnsweredAtOnceAndHandedOver() throws Exception {
         Peer peer = startPeer();
         List<ErlangNode> nodes = startNodes(3);
@@ -93,10 +93,11 @@ final class RestartTest {
 
         signal("CONT", nodes);
 
-        within(HAND_OVER).untilAsserted(() -> checkSource(nodes, "live"));
+        eventually().untilAsserted(() -> checkSource(nodes, "live"));
         checkAnswered(nodes);
         nodes.getFirst().kill();
-        within(Mesh.PROMPT).untilAsserted(() -> Mesh.checkLookup(host, "n1", OptionalInt.empty()));
+        promised(Mesh.PROMPT)
+                .untilAsserted(() -> Mesh.checkLookup(host, "n1", OptionalInt.empty()));
     }
 
     @Test
@@ -114,7 +115,7 @@ final class RestartTest {
         assertThat(host.epmdOf("127.0.0.1").lookup("n1")).isEmpty();
         assertThat(peer.log()).doesNotContain("adopted");
         signal("CONT", nodes);
-        within(HAND_OVER).untilAsserted(() -> checkSource(nodes, "live"));
+        eventually().untilAsserted(() -> checkSource(nodes, "live"));
     }
 
     @Test
@@ -155,6 +156,7 @@ final class RestartTest {
     }
 
     @Test
+    @Timed
     void adopted_nodeEnds_isDropped() throws Exception {
         Peer peer = startPeer();
         List<ErlangNode> nodes = startNodes(2);
@@ -165,7 +167,7 @@ final class RestartTest {
 
         nodes.getFirst().kill();
 
-        within(NOTICED).untilAsserted(() -> Mesh.checkLookup(host, "n1", OptionalInt.empty()));
+        promised(NOTICED).untilAsserted(() -> Mesh.checkLookup(host, "n1", OptionalInt.empty()));
         Mesh.checkLookup(host, "n1@h1", OptionalInt.empty());
         checkAnswered(nodes.subList(1, 2));
     }
@@ -173,7 +175,7 @@ final class RestartTest {
     @Test
     void takeover_ofAnEpmdWithNodes_noNodeRestarts() throws Exception {
         Process epmd = host.process("epmd").redirectErrorStream(true).start();
-        within(SETTLED).untilAsserted(() -> host.epmdOf("127.0.0.1").names());
+        eventually().untilAsserted(() -> host.epmdOf("127.0.0.1").names());
         List<ErlangNode> nodes = startNodes(20);
         assertThat(nodes.get(0).reaches("n5@h1")).isTrue();
         String creation = nodes.get(0).eval("erlang:system_info(creation).");
@@ -182,7 +184,7 @@ final class RestartTest {
         ConstantLookups.Outcome outcome;
         try (ConstantLookups lookups = ConstantLookups.start(host, targets(nodes))) {
             takeOver();
-            within(SETTLED).untilAsserted(() -> host.api("peers"));
+            eventually().untilAsserted(() -> host.api("peers"));
             outcome = lookups.stop();
         }
         System.out.printf("takeover of an epmd with %d nodes: %s%n", nodes.size(), outcome);
@@ -192,7 +194,7 @@ final class RestartTest {
         assertThat(epmd.isAlive()).isFalse();
         checkSource(nodes.subList(1, 2), "adopted");
         signal("CONT", nodes.subList(1, 2));
-        within(HAND_OVER).untilAsserted(() -> checkSource(nodes, "live"));
+        eventually().untilAsserted(() -> checkSource(nodes, "live"));
         checkAnswered(nodes);
         assertThat(nodes.get(0).eval("erlang:system_info(creation).")).isEqualTo(creation);
         assertThat(nodes.get(0).eval("length(nodes()).")).isEqualTo("1");
@@ -207,18 +209,17 @@ final class RestartTest {
 
         peer.kill();
         host.process("erl", "-noinput", "-sname", "fresh").start();
-        within(SETTLED)
-                .untilAsserted(() -> assertThat(host.epmdOf("127.0.0.1").names()).hasSize(3));
+        eventually().untilAsserted(() -> assertThat(host.epmdOf("127.0.0.1").names()).hasSize(3));
         Finished refused =
                 host.epmesh("start", "--takeover=false", "--data-dir", host.directory() + "/data");
         assertThat(refused.exit()).isEqualTo(1);
         assertThat(refused.err()).contains("epmesh takeover");
         takeOver();
 
-        within(SETTLED).untilAsserted(() -> host.api("peers"));
+        eventually().untilAsserted(() -> host.api("peers"));
         checkAnswered(nodes);
         assertThat(host.epmdOf("127.0.0.1").lookup("fresh")).isPresent();
-        within(HAND_OVER).untilAsserted(() -> checkSource(nodes, "live"));
+        eventually().untilAsserted(() -> checkSource(nodes, "live"));
     }
 
     @Test
@@ -267,7 +268,7 @@ final class RestartTest {
                         "" + port)
                 .start();
         String connect = "exec 3<>/dev/tcp/127.0.0.1/" + port;
-        within(SETTLED).untilAsserted(() -> host.run("bash", "-c", connect).orFail());
+        eventually().untilAsserted(() -> host.run("bash", "-c", connect).orFail());
     }
 
     private void takeOver() throws Exception {
@@ -295,7 +296,7 @@ final class RestartTest {
     }
 
     private void awaitSaved(List<ErlangNode> nodes) {
-        within(SETTLED).untilAsserted(() -> checkSource(nodes, "live"));
+        eventually().untilAsserted(() -> checkSource(nodes, "live"));
         SavedNodes.await(host, nodes);
     }
 

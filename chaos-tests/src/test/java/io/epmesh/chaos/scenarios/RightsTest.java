@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -150,7 +148,7 @@ final class RightsTest {
                                 hosts.host(4), newKey("other.pem"), mesh, "register-allow = " + h1))
                 .forEach(Peer::awaitHttp);
         for (Host host : mesh) {
-            within(SETTLED)
+            eventually()
                     .untilAsserted(
                             () -> assertThat(host.api("peers").findParents("state")).hasSize(3));
         }
@@ -354,7 +352,7 @@ final class RightsTest {
     }
 
     private static void joinMesh() {
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(hosts.host(4).directory().resolve("log"))
                                 .content()
@@ -380,13 +378,13 @@ final class RightsTest {
         }
         ServerSocket node = onH1(() -> keep(new ServerSocket(5006)));
         onH1(() -> registered("node", 5006));
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(EpmdClient.lookup(LOOPBACK, "node@h1").port()).isPositive());
         RawCable cable = keep(RawCable.join(forward(LOOPBACK, "node@h1"), node));
 
         Files.move(newKey("new.pem"), files.resolve("mesh.pem"), StandardCopyOption.ATOMIC_MOVE);
-        within(Duration.ofMinutes(1))
+        eventually()
                 .untilAsserted(() ->
                         hosts.host(1)
                                 .epmesh("forget", "h3", "--operator-file", files + "/token")

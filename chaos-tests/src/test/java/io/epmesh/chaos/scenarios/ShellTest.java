@@ -1,8 +1,8 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
+import static io.epmesh.chaos.hosts.Polling.awaitExit;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.hosts.Polling.throughout;
-import static io.epmesh.chaos.hosts.Polling.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -126,7 +125,7 @@ final class ShellTest {
     void unknownTerminal_isOnTheNodeOrEndsWithAReason(String type) throws Exception {
         String command = "TERM=" + type + " " + SHELL + "b@h2" + WITH_COOKIE;
         Terminal terminal = open(command, Map.of(), "");
-        within(SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(terminal.screen).content().containsAnyOf("1>", "TERM=xterm"));
         assertThat(terminal.screen).content().containsAnyOf("(b@h2)1>", "TERM=xterm");
@@ -190,7 +189,7 @@ final class ShellTest {
     private record Terminal(Process process, Path screen, Path home) {
         void type(String keys, String expected) throws IOException {
             process.outputWriter().append(keys).flush();
-            within(SETTLED).untilAsserted(() -> assertThat(screen).content().contains(expected));
+            eventually().untilAsserted(() -> assertThat(screen).content().contains(expected));
         }
 
         void checkAndLeave() throws Exception {
@@ -202,7 +201,7 @@ final class ShellTest {
         /// Types the last keys, and returns the exit code.
         int end(String keys) throws Exception {
             type(keys, "");
-            assertThat(process.waitFor(SETTLED.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            awaitExit(process);
             assertThat(screen).content().doesNotContain(COOKIE);
             return process.exitValue();
         }

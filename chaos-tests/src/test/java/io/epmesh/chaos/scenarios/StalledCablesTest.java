@@ -1,12 +1,11 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.EpmdClient;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
-import io.epmesh.chaos.hosts.Mesh;
 import io.epmesh.chaos.hosts.MeshSession;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.RawCable;
@@ -16,7 +15,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -61,12 +59,12 @@ final class StalledCablesTest {
         ProcessBuilder builder = Peer.withApp(host.process(start)).redirectErrorStream(true);
         builder.environment().put("EPMESH_JAVA_OPTIONS", "-Xmx" + HEAP);
         peer = builder.redirectOutput(host.directory().resolve("log").toFile()).start();
-        within(Duration.ofSeconds(30)).untilAsserted(() -> host.api("peers"));
+        eventually().untilAsserted(() -> host.api("peers"));
         node = host.call(StalledCablesTest::listening);
         open.add(node);
         open.add(host.call(() -> EpmdClient.register("b", PORT)).socket());
         other.awaitEpmd();
-        within(Mesh.SETTLED)
+        eventually()
                 .untilAsserted(() ->
                         assertThat(hosts.host(2).epmdOf("127.0.0.1").lookup("b@h1")).isPresent());
         for (int i = 0; i < CABLES; i++) {

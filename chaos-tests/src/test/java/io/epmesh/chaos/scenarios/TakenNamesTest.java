@@ -1,6 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
@@ -45,7 +45,7 @@ final class TakenNamesTest {
                 .start();
         Peer.first(host).awaitEpmd();
         String connect = "exec 3<>/dev/tcp/127.0.0.1/" + C_EPMD;
-        within(Mesh.SETTLED).untilAsserted(() -> host.run("bash", "-c", connect).orFail());
+        eventually().untilAsserted(() -> host.run("bash", "-c", connect).orFail());
     }
 
     @AfterEach

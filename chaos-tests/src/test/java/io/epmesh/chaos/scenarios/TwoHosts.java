@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
@@ -85,7 +84,7 @@ final class TwoHosts implements AutoCloseable {
     /// it.
     ErlangNode node(String fullName, String... flags) throws Exception {
         ErlangNode node = ErlangNode.start(there(), fullName, nextPort++, flags);
-        within(SETTLED).untilAsserted(() -> Mesh.checkState(here(), fullName, "up"));
+        eventually().untilAsserted(() -> Mesh.checkState(here(), fullName, "up"));
         return node;
     }
 
@@ -97,7 +96,7 @@ final class TwoHosts implements AutoCloseable {
     /// Waits for a host's file for `-ssl_dist_optfile`.
     static String tlsOptions(Host host) {
         Path options = host.directory().resolve("data/tls/ssl_dist.conf");
-        within(SETTLED).untilAsserted(() -> assertThat(options).exists());
+        eventually().untilAsserted(() -> assertThat(options).exists());
         return options.toString();
     }
 

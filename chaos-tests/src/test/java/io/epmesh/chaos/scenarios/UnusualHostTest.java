@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Mesh.SETTLED;
-import static io.epmesh.chaos.hosts.Polling.within;
+import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
@@ -40,7 +39,7 @@ final class UnusualHostTest {
                 Peer.start(host, "join = 10.78.0.1,10.78.0.2").awaitEpmd();
             }
             ErlangNode node = ErlangNode.start(hosts.host(1), "a", 9100);
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             Mesh.checkLookup(hosts.host(2), "a@h1", OptionalInt.of(node.port())));
         }
@@ -100,7 +99,7 @@ final class UnusualHostTest {
                             + " {ok, S} = gen_tcp:connect(h1, P, []),"
                             + " gen_tcp:send(S, <<22,3,1,9,9>>).");
 
-            within(SETTLED)
+            eventually()
                     .untilAsserted(() ->
                             assertThat(host.api("cables").findParents("source"))
                                     .extracting(cable -> cable.path("source").asText())
@@ -113,7 +112,7 @@ final class UnusualHostTest {
     private static void start(Host host, String script) throws IOException {
         Path log = host.directory().resolve("log");
         script(host, script).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        within(SETTLED).untilAsserted(() -> assertThat(log).content().contains(" is up"));
+        eventually().untilAsserted(() -> assertThat(log).content().contains(" is up"));
     }
 
     /// A shell in the host's directory, with private mounts. `$0` is `bin/epmesh`.

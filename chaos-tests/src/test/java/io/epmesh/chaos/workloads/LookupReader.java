@@ -1,6 +1,7 @@
 package io.epmesh.chaos.workloads;
 
 import io.epmesh.chaos.history.Outcome;
+import io.epmesh.chaos.hosts.Containers;
 import io.epmesh.chaos.hosts.EpmdClient;
 import io.epmesh.chaos.hosts.EpmdClient.Found;
 import io.epmesh.chaos.hosts.Host;
@@ -70,7 +71,7 @@ final class LookupReader {
         String port = "0";
         String error = "";
         try {
-            port = "" + EpmdClient.lookup(address, asked).port();
+            port = "" + EpmdClient.lookup(address, asked, Containers.PATIENCE).port();
         } catch (IOException e) {
             outcome = Outcome.FAIL;
             error = e.toString();
@@ -97,7 +98,7 @@ final class LookupReader {
         String value = "";
         String error = "";
         try {
-            Found found = EpmdClient.lookup(HERE, key);
+            Found found = EpmdClient.lookup(HERE, key, Containers.PATIENCE);
             value = found.port() == 0 ? "" : found.address() + ":" + found.port();
         } catch (IOException e) {
             outcome = Outcome.FAIL;

@@ -1,6 +1,7 @@
 package io.epmesh.chaos.workloads;
 
 import io.epmesh.chaos.history.Outcome;
+import io.epmesh.chaos.hosts.Containers;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.MeshSession;
 import java.io.IOException;
@@ -123,7 +124,7 @@ final class MappingWriter {
     private MeshSession session() throws IOException {
         MeshSession open = session;
         if (open == null) {
-            open = MeshSession.open();
+            open = MeshSession.open(Containers.PATIENCE);
             session = open;
         }
         return open;

@@ -4,6 +4,7 @@ import io.epmesh.chaos.check.Checker;
 import io.epmesh.chaos.check.ReachChecker;
 import io.epmesh.chaos.check.WinnerChecker;
 import io.epmesh.chaos.history.Outcome;
+import io.epmesh.chaos.hosts.Containers;
 import io.epmesh.chaos.hosts.EpmdClient;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.nemesis.Plan;
@@ -67,7 +68,7 @@ final class MeshHostWorkload implements Workload {
 
     private static String lookup(String node) {
         try {
-            return "" + EpmdClient.lookup("127.0.0.1", node).port();
+            return "" + EpmdClient.lookup("127.0.0.1", node, Containers.PATIENCE).port();
         } catch (IOException e) {
             return e.toString();
         }

@@ -1,6 +1,7 @@
 package io.epmesh.chaos.workloads;
 
 import io.epmesh.chaos.history.Outcome;
+import io.epmesh.chaos.hosts.Containers;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.MeshSession;
 import io.epmesh.chaos.hosts.MeshSession.Version;
@@ -41,7 +42,7 @@ final class NameWatcher {
     private void run() {
         long blindSince = 0;
         while (!clients.hasEnded()) {
-            try (MeshSession open = MeshSession.open()) {
+            try (MeshSession open = MeshSession.open(Containers.PATIENCE)) {
                 session = open;
                 open.watch(version);
                 boolean isBlind = true;

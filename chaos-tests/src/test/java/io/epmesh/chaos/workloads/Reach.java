@@ -1,6 +1,7 @@
 package io.epmesh.chaos.workloads;
 
 import io.epmesh.chaos.history.Outcome;
+import io.epmesh.chaos.hosts.Containers;
 import io.epmesh.chaos.hosts.EpmdClient;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Namespace;
@@ -61,7 +62,8 @@ final class Reach {
     }
 
     private static int challenge(String from, String node) throws IOException {
-        int port = EpmdClient.lookup(MESH, node.substring(0, node.indexOf('@'))).port();
+        String shortName = node.substring(0, node.indexOf('@'));
+        int port = EpmdClient.lookup(MESH, shortName, Containers.PATIENCE).port();
         if (port == 0) {
             throw new IOException("not found");
         }

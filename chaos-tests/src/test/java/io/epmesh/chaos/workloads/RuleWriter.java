@@ -1,6 +1,7 @@
 package io.epmesh.chaos.workloads;
 
 import io.epmesh.chaos.history.Outcome;
+import io.epmesh.chaos.hosts.Containers;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.MeshSession;
 import java.io.IOException;
@@ -98,7 +99,7 @@ final class RuleWriter {
 
     private static Answer give(String what, String a, String b, int lasts) {
         Outcome before = Outcome.FAIL;
-        try (MeshSession session = MeshSession.open()) {
+        try (MeshSession session = MeshSession.open(Containers.PATIENCE)) {
             before = Outcome.INFO; // from here on it may take effect
             switch (what) {
                 case "fix" -> session.fix(a, b);

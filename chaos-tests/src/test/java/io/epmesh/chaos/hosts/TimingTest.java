@@ -1,0 +1,23 @@
+package io.epmesh.chaos.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import org.junit.jupiter.api.Test;
+
+final class TimingTest {
+    /// The timing run would leave out such a test, so nothing would check the promise.
+    @Test
+    void promise_isOnlyInTestsThatAreTimed() {
+        assertThat(
+                        new ClassFileImporter()
+                                .importPackages("io.epmesh.chaos")
+                                .get(Timing.class)
+                                .getMethodCallsToSelf())
+                .filteredOn(call -> call.getName().equals("promised"))
+                .extracting(JavaAccess::getOrigin)
+                .isNotEmpty()
+                .allMatch(test -> test.isAnnotatedWith(Timed.class), "is @Timed");
+    }
+}
