@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.Action;
 import io.epmesh.chaos.hosts.Commands;
+import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.TlsMesh;
 import io.epmesh.chaos.hosts.Workplace;
@@ -53,8 +54,8 @@ final class Applications {
         @Override
         public void start(Host host) throws IOException {
             String erl =
-                    "erl -sname my_app %s -noinput -eval 'io:write(net_adm:ping(my_app@h1))'"
-                            .formatted(flags(way));
+                    "erl -sname my_app %s %s -noinput -eval 'io:write(net_adm:ping(my_app@h1))'"
+                            .formatted(flags(way), ErlangNode.SETUP_TIME);
             launch(host, selectOtp(host) + shell(host, way) + erl);
             awaitText(host, "output", "p[ao]ng");
         }
@@ -86,7 +87,7 @@ final class Applications {
                     cd my_app; elixir --sname my_app --erl '%s' -S mix run --no-halt \
                     -e 'IO.inspect Node.connect(:my_app@h1), label: :connected'
                     """
-                            .formatted(flags(way));
+                            .formatted(flags(way) + " " + ErlangNode.SETUP_TIME);
             launch(host, selectOtp(host) + shell(host, way) + elixir);
             awaitText(host, "output", "connected: \\w+\n");
         }

@@ -268,7 +268,8 @@ final class ApplicationsTest {
         ErlangNode node =
                 ErlangNode.shell(
                         Workplace.of(host),
-                        "%sexec erl -hidden %s %s".formatted(shell, name, flags),
+                        "%sexec erl -hidden %s %s %s"
+                                .formatted(shell, name, flags, ErlangNode.SETUP_TIME),
                         "visitor");
         node.awaitStart();
         return node;

@@ -14,6 +14,7 @@ import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Timed;
 import io.epmesh.chaos.hosts.TlsMesh;
 import io.epmesh.chaos.hosts.Workplace;
 import io.epmesh.chaos.manual.Recipe;
@@ -117,6 +118,7 @@ final class UnmodifiedImagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", NO_EPMD})
+    @Timed
     void tools_whileThePeerHangs_findTheirContainersNodes(String more) throws Exception {
         flags = more;
         node(host(1), "my_app@web");
@@ -137,7 +139,7 @@ final class UnmodifiedImagesTest {
         flags = NO_EPMD;
         ErlangNode first = node(host(1), "first@h1");
         ErlangNode second = node(host(1), "second@h1");
-        String ask = "erl_epmd:port_please(first, {172,17,0,2}, 500).";
+        String ask = "erl_epmd:port_please(first, {172,17,0,2}).";
         assertThat(second.eval(ask)).startsWith("{port,");
         assertThat(node(host(3), "other@h3").eval(ask)).isIn("noport", "closed");
 
@@ -331,7 +333,8 @@ final class UnmodifiedImagesTest {
         String block =
                 Recipe.quote(Application.CLIENT_PAGE, VARIABLES)
                         .replace("/epmesh/vm.args", volume.resolve("vm.args") + " " + flags);
-        return "set -a\n%sEPMESH_WAIT_SECONDS=600 ERL_FLAGS='+S 1:1 +sbwt none'\n".formatted(block);
+        return "set -a\n%sEPMESH_WAIT_SECONDS=600 ERL_FLAGS='+S 1:1 +sbwt none %s'\n"
+                .formatted(block, ErlangNode.SETUP_TIME);
     }
 
     private String run(Host container, String commands) throws IOException {

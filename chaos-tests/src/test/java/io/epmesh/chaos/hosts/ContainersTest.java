@@ -49,12 +49,12 @@ final class ContainersTest {
         assertThat(out(h1, "hostname")).isEqualTo("h1");
         assertThat(out(h1, "getent hosts h2")).startsWith(h2.address());
         assertThat(out(h1, "cat /proc/1/comm")).isEqualTo("sh");
-        String connect = "timeout 1 bash -c '</dev/tcp/h2/9' 2>&1 || true";
+        String connect = "bash -c '</dev/tcp/h2/9' 2>&1 || true";
         assertThat(out(h1, connect)).contains("refused");
 
         h2.dropFrom(h1);
 
-        assertThat(out(h1, connect)).doesNotContain("refused");
+        assertThat(out(h1, "timeout 1 " + connect)).doesNotContain("refused");
     }
 
     @Test
@@ -62,6 +62,8 @@ final class ContainersTest {
         Host host = hosts.host(1);
         String address = host.call(ContainersTest::address);
         Path data = hosts.disk(host).mount();
+        // By default the file system saves its changes every 5 s.
+        Commands.run("mount", "-o", "remount,commit=600", "" + data).orFail();
         out(host, "cd %s && echo kept >a && sync && echo lost >b".formatted(data));
         Process sleeper = host.process("sleep", "600").start();
         assertThat(host.entry().inside(sleeper).isAlive()).isTrue();
@@ -160,10 +162,13 @@ final class ContainersTest {
         Host host = hosts.host(1);
         String date = String.join(" ", host.clock()) + " date +%s";
         Clock.of(host).step(3_600);
-        long now = Instant.now().getEpochSecond();
+        long before = Instant.now().getEpochSecond() - 1;
+        long stepped = Long.parseLong(out(host, date));
+        long plain = Long.parseLong(out(host, "date +%s"));
+        long after = Instant.now().getEpochSecond();
 
-        assertThat(Long.parseLong(out(host, date))).isBetween(now + 3_599, now + 3_660);
-        assertThat(Long.parseLong(out(host, "date +%s"))).isBetween(now - 1, now + 60);
+        assertThat(stepped - 3_600).isBetween(before, after);
+        assertThat(plain).isBetween(before, after);
     }
 
     @Test

@@ -25,8 +25,8 @@ public record Finished(String command, int exit, String out, String err) {
         return this;
     }
 
-    /// Like [#orFail], for a command that makes or lists rules. It exits with 1 if a relay has not
-    /// answered within about a second, which counts as a failure only in the timing run.
+    /// Like [#orFail], for a command that may make a rule. It exits with 1 if a relay has not
+    /// confirmed that within about a second, which counts as a failure only in the timing run.
     public Finished orFailUnlessLate() {
         return exit == 1 && out.contains("silent: ") && !Timing.DECIDES ? this : orFail();
     }

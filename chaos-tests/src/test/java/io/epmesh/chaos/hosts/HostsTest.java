@@ -10,9 +10,6 @@ import org.junit.jupiter.api.Test;
 /// Tests the harness itself, with the C epmd: a failure here says nothing about peers.
 final class HostsTest {
 
-    /// A node gives up an unanswered connection after two seconds instead of seven.
-    private static final String[] GIVE_UP = {"-kernel", "net_setuptime", "2"};
-
     @SuppressWarnings("NullAway.Init") // set before each test
     private Hosts hosts;
 
@@ -36,7 +33,7 @@ final class HostsTest {
     void nodes_onTwoHosts_reachEachOtherUntilCut() throws Exception {
         Host h1 = hosts.host(1);
         Host h2 = hosts.host(2);
-        try (ErlangNode one = ErlangNode.start(h1, "rabbit", 9101, GIVE_UP);
+        try (ErlangNode one = ErlangNode.start(h1, "rabbit", 9101);
                 ErlangNode two = ErlangNode.start(h2, "rabbit", 9102)) {
             assertThat(one.fullName()).isEqualTo("rabbit@h1");
             assertThat(two.reaches("rabbit@h1")).isTrue();
@@ -45,7 +42,7 @@ final class HostsTest {
 
             hosts.cut(h1, h2); // first, or `global` may connect them again in between
             one.eval("erlang:disconnect_node('rabbit@h2').");
-            assertThat(one.reaches("rabbit@h2")).isFalse();
+            assertThat(one.reachesSoon("rabbit@h2")).isFalse();
 
             hosts.heal();
             assertThat(one.reaches("rabbit@h2")).isTrue();

@@ -7,6 +7,8 @@ import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Timed;
+import io.epmesh.chaos.hosts.Timing;
 import io.epmesh.chaos.hosts.Workplace;
 import io.epmesh.chaos.programs.CouchDb;
 import io.epmesh.chaos.programs.RabbitMq;
@@ -144,6 +146,7 @@ final class PagesTest {
     }
 
     @Test
+    @Timed
     void fromEpmdpxy() throws Exception {
         Workplace.of(hosts.host(1)).installClient();
         follow("docs/migrating.md", "From epmdpxy");
@@ -161,6 +164,7 @@ final class PagesTest {
 
     /// None of the nodes has a cable, so `cut` and `slow` say that and exit with 1.
     @Test
+    @Timed
     void cuts() throws Exception {
         startPeers("--relay module");
         follow(
@@ -186,7 +190,10 @@ final class PagesTest {
             boolean isOrder = command.matches("epmesh (cut|slow|partition) .*");
             assertThat(done.exit()).as("%s", done).isEqualTo(isOrder ? 1 : 0);
             assertThat(done.out().contains("no cable: ")).as("%s", done).isEqualTo(isOrder);
-            assertThat(done.err()).as("%s", done).isEmpty();
+            // A peer warns if another one has not answered it within a second.
+            assertThat(done.err().lines())
+                    .as("%s", done)
+                    .allMatch(line -> !Timing.DECIDES && line.contains("warning: this peer"));
         }
     }
 

@@ -2,12 +2,14 @@ package io.epmesh.chaos.manual;
 
 import static io.epmesh.chaos.hosts.Polling.awaitExit;
 import static io.epmesh.chaos.hosts.Polling.eventually;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.Ticks;
 import io.epmesh.chaos.hosts.Workplace;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +42,7 @@ public final class RecipeRun {
     private static final Pattern NODE = Pattern.compile("([A-Z_]+=\\S+ )*erl( .*)?");
     private static final Pattern EVAL = Pattern.compile("eval \"\\$\\((.*)\\)\"");
     private static final Pattern NAME = Pattern.compile("-s?name ([^@ ]+)");
+    private static final String SHORT_TICKS = "net_ticktime 4";
 
     /// Finds processes by name. Hosts share the machine's processes, so a recipe could kill those
     /// of other users.
@@ -48,6 +51,9 @@ public final class RecipeRun {
     private final Hosts hosts;
     private final Map<String, ErlangNode> nodes = new HashMap<>();
     private final Map<Host, Process> peers = new HashMap<>();
+
+    /// The nodes that a page starts with a short `net_ticktime`; see [Ticks].
+    private final List<ErlangNode> ticking = new ArrayList<>();
 
     /// What `eval` has exported on each host, as shell code.
     private final Map<Host, String> exported = new HashMap<>();
@@ -67,10 +73,25 @@ public final class RecipeRun {
                     if (step.shown().isEmpty()) {
                         var _ = perform(step);
                     } else {
-                        eventually().untilAsserted(() -> check(step));
+                        eventually()
+                                .untilAsserted(() -> {
+                                    passTicks();
+                                    check(step);
+                                });
                     }
                 }
             }
+        }
+    }
+
+    private void passTicks() throws Exception {
+        ticking.removeIf(node -> !node.process().isAlive());
+        if (!ticking.isEmpty()) {
+            List<Host> served =
+                    peers.keySet().stream()
+                            .filter(host -> requireNonNull(peers.get(host)).isAlive())
+                            .toList();
+            Ticks.passWhereStalled(served, ticking);
         }
     }
 
@@ -158,7 +179,7 @@ public final class RecipeRun {
             serve(host, command);
             return "";
         }
-        return Commands.run(Workplace.of(host).shell(command)).orFail().out();
+        return Commands.run(Workplace.of(host).shell(command)).orFailUnlessLate().out();
     }
 
     /// Pages say 10.0.0.N for the address of host N.
@@ -173,9 +194,13 @@ public final class RecipeRun {
 
     private void start(Host host, String command) throws Exception {
         Matcher name = NAME.matcher(command);
+        String withTicks = command.replace(SHORT_TICKS, "net_ticktime " + Ticks.SHORT);
         ErlangNode node =
-                ErlangNode.shell(Workplace.of(host), command, name.find() ? name.group(1) : "1");
+                ErlangNode.shell(Workplace.of(host), withTicks, name.find() ? name.group(1) : "1");
         node.awaitStart();
+        if (command.contains(SHORT_TICKS)) {
+            ticking.add(node);
+        }
         nodes.put(node.name(), node);
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.Timed;
 import io.epmesh.chaos.programs.RabbitMq;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +45,7 @@ final class RecipesTest {
     }
 
     @Test
+    @Timed
     void mnesia() throws Exception {
         String lib = "halt(case code:lib_dir(mnesia) of {error, _} -> 1; _ -> 0 end).";
         assumeTrue(
@@ -53,6 +55,7 @@ final class RecipesTest {
     }
 
     @Test
+    @Timed
     void globalsGuard() throws Exception {
         run.follow(Recipe.read(PAGE, "Erlang's own guard"));
     }

@@ -81,7 +81,7 @@ final class BadInputTest {
             }
 
             eventually().untilAsserted(mesh::checkAllPeersAreUp);
-            mesh.checkLookup("rabbit@h1", OptionalInt.of(9101));
+            eventually().untilAsserted(() -> mesh.checkLookup("rabbit@h1", OptionalInt.of(9101)));
             eventually().untilAsserted(mesh::checkAllAreConverged);
         }
     }

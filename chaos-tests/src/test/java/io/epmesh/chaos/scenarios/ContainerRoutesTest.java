@@ -11,6 +11,7 @@ import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Ticks;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +101,7 @@ final class ContainerRoutesTest {
         awaitCluster(far, "[app@c0ffee,app@decade]");
         awaitCluster(first, "[app@beef01,app@decade]");
 
-        host(2).epmesh("cut", "--reset", "h1", "h2").orFail();
+        host(2).epmesh("cut", "--reset", "h1", "h2").orFailUnlessLate();
         try {
             awaitCluster(far, "[]");
             awaitCluster(first, "[app@decade]");
@@ -273,7 +274,16 @@ final class ContainerRoutesTest {
 
     private ErlangNode replica(Host container, String name) throws Exception {
         ErlangNode node =
-                inContainer(container, name, PORT, "-epmesh", "auto_connect", "\"app@*\"");
+                inContainer(
+                        container,
+                        name,
+                        PORT,
+                        "-epmesh",
+                        "auto_connect",
+                        "\"app@*\"",
+                        "-kernel",
+                        "net_ticktime",
+                        Ticks.NEVER);
         assertThat(node.eval("application:start(epmesh).")).isEqualTo("ok");
         return node;
     }

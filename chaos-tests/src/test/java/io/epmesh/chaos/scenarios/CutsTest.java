@@ -1,21 +1,28 @@
 package io.epmesh.chaos.scenarios;
 
+import static io.epmesh.chaos.hosts.Polling.HANG;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.hosts.Polling.throughout;
+import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.epmesh.chaos.hosts.Action;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Ticks;
+import io.epmesh.chaos.hosts.Timed;
+import io.epmesh.chaos.hosts.Timing;
 import io.epmesh.chaos.hosts.Watcher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,18 +32,19 @@ import org.junit.jupiter.api.Test;
 /// other, under TLS. The nodes listen on loopback only. One command gives each order, usually on a
 /// fourth host, whose peer has no relay.
 ///
-/// `n1` to `n5` notice within 5 s that another one is silent. `p1` and `p2`, on h1 and h2, wait for
-/// a minute, and are hidden, so that only the test connects them.
+/// `n1` to `n5` notice that another one is silent; see [Ticks]. `p1` and `p2`, on h1 and h2, never
+/// tick or give up, and are hidden, so that only the test connects them.
 final class CutsTest {
-
-    /// For things that happen at once or only after a minute.
-    private static final Duration BEFORE_A_TICK = Duration.ofSeconds(15);
 
     /// Long enough for a message to get through a cable that is not cut.
     private static final Duration WITHHELD = Duration.ofSeconds(2);
 
-    private static final String[] LEFT = {"n1@mesh", "n2@mesh"};
-    private static final String[] RIGHT = {"n3@mesh", "n4@mesh", "n5@mesh"};
+    private static final String[] PATIENT = {
+        "net_ticktime", Ticks.NEVER, "net_setuptime", "" + HANG.toSeconds(), "-hidden"
+    };
+
+    private static final String LEFT = "n1@mesh,n2@mesh";
+    private static final String RIGHT = "n3@mesh,n4@mesh,n5@mesh";
 
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static Hosts hosts;
@@ -67,18 +75,10 @@ final class CutsTest {
         }
         PEERS.forEach(Peer::awaitEpmd);
         for (int i = 1; i <= 5; i++) {
-            NODES.add(
-                    node(
-                            "n" + i,
-                            (i - 1) % 3 + 1,
-                            9100 + i,
-                            "net_ticktime",
-                            "4",
-                            "net_setuptime",
-                            "3"));
+            NODES.add(node("n" + i, (i - 1) % 3 + 1, 9100 + i, "net_ticktime", Ticks.SHORT));
         }
-        ErlangNode patient1 = node("p1", 1, 9111, "net_setuptime", "60", "-hidden");
-        ErlangNode patient2 = node("p2", 2, 9112, "net_setuptime", "60", "-hidden");
+        ErlangNode patient1 = node("p1", 1, 9111, PATIENT);
+        ErlangNode patient2 = node("p2", 2, 9112, PATIENT);
         NODES.addAll(List.of(patient1, patient2));
         for (ErlangNode node : NODES) {
             node.awaitStart();
@@ -128,33 +128,38 @@ final class CutsTest {
         for (Host host : hosts.all()) {
             eventually().untilAsserted(() -> checkNothingIsCutAt(host));
         }
-        for (ErlangNode node : NODES) {
-            node.eval("[erlang:disconnect_node(N) || N <- nodes(connected)].");
-        }
+        // A connection that the last cut has held back may still come up.
         eventually()
-                .untilAsserted(() ->
-                        assertThat(hosts.host(1).api("cables").findParents("source")).isEmpty());
+                .untilAsserted(() -> {
+                    for (ErlangNode node : NODES) {
+                        node.eval("[erlang:disconnect_node(N) || N <- nodes(connected)].");
+                    }
+                    assertThat(hosts.all())
+                            .allSatisfy(host ->
+                                    assertThat(host.api("cables").findParents("source")).isEmpty());
+                });
         for (Watcher watcher : WATCHERS) {
             watcher.forget();
         }
     }
 
     @Test
+    @Timed
     void islands_seeExactlyThemselves_untilTheyAreFixed() throws Exception {
         for (ErlangNode node : NODES.subList(1, 5)) {
             assertThat(NODES.getFirst().reaches(node.fullName())).isTrue();
         }
         eventually().untilAsserted(() -> checkSeeEachOther(NODES.subList(0, 5)));
 
-        order(elsewhere, "cut", LEFT, RIGHT).orFail();
+        cut(LEFT, RIGHT);
 
-        eventually().untilAsserted(CutsTest::checkIslands);
-        assertThat(NODES.get(0).reaches("n3@mesh")).isFalse();
-        assertThat(NODES.get(4).reaches("n2@mesh")).isFalse();
+        awaitWhileTicksPass(CutsTest::checkIslands);
+        assertThat(NODES.get(0).reachesSoon("n3@mesh")).isFalse();
+        assertThat(NODES.get(4).reachesSoon("n2@mesh")).isFalse();
         assertThat(NODES.get(3).reaches("n5@mesh")).isTrue();
         checkIslands();
 
-        order(hosts.host(2), "fix", LEFT, RIGHT).orFail();
+        hosts.host(2).epmesh("fix", LEFT, RIGHT).orFail();
 
         eventually().untilAsserted(() -> assertThat(NODES.get(0).reaches("n3@mesh")).isTrue());
         eventually().untilAsserted(() -> checkSeeEachOther(NODES.subList(0, 5)));
@@ -164,13 +169,15 @@ final class CutsTest {
     void stall_withholdsWhatIsSent_andBreaksNothing() throws Exception {
         connectPatientNodes();
 
-        elsewhere.epmesh("cut", "p1@mesh", "p2@mesh").orFail();
+        cut("p1@mesh", "p2@mesh");
         for (Host host : List.of(hosts.host(1), hosts.host(2))) {
             eventually().untilAsserted(() -> checkCable(host, "joined", "stall"));
         }
-        assertThat(elsewhere.api("cables").findParents("source"))
-                .extracting(cable -> cable.path("relay").asText())
-                .containsExactlyInAnyOrder("h1", "h2");
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(elsewhere.api("cables").findParents("source"))
+                                .extracting(cable -> cable.path("relay").asText())
+                                .containsExactlyInAnyOrder("h1", "h2"));
         p1.send(p2, "there");
         p2.send(p1, "back");
         throughout(WITHHELD, CutsTest::checkNothingIsSeen);
@@ -197,10 +204,11 @@ final class CutsTest {
     }
 
     @Test
+    @Timed
     void reset_endsWhatThereIs_andWhatComes() throws Exception {
         connectPatientNodes();
 
-        elsewhere.epmesh("cut", "p1@mesh", "p2@mesh", "--reset").orFail();
+        cut("p1@mesh", "p2@mesh", "--reset");
         for (Watcher watcher : List.of(p1, p2)) {
             String other = watcher.equals(p1) ? "p2@mesh" : "p1@mesh";
             eventually()
@@ -211,48 +219,58 @@ final class CutsTest {
         long start = System.nanoTime();
         assertThat(p1.node().reaches("p2@mesh")).isFalse();
         assertThat(p2.node().reaches("p1@mesh")).isFalse();
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(BEFORE_A_TICK);
-        assertThat(cables(hosts.host(1))).isEmpty();
+        assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .isLessThan(Timing.bound(Duration.ofSeconds(15)));
+        eventually().untilAsserted(() -> assertThat(cables(hosts.host(1))).isEmpty());
 
         elsewhere.epmesh("fix", "p1@mesh", "p2@mesh").orFail();
         eventually().untilAsserted(() -> assertThat(p1.node().reaches("p2@mesh")).isTrue());
     }
 
     @Test
+    @Timed
     void oneWay_receiverTicksOut_senderSeesTheClose_noneBegins() throws Exception {
         Watcher sender = WATCHERS.get(0);
         Watcher receiver = WATCHERS.get(1);
-        assertThat(sender.node().reaches("n2@mesh")).isTrue();
-        sender.forget();
-        receiver.forget();
+        connect(sender, receiver);
 
-        elsewhere.epmesh("cut", "n1@mesh", "n2@mesh", "--one-way").orFail();
+        cut("n1@mesh", "n2@mesh", "--one-way");
+
+        sender.send(receiver, "withheld");
+        receiver.send(sender, "passed");
+        eventually().untilAsserted(() -> assertThat(sender.seen()).startsWith("[passed"));
+        awaitWhileTicksPass(
+                () -> assertThat(receiver.seen()).isEqualTo("[{down,n1@mesh,net_tick_timeout}]"));
         eventually()
                 .untilAsserted(() ->
-                        assertThat(receiver.seen()).isEqualTo("[{down,n1@mesh,net_tick_timeout}]"));
-        eventually()
-                .untilAsserted(() ->
-                        assertThat(sender.seen()).isEqualTo("[{down,n2@mesh,connection_closed}]"));
-        assertThat(sender.node().reaches("n2@mesh")).isFalse();
-        assertThat(receiver.node().reaches("n1@mesh")).isFalse();
+                        assertThat(sender.seen())
+                                .isEqualTo("[passed,{down,n2@mesh,connection_closed}]"));
+        assertThat(sender.node().reachesSoon("n2@mesh")).isFalse();
+        assertThat(receiver.node().reachesSoon("n1@mesh")).isFalse();
 
         elsewhere.epmesh("fix", "n1@mesh", "n2@mesh").orFail();
         eventually().untilAsserted(() -> assertThat(receiver.node().reaches("n1@mesh")).isTrue());
     }
 
     @Test
+    @Timed
     void cutForATime_endsByItselfOnAllHosts() throws Exception {
         connectPatientNodes();
 
-        elsewhere.epmesh("cut", "p1@mesh", "p2@mesh", "--for", "8s").orFail();
-        awaitCutAtAllHosts();
+        cut("p1@mesh", "p2@mesh", "--for", "1h");
         p1.send(p2, "late");
-        throughout(WITHHELD, CutsTest::checkNothingIsSeen);
+        long start = System.nanoTime();
 
+        // It replaces the first rule. It may have ended before any test could see it.
+        elsewhere.epmesh("cut", "p1@mesh", "p2@mesh", "--for", "3s").orFailUnlessLate();
+
+        promised(Duration.ofSeconds(15))
+                .untilAsserted(() -> assertThat(p2.seen()).isEqualTo("[late]"));
+        assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .isGreaterThan(Duration.ofSeconds(3));
         for (Host host : hosts.all()) {
             eventually().untilAsserted(() -> checkNothingIsCutAt(host));
         }
-        eventually().untilAsserted(() -> assertThat(p2.seen()).isEqualTo("[late]"));
     }
 
     /// A node keeps trying to send, over any connection that it can get.
@@ -286,7 +304,7 @@ final class CutsTest {
     @Test
     void cableWhoseEndClosedWhileCut_isResetAtTheFix_neverReplayed() throws Exception {
         connectPatientNodes();
-        elsewhere.epmesh("cut", "p1@mesh", "p2@mesh").orFail();
+        cut("p1@mesh", "p2@mesh");
         eventually().untilAsserted(() -> checkCable(hosts.host(1), "joined", "stall"));
         p1.send(p2, "stale");
         p1.node().eval("erlang:disconnect_node('p2@mesh').");
@@ -306,22 +324,40 @@ final class CutsTest {
     }
 
     private static void connectPatientNodes() throws Exception {
-        assertThat(p1.node().reaches("p2@mesh")).isTrue();
-        for (Watcher watcher : List.of(p1, p2)) {
-            eventually().untilAsserted(() -> assertThat(watcher.seen()).startsWith("[{up,p"));
+        connect(p1, p2);
+    }
+
+    private static void connect(Watcher from, Watcher to) throws Exception {
+        assertThat(from.node().reaches(to.node().fullName())).isTrue();
+        for (Watcher watcher : List.of(from, to)) {
+            eventually().untilAsserted(() -> assertThat(watcher.seen()).startsWith("[{up,"));
             watcher.forget();
         }
     }
 
-    private static Finished order(Host host, String what, String[] left, String[] right) {
-        return host.epmesh(what, String.join(",", left), String.join(",", right));
+    /// Cuts nodes that are connected, and waits until the rule is in force on all hosts.
+    private static void cut(String... arguments) {
+        elsewhere
+                .epmesh(
+                        Stream.concat(Stream.of("cut"), Stream.of(arguments))
+                                .toArray(String[]::new))
+                .orFailUnlessLate();
+        awaitCutAtAllHosts();
+    }
+
+    private static void awaitWhileTicksPass(Action check) {
+        eventually()
+                .untilAsserted(() -> {
+                    Ticks.passWhereStalled(hosts.all(), NODES);
+                    check.run();
+                });
     }
 
     private static void awaitCutAtAllHosts() {
         for (Host host : hosts.all()) {
             eventually()
                     .untilAsserted(
-                            () -> assertThat(host.api("cables").findParents("low")).hasSize(1));
+                            () -> assertThat(host.api("cables").findParents("low")).isNotEmpty());
         }
     }
 

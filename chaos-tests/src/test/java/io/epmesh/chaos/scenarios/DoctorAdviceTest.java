@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What `doctor` says about the processes of its host.
@@ -60,6 +61,7 @@ final class DoctorAdviceTest {
 
     /// A calling node would wait for it too.
     @Test
+    @Tag("timing")
     void nodeThatAnswersAfterFourSeconds_isNotWrong() throws Exception {
         try (ErlangNode busy = node("-sname", "busy@h1")) {
             host.signal("STOP", busy.process());
@@ -76,8 +78,8 @@ final class DoctorAdviceTest {
     }
 
     private static ErlangNode node(String flag, String name) throws Exception {
-        ErlangNode node =
-                ErlangNode.shell(Workplace.of(host), "exec erl %s %s".formatted(flag, name), name);
+        String erl = "exec erl %s %s %s".formatted(flag, name, ErlangNode.SETUP_TIME);
+        ErlangNode node = ErlangNode.shell(Workplace.of(host), erl, name);
         node.awaitStart();
         eventually().untilAsserted(() -> Mesh.checkState(host, name, "up"));
         return node;

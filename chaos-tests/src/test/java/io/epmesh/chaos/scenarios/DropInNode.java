@@ -4,6 +4,7 @@ import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Commands;
+import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.NodeKind;
@@ -103,6 +104,7 @@ record DropInNode(Kind kind, Host host, Process process, Path output) {
             Kind kind, Host host, String name, String program, String... flags) {
         List<String> command = new ArrayList<>(List.of("erl", "+S", "1", "+sbwt", "none"));
         command.addAll(List.of("-noinput", "-start_epmd", "false", "-setcookie", "chaos"));
+        command.addAll(List.of(ErlangNode.SETUP_TIME.split(" ")));
         command.addAll(List.of("-sname", name + "@" + host));
         command.addAll(List.of("-eval", program + ", io:format(\"" + READY + "~n\")."));
         command.addAll(List.of(flags));

@@ -8,6 +8,8 @@ import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.SavedNodes;
+import io.epmesh.chaos.hosts.Timed;
+import io.epmesh.chaos.hosts.Timing;
 import io.epmesh.chaos.hosts.TlsMesh;
 import io.epmesh.chaos.hosts.Workplace;
 import io.epmesh.chaos.scenarios.DropInNode.Kind;
@@ -28,10 +30,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// No node notices the peer: each kind of node, through all that can happen to its peer, lives, is
 /// reached, and logs what it logs with epmd. Each column has its own host, and all run at once.
+@Timed
 final class DropInTest {
     private static final Map<Column, Peer> PEERS = new EnumMap<>(Column.class);
     private static final Map<Cell, DropInNode> NODES = new HashMap<>();
     private static final Map<Kind, List<String>> LOGGED_WITH_EPMD = new EnumMap<>(Kind.class);
+
+    /// The manual says that a release may log errors if its boot takes more than a second. These
+    /// are the lines of each column's release up to the first question, which only the timing run
+    /// counts.
+    private static final Map<Cell, List<String>> LOGGED_WHILE_BOOTING = new HashMap<>();
 
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static TlsMesh mesh;
@@ -81,6 +89,9 @@ final class DropInTest {
         start(Column.TAKEOVER, "takeover = true").awaitHttp();
         for (Column column : Column.values()) {
             awaitAsked(column);
+            List<String> lines = new ArrayList<>(node(Kind.EMBEDDED_RELEASE, column).logged());
+            lines.removeAll(Objects.requireNonNull(LOGGED_WITH_EPMD.get(Kind.EMBEDDED_RELEASE)));
+            LOGGED_WHILE_BOOTING.put(new Cell(Kind.EMBEDDED_RELEASE, column), lines);
         }
         runDoctor(Column.REGISTERS);
         runDoctor(Column.NEVER_ASKED);
@@ -240,11 +251,18 @@ final class DropInTest {
 
         List<String> logged = new ArrayList<>(node.logged());
         if (kind == Kind.ALLOW_LIST && column != Column.NEVER_ASKED) {
-            // The manual lists this line, which a peer can only avoid by not asking.
+            // The manual lists this line, which a peer can only avoid by not asking. It asks again
+            // if the refusal comes late.
             logged.stream()
                     .filter(it -> it.matches(".*disallowed node .*epmesh-.*"))
-                    .findFirst()
-                    .ifPresent(logged::remove);
+                    .limit(Timing.DECIDES ? 1 : Long.MAX_VALUE)
+                    .toList()
+                    .forEach(logged::remove);
+        }
+        if (!Timing.DECIDES) {
+            LOGGED_WHILE_BOOTING
+                    .getOrDefault(new Cell(kind, column), List.of())
+                    .forEach(logged::remove);
         }
         assertThat(logged).isEqualTo(LOGGED_WITH_EPMD.get(kind));
     }

@@ -1,5 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
+import static io.epmesh.chaos.hosts.Polling.HANG;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +10,8 @@ import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Timed;
+import io.epmesh.chaos.hosts.Timing;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -54,11 +57,12 @@ final class FullDiskTest {
     }
 
     @Test
+    @Timed
     void diskFills_peerNamesEachFileUntilItIsWritten() throws Exception {
         Path key = newKey("key");
         Path nextKey = newKey("next-key");
         Peer.withKey(host, key, List.of(host), "node-tls = true").awaitHttp();
-        host.epmesh("wait").orFail();
+        awaitJoined();
         String authorities = Files.readString(data.resolve("tls/authorities.pem"));
         fill();
 
@@ -75,14 +79,14 @@ final class FullDiskTest {
         checkCommandsSaySo();
         assertThat(host.get("/metrics"))
                 .contains("\nepmesh_file_unwritten{kind=\"certificates\"} 1\n");
-        assertThat(host.get("/readyz")).contains("true");
+        eventually().untilAsserted(() -> assertThat(host.get("/readyz")).contains("true"));
         assertThat(host.call(() -> EpmdClient.lookup("127.0.0.1", longName(0))).port())
                 .isEqualTo(9100);
 
         Files.delete(data.resolve("filler"));
 
         awaitUnwritten();
-        host.epmesh("wait").orFail();
+        awaitJoined();
         assertThat(host.get("/metrics")).doesNotContainPattern("epmesh_file_unwritten\\{.*} 1");
         assertThat(data.resolve("hosts")).content().contains(" far");
         assertThat(data.resolve("inetrc")).content().contains("127,0,0,2");
@@ -104,7 +108,7 @@ final class FullDiskTest {
     void hostJoinsWhileTheDiskIsFull_peerNamesItsListsOfPeersUntilTheyAreWritten()
             throws Exception {
         Peer.first(host).awaitHttp();
-        host.epmesh("wait").orFail();
+        awaitJoined();
         fill();
 
         Peer.start(hosts.host(2), "join = " + host.address()).awaitHttp();
@@ -116,6 +120,10 @@ final class FullDiskTest {
         awaitUnwritten();
         assertThat(data.resolve("members")).content().hasLineCount(1);
         assertThat(data.resolve("peers")).content().contains(hosts.host(2).address());
+    }
+
+    private void awaitJoined() {
+        host.epmesh("wait", "--timeout", HANG.toSeconds() + "s").orFail();
     }
 
     private void checkCommandsSaySo() {
@@ -130,7 +138,9 @@ final class FullDiskTest {
                 .isEqualTo(host.api("status").findParents("path"));
         Finished waited = host.epmesh("wait", "--timeout", "2s");
         assertThat(waited.exit()).isOne();
-        assertThat(waited.err()).contains("cannot write %s/hosts (%s)".formatted(data, FULL));
+        if (Timing.DECIDES) { // it knows the reason only if the peer has answered within that time
+            assertThat(waited.err()).contains("cannot write %s/hosts (%s)".formatted(data, FULL));
+        }
     }
 
     private void awaitUnwritten(String... kinds) {

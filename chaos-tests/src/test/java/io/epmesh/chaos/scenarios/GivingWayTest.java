@@ -1,5 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
+import static io.epmesh.chaos.hosts.Polling.HANG;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +43,7 @@ final class GivingWayTest {
             moved.restart();
             Peer.joining(h2, h1).awaitEpmd();
 
-            h2.epmesh("wait", "--timeout", "60s").orFail();
+            h2.epmesh("wait", "--timeout", HANG.toSeconds() + "s").orFail();
             assertThat(h2.api("peers").findParents("id"))
                     .extracting(peer -> peer.path("gossipAddress").asText())
                     .containsExactlyInAnyOrder(h1.address() + ":14370", h2.address() + ":4370");

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,11 @@ final class HeldPortTest {
     }
 
     private static void restartTenTimes(Host host, SocketUnit unit) throws Exception {
+        // Otherwise the peer would close a leaked connection while the test waits.
+        Files.writeString(
+                host.directory().resolve("epmesh.conf"),
+                "packet-timeout = 1h\n",
+                StandardOpenOption.APPEND);
         unit.startPeer();
         List<ErlangNode> nodes = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
@@ -85,11 +91,13 @@ final class HeldPortTest {
         assertThat(outcome.cutOff()).isLessThanOrEqualTo(CYCLES);
 
         eventually().untilAsserted(() -> checkAllAreLive(host, nodes));
-        assertThat(toEpmdOfAll(nodes)).isEqualTo(nodes.size());
+        eventually().untilAsserted(() -> assertThat(toEpmdOfAll(nodes)).isEqualTo(nodes.size()));
         eventually()
                 .untilAsserted(() ->
                         assertThat(otherDescriptors(unit.peerPid())).isLessThanOrEqualTo(before));
-        assertThat(atEpmdPort(unit.peerPid())).isEqualTo(nodes.size() + 1);
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(atEpmdPort(unit.peerPid())).isEqualTo(nodes.size() + 1));
         for (String pid :
                 Commands.run("ip", "netns", "pids", "" + host.entry().network().getFileName())
                         .out()

@@ -111,10 +111,9 @@ final class JoinDatabaseTest {
         Process admin = database.hold("BEGIN; LOCK epmesh_peers");
         awaitRows("SELECT granted FROM pg_locks WHERE relation = 'epmesh_peers'::regclass", "t");
         Peer peer = start(database.url(), pooler.url());
-        awaitLog(peer, "h1/postgres: ", "h1:6432/postgres: ");
+        awaitLog(peer, "h1/postgres: ", "h1:6432/postgres: ", "lock timeout", "pg_locks");
         peer.freeze();
         awaitRows(BUSY);
-        assertThat(peer.log()).contains("lock timeout", "pg_locks");
 
         admin.outputWriter().close();
         peer.thaw();

@@ -1,5 +1,7 @@
 package io.epmesh.chaos.scenarios;
 
+import static io.epmesh.chaos.hosts.Polling.HANG;
+
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.manual.Recipe;
 import io.epmesh.chaos.manual.RecipeRun;
@@ -32,7 +34,7 @@ final class JoinedTest {
 """
 h1$ epmesh start --insecure-gossip --join h1
 h2$ epmesh start --insecure-gossip --join 10.0.0.1
-h1$ epmesh wait --timeout 20s
+h1$ epmesh wait --timeout HANG
 h2$ eval "$(epmesh env)"
 h1$ erl -sname app
 h2$ erl -sname app
@@ -57,8 +59,8 @@ HTTP/1.… 200 OK
         follow(
                 run,
 """
-h2$ epmesh wait && grep -q ' h1$' data/hosts
-app> [_, _] = inet_res:lookup("app.epmesh.internal", in, a).
+h2$ epmesh wait --timeout HANG && grep -q ' h1$' data/hosts
+app> [_, _] = inet_res:lookup("app.epmesh.internal", in, a, [{timeout, 120000}]).
 h2$ GET /readyz?mesh
 HTTP/1.… 200 OK
 h2$ epmesh doctor app.epmesh.internal
@@ -74,7 +76,7 @@ ok dns: app.epmesh.internal is 10.213.77.1, 10.213.77.2
 h1$ ^C
 h2$ ^C
 h2$ epmesh start --insecure-gossip --join 10.0.0.1
-h2$ epmesh wait && grep -q ' h1$' data/hosts
+h2$ epmesh wait --timeout HANG && grep -q ' h1$' data/hosts
 h2$ epmesh status
 converged; orphaned: h1
 h2$ epmesh forget h1
@@ -101,7 +103,9 @@ HTTP/1.… 503 …
     }
 
     private static void follow(RecipeRun run, String lines) throws Exception {
-        String commands = lines.replace("GET ", "get() { " + GET + "; }; get ");
+        String commands =
+                lines.replace("GET ", "get() { " + GET + "; }; get ")
+                        .replace("HANG", HANG.toSeconds() + "s");
         run.follow(Recipe.parse("```\n" + commands + "```\n"));
     }
 }

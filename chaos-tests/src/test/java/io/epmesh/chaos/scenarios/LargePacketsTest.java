@@ -1,13 +1,16 @@
 package io.epmesh.chaos.scenarios;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
+import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Timed;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -18,6 +21,7 @@ final class LargePacketsTest {
     private static final String CAUSE = "large packets are lost";
 
     @Test
+    @Timed
     void path_thatDropsLargePackets_isNamedByLogAndDoctorUntilItWorks(@TempDir Path directory)
             throws Exception {
         Path mappings = directory.resolve("mappings");
@@ -52,9 +56,13 @@ final class LargePacketsTest {
 
             receiver.dropNothing();
 
-            eventually()
+            // Sooner than a peer forgets a problem by itself, which takes a minute.
+            promised(Duration.ofSeconds(20))
                     .untilAsserted(
                             () -> assertThat(sender.get("/api/v1/status")).doesNotContain(CAUSE));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(receiver.get("/api/v1/mappings")).contains("n99@far"));
         }
     }
 }

@@ -99,7 +99,9 @@ final class MeshFaultsTest {
         mesh().peer(2).thaw();
         eventually().untilAsserted(mesh()::checkAllPeersAreUp);
         eventually().untilAsserted(mesh()::checkAllAreConverged);
-        mesh().hosts().all().forEach(host -> Mesh.checkState(host, "rabbit@h2", "up"));
+        for (Host host : mesh().hosts().all()) {
+            eventually().untilAsserted(() -> Mesh.checkState(host, "rabbit@h2", "up"));
+        }
     }
 
     private static void checkPeerOfH2(Host host, String state) {

@@ -10,6 +10,9 @@ import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Ticks;
+import io.epmesh.chaos.hosts.Timed;
+import io.epmesh.chaos.hosts.Timing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -164,6 +167,7 @@ final class MeshHostTest {
 
     /// Such nodes do not send their names, but the owners of their sockets are known.
     @Test
+    @Timed
     void nodesUnderTls_areFoundByTheNameInTheirCertificate_andCutByIt() throws Exception {
         assumeTrue(Commands.run("openssl", "version").exit() == 0, "openssl is not installed");
         Host h1 = hosts.host(1);
@@ -191,6 +195,7 @@ final class MeshHostTest {
             Finished cut = h1.epmesh("cut", "t1@mesh", "t2@mesh", "--reset");
             assertThat(cut.exit()).as("%s", cut).isEqualTo(1);
             assertThat(cut.out().replaceAll("[0-9a-f]{16}", "ID").lines())
+                    .filteredOn(line -> Timing.DECIDES || !line.startsWith("silent: "))
                     .containsExactly(
                             "cut 1 pair for 10m",
                             "rule: ID",
@@ -258,7 +263,14 @@ final class MeshHostTest {
                         "[{server,[%s,{fail_if_no_peer_cert,true}]},{client,[%s]}]."
                                 .formatted(both, both));
         return new String[] {
-            "-proto_dist", "inet_tls", "-ssl_dist_optfile", options.toString(), "-hidden"
+            "-proto_dist",
+            "inet_tls",
+            "-ssl_dist_optfile",
+            options.toString(),
+            "-hidden",
+            "-kernel",
+            "net_ticktime",
+            Ticks.NEVER
         };
     }
 

@@ -31,7 +31,7 @@ final class MeshMembershipTest {
                     .untilAsserted(
                             () -> Mesh.checkLookup(mesh.host(1), "rabbit@h2", OptionalInt.empty()));
             eventually().untilAsserted(() -> assertThat(mesh.peer(2).isRunning()).isFalse());
-            checkStates(mesh.host(1), "up", "left");
+            eventually().untilAsserted(() -> checkStates(mesh.host(1), "up", "left"));
             assertThat(mesh.host(1).epmesh("status").exit()).isZero();
         }
     }

@@ -56,17 +56,20 @@ final class MeshNodesTest {
         List<ErlangNode> nodes = startNodes();
         mesh().hosts().all().forEach(host -> host.dropPort(4369));
 
-        for (Host host : mesh().hosts().all()) {
-            for (ErlangNode node : nodes) {
-                Finished lookup =
-                        host.epmesh("lookup", node.fullName(), "--format", "json").orFail();
-                assertThat(lookup.json().findParents("port"))
-                        .as("%s on %s", lookup, host)
-                        .singleElement()
-                        .satisfies(answer ->
-                                assertThat(answer.path("port").asText())
-                                        .isEqualTo("" + node.port()));
-            }
+        for (ErlangNode node : nodes) {
+            eventually()
+                    .untilAsserted(
+                            () -> mesh().checkLookup(node.fullName(), OptionalInt.of(node.port())));
+        }
+        for (int number = 1; number <= 3; number++) {
+            Host host = mesh().host(number);
+            ErlangNode node = nodes.get(number % 3); // of the next host
+            Finished lookup = host.epmesh("lookup", node.fullName(), "--format", "json").orFail();
+            assertThat(lookup.json().findParents("port"))
+                    .as("%s on %s", lookup, host)
+                    .singleElement()
+                    .satisfies(answer ->
+                            assertThat(answer.path("port").asText()).isEqualTo("" + node.port()));
         }
     }
 
@@ -75,7 +78,11 @@ final class MeshNodesTest {
     void kill_ofANode_takesItsNameOffAllHosts() throws Exception {
         List<ErlangNode> nodes = startNodes();
         ErlangNode victim = nodes.get(1);
-        eventually().untilAsserted(() -> mesh().checkLookup("rabbit@h2", OptionalInt.of(9102)));
+        for (ErlangNode node : nodes) {
+            eventually()
+                    .untilAsserted(
+                            () -> mesh().checkLookup(node.fullName(), OptionalInt.of(node.port())));
+        }
 
         victim.kill();
 

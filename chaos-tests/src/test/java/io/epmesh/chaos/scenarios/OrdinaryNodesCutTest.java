@@ -1,5 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
+import static io.epmesh.chaos.hosts.Polling.HANG;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -9,9 +10,14 @@ import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Ticks;
+import io.epmesh.chaos.hosts.Timed;
+import io.epmesh.chaos.hosts.Timing;
 import io.epmesh.testkit.Cut;
+import io.epmesh.testkit.Remark;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -51,7 +57,7 @@ final class OrdinaryNodesCutTest {
                                 port,
                                 "-kernel",
                                 "net_ticktime",
-                                "4",
+                                Ticks.SHORT,
                                 // otherwise Erlang itself disconnects others once one pair is cut
                                 "prevent_overlapping_partitions",
                                 "false"));
@@ -68,6 +74,7 @@ final class OrdinaryNodesCutTest {
     }
 
     @Test
+    @Timed
     void cut_partsThePairAlone_andMendsItself() throws Exception {
         ErlangNode a1 = NODES.get(0);
         ErlangNode b1 = NODES.get(1);
@@ -77,11 +84,19 @@ final class OrdinaryNodesCutTest {
         }
         eventually().untilAsserted(() -> checkCables("a@h1 a@h2", "b@h1 a@h2"));
 
-        hosts.host(2).epmesh("cut", "a@h1", "a@h2", "--for", "20s").orFail();
+        hosts.host(2).epmesh("cut", "a@h1", "a@h2", "--for", "1h").orFailUnlessLate();
 
-        eventually().untilAsserted(() -> assertThat(connected(a1)).doesNotContain("a@h2"));
+        eventually()
+                .untilAsserted(() -> {
+                    Ticks.passWhereStalled(hosts.all(), NODES);
+                    assertThat(connected(a1)).doesNotContain("a@h2");
+                });
         assertThat(connected(a1)).contains("b@h2");
         assertThat(connected(b1)).contains("a@h2");
+
+        // It replaces the first rule. Its exit code says whether a broken cable is left.
+        assertThat(hosts.host(2).epmesh("cut", "a@h1", "a@h2", "--for", "1s").out())
+                .startsWith("cut 1 pair for 1s");
         eventually().untilAsserted(() -> assertThat(a1.reaches("a@h2")).isTrue());
     }
 
@@ -100,6 +115,7 @@ final class OrdinaryNodesCutTest {
     }
 
     @Test
+    @Timed
     void cut_appliesToLongNames() throws Exception {
         checkCut("l@" + hosts.host(1).address(), "l@" + hosts.host(2).address());
     }
@@ -146,15 +162,24 @@ final class OrdinaryNodesCutTest {
         try (ErlangNode node = ErlangNode.start(hosts.host(1), one, 9201, flags);
                 ErlangNode _ = ErlangNode.start(hosts.host(2), other, 9202, flags)) {
             assertThat(node.reaches(other)).isTrue();
-            String call = "rpc:call('%s', erlang, whereis, [no_such_name], 1000).".formatted(other);
-            assertThat(node.eval(call)).isEqualTo("undefined");
+            assertThat(call(node, other, HANG)).isEqualTo("undefined");
 
             try (Cut cut = hosts.host(2).handle().cut(one, other)) {
-                assertThat(cut.remarks()).isEmpty();
-                assertThat(node.eval(call)).isEqualTo("{badrpc,timeout}");
+                // The relay of h2 has the cable. That of h1 may confirm the rule late.
+                assertThat(cut.missed())
+                        .allMatch(it ->
+                                !Timing.DECIDES
+                                        && it.equals(new Remark(Remark.Kind.SILENT, "h1", "")));
+                assertThat(call(node, other, Duration.ofSeconds(1))).isEqualTo("{badrpc,timeout}");
             }
-            eventually().untilAsserted(() -> assertThat(node.eval(call)).isEqualTo("undefined"));
+            assertThat(call(node, other, HANG)).isEqualTo("undefined");
         }
+    }
+
+    private static String call(ErlangNode node, String other, Duration timeout) throws Exception {
+        return node.eval(
+                "rpc:call('%s', erlang, whereis, [no_such_name], %d)."
+                        .formatted(other, timeout.toMillis()));
     }
 
     private static void checkCables(String... expected) {

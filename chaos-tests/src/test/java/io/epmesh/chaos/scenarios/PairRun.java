@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 
 /// Starts the nodes of a [NodePair], and asks `doctor`, `diagnose` and a ping about them.
 final class PairRun {
@@ -59,12 +58,12 @@ final class PairRun {
             Finished doctor = from.epmesh("doctor", target.name(), "--cookie-file", cookie);
             // The ping comes last, because diagnose trusts an open connection.
             String[] said = diagnose(caller, target).split("[{,]", 4);
-            return new Answers(
-                    caller.reaches(target.name()),
-                    said[1],
-                    said[2].replace("''", ""),
-                    said[3],
-                    doctor);
+            // A ping that fails may get no answer.
+            boolean pong =
+                    said[1].equals("ok")
+                            ? caller.reaches(target.name())
+                            : caller.reachesSoon(target.name());
+            return new Answers(pong, said[1], said[2].replace("''", ""), said[3], doctor);
         } finally {
             if (pair.has(Twist.FILTERED_PORT)) {
                 FILTERS.forEach(it -> to.run(it, "-w", "-F", "INPUT").orFail());
@@ -104,10 +103,6 @@ final class PairRun {
         }
         if (pair.has(Twist.NO_AUTO_CONNECT)) {
             flags.addAll(List.of("-kernel", "dist_auto_connect", "never"));
-        }
-        // These pings may get no answer. The others keep their 7 s, for a busy machine.
-        if (Stream.of(Twist.FILTERED_PORT, Twist.CUT, Twist.OTHER_TRANSPORT).anyMatch(pair::has)) {
-            flags.addAll(List.of("-kernel", "net_setuptime", "3"));
         }
         command.addAll(List.of(erl(pair.callerOtp()), "-pa", client.toString()));
         return ErlangNode.launchWith(command, from, name, 0, flags.toArray(String[]::new));

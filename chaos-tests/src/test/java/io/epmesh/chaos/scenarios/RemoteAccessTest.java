@@ -1,6 +1,7 @@
 package io.epmesh.chaos.scenarios;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
+import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -11,11 +12,13 @@ import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Timed;
 import io.epmesh.chaos.programs.SshForward;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -118,7 +121,8 @@ final class RemoteAccessTest {
     @ParameterizedTest
     @CsvSource({"system, erl", "newest, erl", "newest, iex"})
     void remoteShell_runsOnTheNode(String otp, String shell) throws Exception {
-        String flags = "-pa %s -start_epmd false %s".formatted(client, CLIENT);
+        String flags =
+                "-pa %s -start_epmd false %s %s".formatted(client, CLIENT, ErlangNode.SETUP_TIME);
         String command =
                 shell.equals("erl")
                         ? "erl -name shell@127.0.0.1 -setcookie chaos %s -remsh %s"
@@ -169,6 +173,7 @@ final class RemoteAccessTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"system", "newest"})
+    @Timed
     void laptop_afterARedeploymentAndANewForward_connectsAgain(String otp) throws Exception {
         try (ErlangNode me = onLaptop(otp, "laptop")) {
             for (int port : List.of(5010, 5011)) {
@@ -180,7 +185,8 @@ final class RemoteAccessTest {
 
             laptop.kill(ssh);
             try {
-                eventually()
+                // Sooner than by missed ticks.
+                promised(Duration.ofSeconds(20))
                         .untilAsserted(() -> assertThat(me.eval("nodes(hidden).")).isEqualTo("[]"));
                 assertThat(ping("a@h2").err())
                         .contains(CANNOT_REACH.formatted("a@h2", "nothing answers there."));
@@ -331,7 +337,7 @@ final class RemoteAccessTest {
     private static Finished ping(Host host, String via, String... nodes) {
         String command =
                 "env EPMESH_VIA=%s erl -noinput -sname pings -start_epmd false -pa %s %s -eval"
-                                .formatted(via, client, CLIENT)
+                                .formatted(via, client, CLIENT + " " + ErlangNode.SETUP_TIME)
                         + " [pang=net_adm:ping(N)||N<-[%s]],halt()."
                                 .formatted(String.join(",", nodes));
         return host.run(command.split(" ", -1)).orFail();

@@ -15,6 +15,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Timed;
+import io.epmesh.chaos.hosts.Timing;
 import io.epmesh.chaos.hosts.Workplace;
 import io.epmesh.chaos.manual.Recipe;
 import io.epmesh.chaos.manual.RecipeRun;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,9 +79,13 @@ final class ResolverPromiseTest {
             return servers.stream().anyMatch(List.of(SLOW, DEAD, SERVFAIL, REFUSED)::contains);
         }
 
-        /// Where servers answer, no query may be repeated because the machine is busy.
+        /// Where servers answer, no query may be repeated because the machine is busy. The timing
+        /// run has Erlang's default, with which a node repeats slow queries.
         int erlangMillis() {
-            return this == DEAD_SERVER ? 600 : hasFaults() ? 2_000 : 60_000;
+            if (this == DEAD_SERVER) {
+                return 600;
+            }
+            return hasFaults() && Timing.DECIDES ? 2_000 : 60_000;
         }
 
         int systemSeconds() {
@@ -113,8 +120,20 @@ final class ResolverPromiseTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DEAD_FIRST_SERVER")
+    @Timed
     void lookups_giveTheSameResults_withNoMoreQueries(Scene scene) throws Exception {
+        compare(scene);
+    }
+
+    /// The first server must miss a deadline that the second must meet.
+    @Test
+    @Tag("timing")
+    void lookups_withADeadFirstServer_giveTheSameResults() throws Exception {
+        compare(Scene.DEAD_FIRST_SERVER);
+    }
+
+    private void compare(Scene scene) throws Exception {
         String variable = enter(scene);
         List<String> releases = releases();
         int first = runs.size();
@@ -135,7 +154,11 @@ final class ResolverPromiseTest {
             if (scene.hasFaults()) { // the peer and the node may each ask a server
                 long oneMore = plain.stream().distinct().count() * scene.servers.size();
                 assertThat(queries(with, 2)).as(erl).isSubsetOf(plain);
-                assertThat(queries(with, 2)).hasSizeLessThanOrEqualTo(plain.size() + (int) oneMore);
+                // A repeated query shares the outcome of the first only for some seconds.
+                if (Timing.DECIDES || scene != Scene.DEAD_SERVER) {
+                    assertThat(queries(with, 2))
+                            .hasSizeLessThanOrEqualTo(plain.size() + (int) oneMore);
+                }
             } else { // on a busy machine, a repeated query shares the slow answer to the first
                 assertThat(queries(with, 2))
                         .as("inet_res of " + erl)

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
-import static io.epmesh.chaos.hosts.Polling.throughout;
 import static io.epmesh.chaos.hosts.Timing.promised;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,6 +18,7 @@ import io.epmesh.chaos.hosts.Timed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
@@ -72,9 +72,9 @@ final class RestartTest {
 
     @Test
     @Timed
-    void restart_nodesThatCannotRegisterAgain_areAnsweredAtOnceAndHandedOver() throws Exception {
+    void restart_nodesThatCannotRegisterAgain_areAnsweredUntilTheyEndOrReturn() throws Exception {
         Peer peer = startPeer();
-        List<ErlangNode> nodes = startNodes(3);
+        List<ErlangNode> nodes = new ArrayList<>(startNodes(4));
         awaitSaved(nodes);
         signal("STOP", nodes);
         List<String> listed = host.epmdOf("127.0.0.1").names();
@@ -83,13 +83,21 @@ final class RestartTest {
         restart(peer);
 
         checkAnswered(nodes);
-        assertThat(host.epmdOf("127.0.0.1").names()).hasSize(3).isEqualTo(listed);
+        assertThat(host.epmdOf("127.0.0.1").names()).hasSize(4).isEqualTo(listed);
         for (ErlangNode node : nodes) {
             Mesh.checkLookup(host, node.fullName(), OptionalInt.of(node.port()));
         }
         checkSource(nodes, "adopted");
-        throughout(NOTICED, () -> checkAnswered(nodes));
-        checkSource(nodes, "adopted");
+        // Each drop shows that the peer has checked the others once more.
+        for (int round = 1; round <= 2; round++) {
+            ErlangNode ended = nodes.removeLast();
+            ended.kill();
+            promised(NOTICED)
+                    .untilAsserted(() -> Mesh.checkLookup(host, ended.name(), OptionalInt.empty()));
+            Mesh.checkLookup(host, ended.fullName(), OptionalInt.empty());
+            checkAnswered(nodes);
+            checkSource(nodes, "adopted");
+        }
 
         signal("CONT", nodes);
 
@@ -153,23 +161,6 @@ final class RestartTest {
         try (ErlangNode successor = ErlangNode.start(host, "n1", 9192)) {
             checkAnswered(List.of(successor));
         }
-    }
-
-    @Test
-    @Timed
-    void adopted_nodeEnds_isDropped() throws Exception {
-        Peer peer = startPeer();
-        List<ErlangNode> nodes = startNodes(2);
-        awaitSaved(nodes);
-        signal("STOP", nodes);
-        peer.kill();
-        restart(peer);
-
-        nodes.getFirst().kill();
-
-        promised(NOTICED).untilAsserted(() -> Mesh.checkLookup(host, "n1", OptionalInt.empty()));
-        Mesh.checkLookup(host, "n1@h1", OptionalInt.empty());
-        checkAnswered(nodes.subList(1, 2));
     }
 
     @Test

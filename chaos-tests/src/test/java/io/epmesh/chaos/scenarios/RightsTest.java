@@ -127,7 +127,8 @@ final class RightsTest {
         Path key = newKey("mesh.pem");
         Path token = Files.writeString(files.resolve("token"), TOKEN);
         Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
-        String common = "relay = all\noperator-file = " + token;
+        // A connection that ends for its silence must not pass for a refused one.
+        String common = "relay = all\npacket-timeout = 1h\noperator-file = " + token;
         first = Peer.withKey(hosts.host(1), key, mesh, common, "mesh-read-allow = peers");
         Stream.of(
                         first,

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -133,6 +134,7 @@ final class ShellTest {
     }
 
     @Test
+    @Tag("timing")
     void nodeWithAShortTickTime_keepsAnIdleShell() throws Exception {
         ErlangNode node = hosts.node("hasty@h2", "-kernel", "net_ticktime", "2");
         withCookie(node);
