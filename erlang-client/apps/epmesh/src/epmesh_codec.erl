@@ -42,6 +42,9 @@
     | {lookup, Node :: binary()}
     | {add_mapping, Node :: binary(), Host :: binary() | undefined, inet:port_number()}
     | {remove_mapping, Node :: binary()}
+    %% Made: when the node made the change, in milliseconds since 1970.
+    | {add_late, Node :: binary(), binary() | undefined, inet:port_number(), Made :: integer()}
+    | {remove_late, Node :: binary(), Made :: integer()}
     | {watch, Glob :: binary() | undefined, Since :: version() | undefined}
     | {unwatch, Watch :: non_neg_integer()}
     | {route, Node :: binary(), inet | inet6}
@@ -196,6 +199,10 @@ body({add_mapping, Node, Host, Port}) ->
     {5, <<(string(Node))/binary, (optional_string(Host))/binary, Port:16>>};
 body({remove_mapping, Node}) ->
     {6, string(Node)};
+body({add_late, Node, Host, Port, Made}) ->
+    {14, <<(string(Node))/binary, (optional_string(Host))/binary, Port:16, Made:64>>};
+body({remove_late, Node, Made}) ->
+    {15, <<(string(Node))/binary, Made:64>>};
 body(ping) ->
     {11, <<>>};
 body(readiness) ->
@@ -328,6 +335,8 @@ answer(53, Body) when Body =/= <<>> ->
     {Outcome, _} = choice(Body, [plain, stream, ended, later]),
     {cable, Outcome};
 answer(Done, _) when Done =:= 5; Done =:= 6; Done =:= 11; Done =:= 33; Done =:= 53 ->
+    ok;
+answer(Late, _) when Late =:= 14; Late =:= 15 ->
     ok;
 answer(_, _) ->
     unknown.

@@ -28,6 +28,8 @@ requests() ->
         {"add-mapping", {add_mapping, <<"b@h2">>, <<"db">>, 8002}},
         {"add-mapping-no-host", {add_mapping, <<"b@h2">>, undefined, 65535}},
         {"remove-mapping", {remove_mapping, <<"b@h2">>}},
+        {"add-late", {add_late, <<"b@h2">>, <<"db">>, 8002, 16#010203040506}},
+        {"remove-late", {remove_late, <<"b@h2">>, 16#010203040506}},
         {"ping", ping},
         {"watch", {watch, undefined, undefined}},
         {"watch-resume", {watch, <<"rabbit*@*">>, ?VERSION}},

@@ -2,6 +2,7 @@ package io.epmesh.gossip;
 
 import io.epmesh.base.bytes.Bytes;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /// A local change of one key. It supersedes what its writer saw under the key, except for [#end]
@@ -9,9 +10,16 @@ import java.util.Set;
 ///
 /// @param value the new value; empty to remove
 /// @param only the writes to remove; empty for all
-public record MappingChange(Key key, Optional<Bytes> value, Optional<Set<Dot>> only) {
+/// @param madeMillis see [#asOf]; empty for a change that is made now
+public record MappingChange(
+        Key key, Optional<Bytes> value, Optional<Set<Dot>> only, OptionalLong madeMillis) {
     public MappingChange {
         only = only.map(Set::copyOf);
+    }
+
+    /// Creates a change that is made now.
+    public MappingChange(Key key, Optional<Bytes> value, Optional<Set<Dot>> only) {
+        this(key, value, only, OptionalLong.empty());
     }
 
     /// The value may have at most [Limits#VALUE_BYTES].
@@ -32,6 +40,15 @@ public record MappingChange(Key key, Optional<Bytes> value, Optional<Set<Dot>> o
     /// Removes only the given writes, so that newer ones stay.
     public static MappingChange end(Key key, Set<Dot> dots) {
         return new MappingChange(key, Optional.empty(), Optional.of(dots));
+    }
+
+    /// The same change, for a client that made it earlier and could not hand it in. It leaves later
+    /// writes alone, and as a put it does nothing if there is one. A put has the earlier time, so
+    /// it also loses to later writes that have not arrived yet.
+    ///
+    /// @param wallMillis ms since 1970 on this host's clock; a time in the future counts as now
+    public MappingChange asOf(long wallMillis) {
+        return new MappingChange(key, value, only, OptionalLong.of(wallMillis));
     }
 
     /// Size of the key's name and the value.

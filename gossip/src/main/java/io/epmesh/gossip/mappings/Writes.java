@@ -4,6 +4,7 @@ import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Key;
 import io.epmesh.gossip.Limits;
+import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.MappingChange;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.gossip.WriterId;
@@ -98,8 +99,10 @@ public final class Writes {
             int before = writes.size();
             for (MappingChange change : request.changes()) {
                 List<Dot> superseded = superseded(change, staged);
-                if (change.value().isPresent() || !superseded.isEmpty()) {
-                    MappingWrite write = write(request.wallMillis(), change, superseded);
+                if (puts(change, staged) || !superseded.isEmpty()) {
+                    long now = request.wallMillis();
+                    long made = Math.min(now, change.madeMillis().orElse(now));
+                    MappingWrite write = write(made, change, superseded);
                     writes.add(write);
                     tickets.add(request.ticket());
                     staged = staged.apply(write, ignored);
@@ -174,10 +177,30 @@ public final class Writes {
     }
 
     private static List<Dot> superseded(MappingChange change, Mappings staged) {
-        List<Dot> current = staged.dots(change.key());
-        return change.only().isEmpty()
-                ? current
-                : current.stream().filter(change.only().get()::contains).toList();
+        List<Dot> later = later(change, staged);
+        if (change.value().isPresent() && !later.isEmpty()) {
+            return List.of();
+        }
+        return staged.dots(change.key()).stream()
+                .filter(dot -> !later.contains(dot))
+                .filter(dot -> change.only().map(only -> only.contains(dot)).orElse(true))
+                .toList();
+    }
+
+    private static boolean puts(MappingChange change, Mappings staged) {
+        return change.value().isPresent() && later(change, staged).isEmpty();
+    }
+
+    /// The writes that were made after a late change, see [MappingChange#asOf].
+    private static List<Dot> later(MappingChange change, Mappings staged) {
+        Mapping mapping = staged.byKey().get(change.key());
+        if (mapping == null || change.madeMillis().isEmpty()) {
+            return List.of();
+        }
+        return mapping.candidates().stream()
+                .filter(it -> it.wallMillis() > change.madeMillis().getAsLong())
+                .map(Mapping.Candidate::dot)
+                .toList();
     }
 
     private MappingWrite write(long wallMillis, MappingChange change, List<Dot> superseded) {

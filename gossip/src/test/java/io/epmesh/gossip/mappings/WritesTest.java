@@ -1,5 +1,6 @@
 package io.epmesh.gossip.mappings;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -69,6 +70,45 @@ class WritesTest {
         assertThat(batch.get(0).superseded()).isEmpty();
         assertThat(batch.get(1).superseded()).containsExactly(batch.get(0).dot());
         assertThat(batch.get(2).superseded()).containsExactly(batch.get(1).dot());
+    }
+
+    @Test
+    void lateChange_beforeTheCurrentValue_changesNothing() {
+        submit(1, MappingChange.put(A, Bytes.utf8("v")).asOf(500));
+        land(stage());
+        writes.drainAnswers();
+        submit(2, MappingChange.put(A, Bytes.utf8("w")).asOf(499));
+        submit(3, MappingChange.remove(A).asOf(499));
+        assertThat(writes.stage(mappings)).isEmpty();
+        assertThat(writes.drainAnswers())
+                .containsExactly(new Answer(2, new Done(false)), new Answer(3, new Done(false)));
+    }
+
+    @Test
+    void lateChange_afterTheCurrentValue_supersedesItWithItsOwnTime() {
+        submit(1, MappingChange.put(A, Bytes.utf8("v")).asOf(500));
+        submit(2, MappingChange.put(A, Bytes.utf8("w")).asOf(501));
+        land(stage());
+        assertThat(requireNonNull(mappings.byKey().get(A)).candidates())
+                .extracting(it -> it.value().toUtf8() + " " + it.wallMillis())
+                .containsExactly("w 501");
+        submit(3, MappingChange.remove(A).asOf(502));
+        land(stage());
+        assertThat(mappings.byKey()).isEmpty();
+    }
+
+    @Test
+    void latePut_afterANewPutInTheSameBatch_yields() {
+        put(1, A, "v");
+        submit(2, MappingChange.put(A, Bytes.utf8("w")).asOf(999));
+        assertThat(stage().tickets()).containsExactly(1L);
+    }
+
+    @Test
+    void latePut_fromTheFuture_hasThePeersTime() {
+        submit(1, MappingChange.put(A, Bytes.utf8("v")).asOf(9_000));
+        land(stage());
+        assertThat(requireNonNull(mappings.byKey().get(A)).winner().wallMillis()).isEqualTo(1_000);
     }
 
     @Test

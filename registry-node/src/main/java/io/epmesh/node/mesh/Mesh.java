@@ -2,12 +2,14 @@ package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.EventHistory;
+import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NameHistory;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -88,6 +90,12 @@ public interface Mesh {
     ///
     /// @param node a valid full node name
     CompletionStage<WriteOutcome> removeMapping(String node);
+
+    /// Adds a mapping as if that had happened at an earlier time, so a later mapping stays.
+    CompletionStage<WriteOutcome> addLate(MappingRequest request, Instant made);
+
+    /// Removes a mapping as if that had happened at an earlier time, so a later mapping stays.
+    CompletionStage<WriteOutcome> removeLate(FullName node, Instant made);
 
     /// Forgets a peer that will not return, with all of its registrations.
     ///

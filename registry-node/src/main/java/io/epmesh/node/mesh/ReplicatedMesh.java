@@ -28,6 +28,7 @@ import io.epmesh.node.lookup.Resolver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -249,10 +250,28 @@ public final class ReplicatedMesh implements Mesh {
 
     @Override
     public CompletionStage<WriteOutcome> addMapping(MappingRequest request) {
+        return add(request, UnaryOperator.identity());
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> addLate(MappingRequest request, Instant made) {
+        return add(request, change -> change.asOf(made.toEpochMilli()));
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> removeLate(FullName node, Instant made) {
+        return write(
+                MappingChanges.remove(node, table()).stream()
+                        .map(change -> change.asOf(made.toEpochMilli()))
+                        .toList());
+    }
+
+    private CompletionStage<WriteOutcome> add(
+            MappingRequest request, UnaryOperator<MappingChange> dated) {
         return CompletableFuture.supplyAsync(
                         () -> request.address().or(() -> address(request.node(), request.host())),
                         self.hostLookups())
-                .thenCompose(address -> put(request, address));
+                .thenCompose(address -> put(request, address, dated));
     }
 
     @Override
@@ -377,7 +396,8 @@ public final class ReplicatedMesh implements Mesh {
         }
     }
 
-    private CompletionStage<WriteOutcome> put(MappingRequest request, Optional<String> address) {
+    private CompletionStage<WriteOutcome> put(
+            MappingRequest request, Optional<String> address, UnaryOperator<MappingChange> dated) {
         FullName name = request.node();
         Optional<String> host = request.host();
         if (address.isEmpty()) {
@@ -394,7 +414,7 @@ public final class ReplicatedMesh implements Mesh {
                         host,
                         table().hostsHere().getFirst(),
                         request.override());
-        return write(MappingChanges.put(mapping, table()));
+        return write(MappingChanges.put(mapping, table()).stream().map(dated).toList());
     }
 
     private CompletionStage<WriteOutcome> write(List<MappingChange> changes) {

@@ -117,6 +117,9 @@ final class MeshCodec {
                 address.ifPresent(body::string);
             }
             case Request.RemoveMapping(String node) -> body.string(node);
+            case Request.AddLate(String node, var host, int port, var made) ->
+                    body.string(node).optional(host, FieldWriter::string).u16(port).time(made);
+            case Request.RemoveLate(String node, var made) -> body.string(node).time(made);
             case Request.GetReadiness(var host) -> body.optional(host, FieldWriter::string);
             case Request.Forget(String peer) -> body.string(peer);
             case Request.Watch(var glob, var since) ->
@@ -183,6 +186,14 @@ final class MeshCodec {
                                             : Optional.empty());
                     case MessageType.REMOVE_MAPPING ->
                             new Request.RemoveMapping(fields.string("node"));
+                    case MessageType.ADD_LATE ->
+                            new Request.AddLate(
+                                    fields.string("node"),
+                                    fields.optional("host", f -> f.string("host")),
+                                    fields.u16("port"),
+                                    fields.time("made"));
+                    case MessageType.REMOVE_LATE ->
+                            new Request.RemoveLate(fields.string("node"), fields.time("made"));
                     case MessageType.STATUS -> new Request.GetStatus();
                     case MessageType.READINESS ->
                             new Request.GetReadiness(
@@ -353,6 +364,8 @@ final class MeshCodec {
             case MessageType.ANSWER + MessageType.CONNECT -> connected(fields);
             case MessageType.ANSWER + MessageType.ADD_MAPPING,
                     MessageType.ANSWER + MessageType.OVERRIDE_MAPPING,
+                    MessageType.ANSWER + MessageType.ADD_LATE,
+                    MessageType.ANSWER + MessageType.REMOVE_LATE,
                     MessageType.ANSWER + MessageType.FORGET,
                     MessageType.ANSWER + MessageType.LEAVE,
                     MessageType.ANSWER + MessageType.PING,
@@ -386,6 +399,8 @@ final class MeshCodec {
             case Request.AddMapping add ->
                     add.override() ? MessageType.OVERRIDE_MAPPING : MessageType.ADD_MAPPING;
             case Request.RemoveMapping _ -> MessageType.REMOVE_MAPPING;
+            case Request.AddLate _ -> MessageType.ADD_LATE;
+            case Request.RemoveLate _ -> MessageType.REMOVE_LATE;
             case Request.GetStatus _ -> MessageType.STATUS;
             case Request.GetReadiness _ -> MessageType.READINESS;
             case Request.Forget _ -> MessageType.FORGET;

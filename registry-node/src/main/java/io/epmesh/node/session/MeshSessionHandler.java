@@ -12,7 +12,6 @@ import io.epmesh.epmd.RegistrationHolder;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
-import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NameWatch;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.rules.RuleResult;
@@ -199,7 +198,12 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                             ctx,
                             frame,
                             parts(settings.iterator(), OTHERS_PER_PART, Answer.Settings::new));
-            case Request.AddMapping add -> await(ctx, frame, add(add), Answers::answer);
+            case Request.AddMapping add ->
+                    await(ctx, frame, mesh.addMapping(add.checked()), Answers::answer);
+            case Request.AddLate add ->
+                    await(ctx, frame, mesh.addLate(add.checked(), add.made()), Answers::answer);
+            case Request.RemoveLate(String node, var made) ->
+                    await(ctx, frame, mesh.removeLate(FullName.parse(node), made), Answers::answer);
             case Request.RemoveMapping(String node) ->
                     await(
                             ctx,
@@ -356,16 +360,6 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
     private void answered(ChannelHandlerContext ctx) {
         inFlight--;
         resume(ctx);
-    }
-
-    private CompletionStage<WriteOutcome> add(Request.AddMapping add) {
-        return mesh.addMapping(
-                new MappingRequest(
-                        FullName.parse(add.node()),
-                        add.host(),
-                        add.address(),
-                        add.port(),
-                        add.override()));
     }
 
     private void register(Frame frame, Request.Register request, ChannelHandlerContext ctx) {

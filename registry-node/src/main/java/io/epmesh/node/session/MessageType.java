@@ -15,6 +15,8 @@ final class MessageType {
     static final int PING = 11;
     static final int OVERRIDE_MAPPING = 12;
     static final int READINESS = 13;
+    static final int ADD_LATE = 14;
+    static final int REMOVE_LATE = 15;
     static final int WATCH = 32;
     static final int UNWATCH = 33;
     static final int EVENTS = 34;

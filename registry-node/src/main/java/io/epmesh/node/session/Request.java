@@ -1,9 +1,12 @@
 package io.epmesh.node.session;
 
 import io.epmesh.names.EventId;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NameVersion;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,9 +38,23 @@ sealed interface Request {
         AddMapping(String node, Optional<String> host, int port) {
             this(node, host, port, false, Optional.empty());
         }
+
+        MappingRequest checked() {
+            return new MappingRequest(FullName.parse(node), host, address, port, override);
+        }
     }
 
     record RemoveMapping(String node) implements Request {}
+
+    /// Adds a mapping that a node has had since `made`, unless the mesh has a later one.
+    record AddLate(String node, Optional<String> host, int port, Instant made) implements Request {
+        MappingRequest checked() {
+            return new AddMapping(node, host, port).checked();
+        }
+    }
+
+    /// Removes a mapping, unless it was added after `made`.
+    record RemoveLate(String node, Instant made) implements Request {}
 
     record GetStatus() implements Request {}
 
@@ -175,7 +192,15 @@ sealed interface Request {
     /// Whether only clients on the peer's host may send this request.
     default boolean isLocalOnly() {
         return switch (this) {
-            case AddMapping _, RemoveMapping _, Forget _, Leave _, ShowConfig _, ForRules _ -> true;
+            case AddMapping _,
+                    RemoveMapping _,
+                    AddLate _,
+                    RemoveLate _,
+                    Forget _,
+                    Leave _,
+                    ShowConfig _,
+                    ForRules _ ->
+                    true;
             case Names _,
                     Lookup _,
                     Peers _,
@@ -198,7 +223,14 @@ sealed interface Request {
     default boolean needsMesh() {
         return switch (this) {
             case Names names -> names.scope() == Scope.MESH;
-            case Mappings _, AddMapping _, RemoveMapping _, Cables _, ForRules _ -> true;
+            case Mappings _,
+                    AddMapping _,
+                    RemoveMapping _,
+                    AddLate _,
+                    RemoveLate _,
+                    Cables _,
+                    ForRules _ ->
+                    true;
             case ForNode _,
                     Peers _,
                     GetStatus _,
@@ -218,7 +250,14 @@ sealed interface Request {
     /// Whether it changes the mesh. If the answer is lost, its outcome is unknown.
     default boolean isWrite() {
         return switch (this) {
-            case AddMapping _, RemoveMapping _, Forget _, Leave _, ForRules _ -> true;
+            case AddMapping _,
+                    RemoveMapping _,
+                    AddLate _,
+                    RemoveLate _,
+                    Forget _,
+                    Leave _,
+                    ForRules _ ->
+                    true;
             case Names _,
                     Lookup _,
                     Peers _,

@@ -20,6 +20,7 @@ import io.epmesh.node.Samples;
 import io.epmesh.node.cables.CableList;
 import io.epmesh.node.cables.Rules;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -175,6 +176,16 @@ public final class FakeMesh implements Mesh, Rules {
     @Override
     public CompletionStage<WriteOutcome> removeMapping(String node) {
         return write("remove " + node);
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> addLate(MappingRequest it, Instant made) {
+        return write("add %s %d as of %s".formatted(it.node(), it.port(), made));
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> removeLate(FullName node, Instant made) {
+        return write("remove %s as of %s".formatted(node, made));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -141,8 +142,10 @@ class MeshSessionHandlerTest extends SessionFixture {
         send(3, new Request.Forget("h3"));
         send(4, new Request.Leave());
         send(5, new Request.Fix(Optional.empty()));
+        send(6, new Request.AddLate("b@h2", Optional.empty(), 8002, Instant.EPOCH));
+        send(7, new Request.RemoveLate("b@h2", Instant.EPOCH));
 
-        for (long request = 1; request <= 5; request++) {
+        for (long request = 1; request <= 7; request++) {
             assertFailure(
                     read(),
                     request,
@@ -218,8 +221,10 @@ class MeshSessionHandlerTest extends SessionFixture {
         send(3, new Request.Forget("h3"));
         send(4, new Request.Leave());
         send(5, new Request.ShowConfig());
+        send(6, new Request.AddLate("b@h2", Optional.empty(), 8002, Instant.EPOCH));
+        send(7, new Request.RemoveLate("b@h2", Instant.EPOCH));
 
-        for (long request = 1; request <= 5; request++) {
+        for (long request = 1; request <= 7; request++) {
             assertFailure(
                     read(),
                     request,
@@ -269,7 +274,7 @@ class MeshSessionHandlerTest extends SessionFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 14, 35, 41, 56, 128, 255})
+    @ValueSource(ints = {0, 31, 35, 41, 56, 128, 255})
     void unknownType_isAnsweredAndTheSessionGoesOn(int type) {
         welcome();
         in(new Frame(type, 5, new FieldWriter().u32(1).toBuffer()));
