@@ -3,6 +3,7 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("../../epmesh/test/epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
@@ -18,8 +19,10 @@ all() ->
         withoutPeer_addNodeSaysSo
     ].
 
+suite() ->
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
+
 init_per_testcase(Case, Config) ->
-    ct:timetrap({seconds, 90}),
     Dir = filename:join(?config(priv_dir, Config), Case),
     ok = filelib:ensure_dir(filename:join(Dir, "x")),
     [{dir, Dir} | Config].
