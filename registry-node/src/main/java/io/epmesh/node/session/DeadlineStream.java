@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import java.util.function.LongSupplier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -12,17 +13,20 @@ final class DeadlineStream extends InputStream {
     private final Socket socket;
     private final InputStream socketStream;
     private final Supplier<Optional<Long>> deadline;
+    private final LongSupplier nanoTime;
 
-    /// @param deadline in nanoseconds of [System#nanoTime]; empty: none
-    DeadlineStream(Socket socket, Supplier<Optional<Long>> deadline) throws IOException {
+    /// @param deadline in nanoseconds of `nanoTime`; empty: none
+    DeadlineStream(Socket socket, Supplier<Optional<Long>> deadline, LongSupplier nanoTime)
+            throws IOException {
         this.socket = socket;
         this.socketStream = socket.getInputStream();
         this.deadline = deadline;
+        this.nanoTime = nanoTime;
     }
 
     /// Milliseconds until a deadline, at least 1.
-    static int remaining(long deadline) throws SocketTimeoutException {
-        long millis = (deadline - System.nanoTime()) / 1_000_000;
+    static int remaining(long deadline, LongSupplier nanoTime) throws SocketTimeoutException {
+        long millis = (deadline - nanoTime.getAsLong()) / 1_000_000;
         if (millis <= 0) {
             throw new SocketTimeoutException("timed out");
         }
@@ -38,7 +42,7 @@ final class DeadlineStream extends InputStream {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         Optional<Long> until = deadline.get();
-        socket.setSoTimeout(until.isPresent() ? remaining(until.get()) : 0);
+        socket.setSoTimeout(until.isPresent() ? remaining(until.get(), nanoTime) : 0);
         return socketStream.read(bytes, offset, length);
     }
 }

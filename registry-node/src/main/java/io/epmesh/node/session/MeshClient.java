@@ -1,5 +1,6 @@
 package io.epmesh.node.session;
 
+import java.util.function.LongSupplier;
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.WriteOutcome;
@@ -45,17 +46,20 @@ public final class MeshClient implements AutoCloseable {
     private final String where;
     private final Socket socket;
     private final DataInputStream in;
+    private final LongSupplier nanoTime;
     private Optional<Long> deadline;
     private final Welcome welcome;
     private long lastRequest;
     private Optional<Staleness> warning = Optional.empty();
 
-    private MeshClient(String where, Socket socket, long deadline, String token)
+    private MeshClient(
+            String where, Socket socket, long deadline, String token, LongSupplier nanoTime)
             throws IOException, MeshClientException {
         this.where = where;
         this.socket = socket;
+        this.nanoTime = nanoTime;
         this.deadline = Optional.of(deadline);
-        this.in = new DataInputStream(new DeadlineStream(socket, () -> this.deadline));
+        this.in = new DataInputStream(new DeadlineStream(socket, () -> this.deadline, nanoTime));
         this.welcome = handshake(isOnThisHost() ? token : "");
     }
 
@@ -77,8 +81,14 @@ public final class MeshClient implements AutoCloseable {
     /// @param token the operator's token, sent only to peers on this host; empty: none
     public static MeshClient connect(String host, int port, Duration timeout, String token)
             throws MeshClientException {
+        return connect(host, port, timeout, token, System::nanoTime);
+    }
+
+    static MeshClient connect(
+            String host, int port, Duration timeout, String token, LongSupplier nanoTime)
+            throws MeshClientException {
         String where = HostPort.text(host, port);
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadline = nanoTime.getAsLong() + timeout.toNanos();
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
@@ -86,7 +96,7 @@ public final class MeshClient implements AutoCloseable {
             if (address.isUnresolved()) {
                 throw new UnknownHostException("unknown host name");
             }
-            socket.connect(address, DeadlineStream.remaining(deadline));
+            socket.connect(address, DeadlineStream.remaining(deadline, nanoTime));
         } catch (IOException e) {
             closeQuietly(socket);
             throw new MeshClientException.Unreachable(
@@ -95,7 +105,7 @@ public final class MeshClient implements AutoCloseable {
                             + " with --epmd-port or EPMESH_PEER.");
         }
         try {
-            return new MeshClient(where, socket, deadline, token);
+            return new MeshClient(where, socket, deadline, token, nanoTime);
         } catch (SocketTimeoutException e) {
             closeQuietly(socket);
             throw new MeshClientException.Unreachable(
@@ -239,7 +249,7 @@ public final class MeshClient implements AutoCloseable {
     /// Gives the next requests at least half a minute: the peer may have 100,000 mappings to work
     /// through.
     public void extendDeadline() {
-        long soonest = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        long soonest = nanoTime.getAsLong() + Duration.ofSeconds(30).toNanos();
         deadline = deadline.map(it -> it - soonest > 0 ? it : soonest);
     }
 

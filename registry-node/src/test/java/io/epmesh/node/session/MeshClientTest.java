@@ -1,5 +1,7 @@
 package io.epmesh.node.session;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -22,16 +24,19 @@ import org.junit.jupiter.api.Test;
 
 class MeshClientTest {
     private static final String LOOPBACK = "127.0.0.1";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration SHORT = Duration.ofMillis(200);
     private static final Setting SETTING = new Setting("http", "off", "default");
 
     private final FakeMesh mesh = new FakeMesh();
+
+    /// The client's clock. While it stands still, each step gets all of the time that is left.
+    private long nanos;
 
     @Test
     void session_overRealSockets_carriesEveryRequest() throws Exception {
         mesh.names = FakeMesh.many(1_234);
         try (SessionServer server = new SessionServer(mesh, List.of(SETTING));
-                MeshClient client = connect(server.port(), PATIENCE)) {
+                MeshClient client = connect(server.port())) {
             assertThat(client.welcome().peer()).isEqualTo(Samples.ID_1);
             assertThat(client.names(Scope.MESH, Optional.empty())).isEqualTo(mesh.names);
             assertThat(client.names(Scope.LOCAL, Optional.of("n0000?"))).hasSize(10);
@@ -54,7 +59,7 @@ class MeshClientTest {
     @Test
     void errors_ofThePeer_keepTheirMeaning() throws Exception {
         try (SessionServer server = new SessionServer(mesh, List.of(SETTING));
-                MeshClient client = connect(server.port(), PATIENCE)) {
+                MeshClient client = connect(server.port())) {
             assertThatExceptionOfType(MeshClientException.Refused.class)
                     .isThrownBy(() -> client.names(Scope.MESH, Optional.of("")))
                     .withMessageContaining("expected: 1..1024");
@@ -69,7 +74,8 @@ class MeshClientTest {
     void write_withoutAnswer_mayHaveHappened() throws Exception {
         mesh.result = new CompletableFuture<>();
         try (SessionServer server = new SessionServer(mesh, List.of(SETTING));
-                MeshClient client = connect(server.port(), Duration.ofSeconds(3))) {
+                MeshClient client = connect(server.port())) {
+            nanos += HANG.minus(SHORT).toNanos();
             assertThat(client.removeMapping("b@h2"))
                     .isEqualTo(
                             new WriteOutcome.Unknown(
@@ -85,7 +91,7 @@ class MeshClientTest {
             port = socket.getLocalPort();
         }
         assertThatExceptionOfType(MeshClientException.Unreachable.class)
-                .isThrownBy(() -> connect(port, PATIENCE))
+                .isThrownBy(() -> connect(port))
                 .withMessageStartingWith("no peer answers at 127.0.0.1:" + port + ": ");
     }
 
@@ -94,7 +100,7 @@ class MeshClientTest {
         try (ServerSocket socket = listen();
                 AutoCloseable _ = serve(socket, peer -> peer.getInputStream().readNBytes(15))) {
             assertThatExceptionOfType(MeshClientException.NotEpmesh.class)
-                    .isThrownBy(() -> connect(socket.getLocalPort(), PATIENCE))
+                    .isThrownBy(() -> connect(socket.getLocalPort()))
                     .withMessageContaining("it may be Erlang's epmd (connection closed)");
         }
     }
@@ -114,7 +120,7 @@ class MeshClientTest {
                                     peer.getInputStream().read();
                                 })) {
             assertThatExceptionOfType(MeshClientException.NotEpmesh.class)
-                    .isThrownBy(() -> connect(socket.getLocalPort(), PATIENCE))
+                    .isThrownBy(() -> connect(socket.getLocalPort()))
                     .withMessageContaining("length: 1213486160 (expected: 5..1048576)");
         }
     }
@@ -123,13 +129,17 @@ class MeshClientTest {
     void connect_silence_endsAtTheDeadline() throws Exception {
         try (ServerSocket socket = listen()) {
             assertThatExceptionOfType(MeshClientException.Unreachable.class)
-                    .isThrownBy(() -> connect(socket.getLocalPort(), Duration.ofSeconds(1)))
+                    .isThrownBy(() -> connect(socket.getLocalPort(), SHORT))
                     .withMessageContaining("but no peer answered");
         }
     }
 
-    private static MeshClient connect(int port, Duration timeout) throws MeshClientException {
-        return MeshClient.connect(LOOPBACK, port, timeout);
+    private MeshClient connect(int port) throws MeshClientException {
+        return connect(port, HANG);
+    }
+
+    private MeshClient connect(int port, Duration timeout) throws MeshClientException {
+        return MeshClient.connect(LOOPBACK, port, timeout, "", () -> nanos);
     }
 
     private static ServerSocket listen() throws IOException {
@@ -151,6 +161,6 @@ class MeshClientTest {
                                 throw new UncheckedIOException(e);
                             }
                         });
-        return () -> thread.join(60_000);
+        return () -> thread.join(HANG_MILLIS);
     }
 }
