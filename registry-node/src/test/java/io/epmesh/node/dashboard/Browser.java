@@ -1,5 +1,6 @@
 package io.epmesh.node.dashboard;
 
+import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -10,7 +11,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,8 +28,20 @@ import org.openqa.selenium.logging.LogType;
 /// The dashboard in a headless Chromium, which Selenium drives. The page replaces its elements
 /// whenever the mesh changes, so one script both finds and uses them.
 final class Browser implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration FRAME = Duration.ofMillis(16);
+    /// Looks at a value once a frame, until it passes a test or half a second is over. Then it has
+    /// the page poll its peer, which is what the value may be waiting for.
+    private static final String WATCH =
+            """
+            const [$value, $isReady, $end] = [() => (%s), (it) => %s, performance.now() + 500];
+            return (async () => {
+              let it = $value();
+              for (; !$isReady(it) && performance.now() < $end; it = $value()) {
+                await new Promise((done) => setTimeout(done, 16));
+              }
+              if (!$isReady(it)) window.clock?.poll();
+              return it;
+            })();
+            """;
 
     private final ChromeDriver driver;
 
@@ -47,14 +59,14 @@ final class Browser implements AutoCloseable {
                                 "--disable-component-update",
                                 "--hide-scrollbars",
                                 "--remote-debugging-pipe");
-        options.setScriptTimeout(TIMEOUT).setPageLoadTimeout(TIMEOUT);
+        options.setScriptTimeout(HANG).setPageLoadTimeout(HANG);
         options.setCapability(
                 ChromeOptions.LOGGING_PREFS, Map.of(LogType.BROWSER, Level.INFO.getName()));
         // Without a path, Selenium Manager would download a driver and send statistics.
         ChromeDriverService service =
                 new ChromeDriverService.Builder()
                         .usingDriverExecutable(installed("chromedriver"))
-                        .withTimeout(TIMEOUT)
+                        .withTimeout(HANG)
                         .build();
         return new Browser(new ChromeDriver(service, options));
     }
@@ -86,6 +98,17 @@ final class Browser implements AutoCloseable {
 
     void forgive() {
         var _ = complaints();
+    }
+
+    /// Runs a script in each page that is opened from now on, before the page's own.
+    void runInEachPage(String script) {
+        driver.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script));
+    }
+
+    /// Leaves the page, and forgets its complaints.
+    void leave() {
+        open("about:blank");
+        forgive();
     }
 
     void open(String url) {
@@ -131,37 +154,41 @@ final class Browser implements AutoCloseable {
 
     /// Waits until an expression is true.
     void until(String script) {
-        await(script)
-                .pollInterval(FRAME)
-                .until(() -> Boolean.TRUE.equals(eval("Boolean(" + script + ")")));
+        await(script).until(() -> watch("Boolean(" + script + ")", "it").equals("true"));
     }
 
     /// Waits, because rows are painted a frame after the texts above them.
     void awaitTexts(String selector, String expected) {
+        String test = "it === " + quote(expected);
         await(selector)
-                .pollInterval(FRAME)
-                .untilAsserted(() -> assertThat(texts(selector)).isEqualTo(expected));
+                .untilAsserted(
+                        () -> assertThat(watch(textsOf(selector), test)).isEqualTo(expected));
     }
 
     void awaitText(String selector, String expected) {
+        String test = "it.includes(%s)".formatted(quote(expected));
         await(selector)
-                .pollInterval(FRAME)
-                .untilAsserted(() -> assertThat(texts(selector)).contains(expected));
+                .untilAsserted(() -> assertThat(watch(textsOf(selector), test)).contains(expected));
+    }
+
+    /// Waits in the page, which costs far less than a call of the driver for each frame.
+    private String watch(String value, String test) {
+        return String.valueOf(driver.executeScript(WATCH.formatted(value, test)));
     }
 
     void click(String selector) {
-        until("document.querySelector(%s)".formatted(quote(selector)));
-        eval(
-                "document.querySelector(%s).dispatchEvent(new MouseEvent('click', {bubbles: true}))"
-                        .formatted(quote(selector)));
+        String click = "dispatchEvent(new MouseEvent('click', {bubbles: true}))";
+        until("document.querySelector(%s)?.%s".formatted(quote(selector), click));
     }
 
     /// The texts of all elements that match, separated by `|`.
     String texts(String selector) {
-        return String.valueOf(
-                eval(
-                        "[...document.querySelectorAll(%s)].map(e => e.textContent).join('|')"
-                                .formatted(quote(selector))));
+        return String.valueOf(eval(textsOf(selector)));
+    }
+
+    private static String textsOf(String selector) {
+        return "[...document.querySelectorAll(%s)].map(e => e.textContent).join('|')"
+                .formatted(quote(selector));
     }
 
     /// Presses keys in the element that has the focus.

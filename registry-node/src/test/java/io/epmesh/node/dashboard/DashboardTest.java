@@ -1,5 +1,6 @@
 package io.epmesh.node.dashboard;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Effect;
@@ -16,7 +17,6 @@ import io.epmesh.node.session.MeshClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
@@ -35,10 +36,9 @@ import org.openqa.selenium.Keys;
 /// Each load of the page asks for the status and the cables, and after five such requests a peer
 /// answers only every 2 s. So tests load it once, and at h2 if they need neither.
 @Tag("integration")
+@ExtendWith(SharedBrowser.class)
 class DashboardTest {
     private static final String HOSTILE = "<img/src=x/onerror=\"window.pwned=1\">'&amp;";
-
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir private static Path temp;
 
@@ -49,8 +49,8 @@ class DashboardTest {
     private static Browser browser;
 
     @BeforeAll
-    static void start() throws Exception {
-        browser = Browser.startOrSkip();
+    static void start(Browser shared) throws Exception {
+        browser = shared;
         mesh = new MeshOfThree(temp);
         for (String node : List.of("a@h1", "b@h2", "c@h3", "d@h1", "e@h2", "f@h3")) {
             mesh.register(node);
@@ -59,9 +59,7 @@ class DashboardTest {
 
     @AfterAll
     static void stop() throws Exception {
-        if (browser != null) {
-            browser.close();
-        }
+
         if (mesh != null) {
             mesh.close();
         }
@@ -91,8 +89,7 @@ class DashboardTest {
                 "[...document.querySelectorAll('.map .label')].map(e => e.textContent).join('')"
                         + ".includes('f')");
         browser.awaitTexts(".map .title", "h1|h2|h3");
-        assertThat(browser.eval("document.querySelectorAll('#strip .alarm').length"))
-                .isEqualTo(0.0);
+        browser.until("!document.querySelector('#strip .alarm')");
     }
 
     @Test
@@ -172,8 +169,7 @@ class DashboardTest {
 
     @Test
     void hostileName_isText_everywhere() throws Exception {
-        try (MeshClient session =
-                MeshClient.connect("127.0.0.1", mesh.peer(0).epmdPort(), TIMEOUT)) {
+        try (MeshClient session = MeshClient.connect("127.0.0.1", mesh.peer(0).epmdPort(), HANG)) {
             String node = HOSTILE + "@h1";
             session.addMapping(node, Optional.of("127.0.0.1"), 8_001);
             show("h2", "/names");
@@ -322,8 +318,7 @@ class DashboardTest {
     }
 
     private static void session(Consumer<MeshClient> does) throws Exception {
-        try (MeshClient session =
-                MeshClient.connect("127.0.0.1", mesh.peer(0).epmdPort(), TIMEOUT)) {
+        try (MeshClient session = MeshClient.connect("127.0.0.1", mesh.peer(0).epmdPort(), HANG)) {
             does.accept(session);
         }
     }
@@ -370,7 +365,7 @@ class DashboardTest {
                         Sides.parse(List.of("h1"), List.of("h2")),
                         Effect.stall(),
                         false,
-                        RuleRequest.lasts("30s"));
+                        RuleRequest.lasts("179s")); // the longest time that is shown in seconds
         session(it -> it.cut(cut));
         try {
             show("h1", "/");
@@ -378,6 +373,7 @@ class DashboardTest {
             browser.until(left + "?.includes('left')");
             browser.eval("document.querySelector('.rules button').focus()");
             Object before = browser.eval(left);
+            browser.eval("clock.pass(1000)");
             browser.until(left + " !== " + Browser.quote(String.valueOf(before)));
             assertThat(browser.eval("document.activeElement.textContent")).isEqualTo("fix");
         } finally {
@@ -436,10 +432,9 @@ class DashboardTest {
         browser.awaitText("#said", "Cut.");
         browser.click("#fixall");
         browser.awaitText("#said", "Fixed.");
-        browser.open("about:blank");
-        browser.forgive(); // the browser logs the answers 403
+        browser.leave(); // the browser logs the answers 403
         try (MeshClient session =
-                MeshClient.connect("127.0.0.1", guarded.epmdPort(), TIMEOUT, "0123456789abcdef")) {
+                MeshClient.connect("127.0.0.1", guarded.epmdPort(), HANG, "0123456789abcdef")) {
             assertThat(session.leave()).isEqualTo(new WriteOutcome.Done());
         }
         guarded.awaitEnd();
@@ -480,9 +475,8 @@ class DashboardTest {
         RunningPeer again = mesh.another("h4", Map.of(ConfigurationKey.HTTP, "127.0.0.1:" + port));
         browser.until("document.getElementById('link').textContent === ''");
         browser.awaitText("#strip dl", "Hosts4 up");
-        browser.open("about:blank");
-        browser.forgive(); // the browser logs that the peer is away
-        try (MeshClient session = MeshClient.connect("127.0.0.1", again.epmdPort(), TIMEOUT)) {
+        browser.leave(); // the browser logs that the peer is away
+        try (MeshClient session = MeshClient.connect("127.0.0.1", again.epmdPort(), HANG)) {
             assertThat(session.leave()).isEqualTo(new WriteOutcome.Done());
         }
         again.awaitEnd();

@@ -11,12 +11,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /// Tests the dashboard with more hosts than a test can start. One peer serves the page, and
 /// [Scripts#FLEET] answers its requests.
 @Tag("integration")
+@ExtendWith(SharedBrowser.class)
 class LargeMeshTest {
     private static final String FORTY = "hosts('mq', 30, 'rabbit'); hosts('web', 10, 'shop');";
 
@@ -29,8 +31,8 @@ class LargeMeshTest {
     private static Browser browser;
 
     @BeforeAll
-    static void start() throws Exception {
-        browser = Browser.startOrSkip();
+    static void start(Browser shared) throws Exception {
+        browser = shared;
         peer = RunningPeer.start(temp.resolve("data"), Map.of());
         browser.load(peer, "/events");
         browser.awaitText("#strip dl", "Names0");
@@ -38,9 +40,7 @@ class LargeMeshTest {
 
     @AfterAll
     static void stop() {
-        if (browser != null) {
-            browser.close();
-        }
+
         if (peer != null) {
             peer.close();
         }

@@ -1,5 +1,6 @@
 package io.epmesh.node.dashboard;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.node.RunningPeer;
@@ -9,29 +10,35 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Adds and removes mappings in a real browser, at a peer that wants the operator's token.
 @Tag("integration")
+@ExtendWith(SharedBrowser.class)
 class MappingsPageTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final String NODE = "<b>a/?#%@h9";
 
     @TempDir private Path temp;
 
+    @AfterEach
+    void leave(Browser browser) {
+        browser.leave();
+    }
+
     @Test
-    void mapping_isAddedReplacedAndRemoved() throws Exception {
+    void mapping_isAddedReplacedAndRemoved(Browser browser) throws Exception {
         Path token = Files.writeString(Files.createTempFile(temp, "operator", ""), TOKEN);
         try (RunningPeer peer =
-                        RunningPeer.start(
-                                temp.resolve("data"),
-                                Map.of(ConfigurationKey.OPERATOR_FILE, token.toString()));
-                Browser browser = Browser.startOrSkip()) {
+                RunningPeer.start(
+                        temp.resolve("data"),
+                        Map.of(ConfigurationKey.OPERATOR_FILE, token.toString()))) {
             browser.open("http://127.0.0.1:%d/#/mappings".formatted(peer.httpPort()));
             awaitText(browser, "0 mappings");
             add(browser, "70000");
@@ -54,9 +61,7 @@ class MappingsPageTest {
             awaitText(browser, "0 mappings");
             assertThat(peer.get("/api/v1/mappings")).doesNotContain(NODE);
 
-            try (MeshClient other =
-                    MeshClient.connect(
-                            "127.0.0.1", peer.epmdPort(), Duration.ofMinutes(1), TOKEN)) {
+            try (MeshClient other = MeshClient.connect("127.0.0.1", peer.epmdPort(), HANG, TOKEN)) {
                 other.addMapping("b@here", Optional.empty(), 9003);
             }
             awaitText(browser, "b@here");
@@ -65,7 +70,7 @@ class MappingsPageTest {
     }
 
     @Test
-    void peerThatHasNotCaughtUp_warnsOnListsAndChanges() throws Exception {
+    void peerThatHasNotCaughtUp_warnsOnListsAndChanges(Browser browser) throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
                 RunningPeer peer =
                         RunningPeer.start(
@@ -74,8 +79,7 @@ class MappingsPageTest {
                                         ConfigurationKey.GOSSIP_ADDRESS,
                                         "127.0.0.1",
                                         ConfigurationKey.JOIN,
-                                        "127.0.0.1:" + silent.getLocalPort()));
-                Browser browser = Browser.startOrSkip()) {
+                                        "127.0.0.1:" + silent.getLocalPort()))) {
             browser.open("http://127.0.0.1:%d/#/mappings".formatted(peer.httpPort()));
             awaitText(browser, "Warning: this peer has not caught up");
 
@@ -89,9 +93,8 @@ class MappingsPageTest {
     }
 
     @Test
-    void names_whileAPeerIsDown_warn() throws Exception {
-        try (MeshOfThree mesh = MeshOfThree.plain(temp);
-                Browser browser = Browser.startOrSkip()) {
+    void names_whileAPeerIsDown_warn(Browser browser) throws Exception {
+        try (MeshOfThree mesh = MeshOfThree.plain(temp)) {
             browser.open("http://127.0.0.1:%d/#/names".formatted(mesh.peer(0).httpPort()));
             try (RunningPeer _ = mesh.another("h4", Map.of())) {
                 browser.eval("location.hash = '#/peers'");

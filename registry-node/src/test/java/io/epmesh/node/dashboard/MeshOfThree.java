@@ -1,5 +1,6 @@
 package io.epmesh.node.dashboard;
 
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.node.Polling.await;
 
 import io.epmesh.epmd.AliveConnection;
@@ -20,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -37,8 +37,6 @@ final class MeshOfThree implements AutoCloseable {
 
     /// A node's answer to [#hello]. A cable carries nothing else before it.
     private static final byte[] STATUS_OK = {0, 3, 's', 'o', 'k'};
-
-    private static final int PATIENCE_MILLIS = 60_000;
 
     private final Path directory;
     private final Map<ConfigurationKey, String> common;
@@ -86,9 +84,8 @@ final class MeshOfThree implements AutoCloseable {
 
     private static String gossipAddress(RunningPeer peer) {
         Matcher found = GOSSIP.matcher("");
-        await("the gossip port is bound")
-                .atMost(Duration.ofSeconds(30))
-                .until(() -> found.reset(peers(peer)).find());
+        await("the gossip port is bound").until(() -> found.reset(peers(peer)).find());
+
         return found.group(1);
     }
 
@@ -109,7 +106,7 @@ final class MeshOfThree implements AutoCloseable {
     void register(String node, RunningPeer peer) throws IOException {
         String[] parts = node.split("@", 2);
         ServerSocket listener = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
-        listener.setSoTimeout(PATIENCE_MILLIS);
+        listener.setSoTimeout(HANG_MILLIS);
         listeners.put(node, listener);
         EpmdResult.OfAlive alive =
                 peer.epmd()
@@ -138,9 +135,8 @@ final class MeshOfThree implements AutoCloseable {
         if (listener == null) {
             throw new IllegalArgumentException(target);
         }
-        await("%s knows %s".formatted(source, target))
-                .atMost(Duration.ofSeconds(30))
-                .until(() -> knows(source, target));
+        await("%s knows %s".formatted(source, target)).until(() -> knows(source, target));
+
         RegisteringClient client = new RegisteringClient(peerOf(source).epmdPort(), source);
         Socket near = client.connectTo(target);
         return new Connection(client::close, near, shakeHands(source, near, listener));
@@ -168,7 +164,7 @@ final class MeshOfThree implements AutoCloseable {
         near.getOutputStream().write(hello);
         Socket far = accept(target, hello);
         far.getOutputStream().write(STATUS_OK);
-        near.setSoTimeout(PATIENCE_MILLIS);
+        near.setSoTimeout(HANG_MILLIS);
         near.getInputStream().skipNBytes(STATUS_OK.length);
         return far;
     }
@@ -189,7 +185,7 @@ final class MeshOfThree implements AutoCloseable {
     private static Socket accept(ServerSocket listener, byte[] first) throws IOException {
         while (true) {
             Socket far = listener.accept();
-            far.setSoTimeout(PATIENCE_MILLIS);
+            far.setSoTimeout(HANG_MILLIS);
             try {
                 if (Arrays.equals(far.getInputStream().readNBytes(first.length), first)) {
                     return far;
@@ -213,7 +209,7 @@ final class MeshOfThree implements AutoCloseable {
     record Connection(Closeable client, Socket near, Socket far) implements AutoCloseable {
         /// Whether a byte arrives, even one that was held back.
         boolean carries() {
-            return arrives(PATIENCE_MILLIS);
+            return arrives(HANG_MILLIS);
         }
 
         /// Whether no byte arrives within a second.

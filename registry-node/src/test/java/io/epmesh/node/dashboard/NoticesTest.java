@@ -1,5 +1,6 @@
 package io.epmesh.node.dashboard;
 
+import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +16,6 @@ import io.epmesh.node.session.RegisteringClient;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,10 +24,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests in a real browser that the dashboard reports what is wrong, and only while it is wrong.
 @Tag("integration")
+@ExtendWith(SharedBrowser.class)
 class NoticesTest {
     @TempDir private static Path temp;
 
@@ -38,16 +40,14 @@ class NoticesTest {
     private static Browser browser;
 
     @BeforeAll
-    static void start() throws Exception {
-        browser = Browser.startOrSkip();
+    static void start(Browser shared) throws Exception {
+        browser = shared;
         mesh = new MeshOfThree(temp);
     }
 
     @AfterAll
     static void stop() throws Exception {
-        if (browser != null) {
-            browser.close();
-        }
+
         if (mesh != null) {
             mesh.close();
         }
@@ -171,6 +171,6 @@ class NoticesTest {
     }
 
     private static MeshClient session(RunningPeer peer) throws Exception {
-        return MeshClient.connect("127.0.0.1", peer.epmdPort(), Duration.ofMinutes(1));
+        return MeshClient.connect("127.0.0.1", peer.epmdPort(), HANG);
     }
 }

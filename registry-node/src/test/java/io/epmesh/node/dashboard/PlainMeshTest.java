@@ -1,5 +1,6 @@
 package io.epmesh.node.dashboard;
 
+import static io.epmesh.base.Waits.HANG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.epmd.EpmdResult;
@@ -10,7 +11,6 @@ import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.session.MeshClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,10 +19,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the dashboard of a mesh without relays in a real browser.
 @Tag("integration")
+@ExtendWith(SharedBrowser.class)
 class PlainMeshTest {
     private static final String LONG =
             "a_node_with_a_very_long_name@a-host-with-a-long-name.example";
@@ -36,8 +38,8 @@ class PlainMeshTest {
     private static Browser browser;
 
     @BeforeAll
-    static void start() throws Exception {
-        browser = Browser.startOrSkip();
+    static void start(Browser shared) throws Exception {
+        browser = shared;
         mesh = MeshOfThree.plain(temp);
         for (String node : List.of("rabbit@h1", "rabbit@h2", "rabbit@h3", "web@h2")) {
             mesh.register(node);
@@ -50,9 +52,7 @@ class PlainMeshTest {
 
     @AfterAll
     static void stop() throws Exception {
-        if (browser != null) {
-            browser.close();
-        }
+
         if (mesh != null) {
             mesh.close();
         }
@@ -64,7 +64,7 @@ class PlainMeshTest {
     }
 
     private static MeshClient session(RunningPeer peer) throws Exception {
-        return MeshClient.connect("127.0.0.1", peer.epmdPort(), Duration.ofMinutes(1));
+        return MeshClient.connect("127.0.0.1", peer.epmdPort(), HANG);
     }
 
     /// Waits for the status. After five in a row a peer answers only every 2 s, so tests load the

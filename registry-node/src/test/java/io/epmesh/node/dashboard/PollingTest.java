@@ -1,5 +1,6 @@
 package io.epmesh.node.dashboard;
 
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -7,6 +8,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Counts the dashboard's requests in a real browser. The page used to request the status every
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// Each test has its own peer, because a peer slows its answers down after five requests.
 @Tag("integration")
+@ExtendWith(SharedBrowser.class)
 class PollingTest {
     /// Records the path of each request, and makes each status say that the peers differ. The event
     /// makes the page ask at once.
@@ -21,11 +24,17 @@ class PollingTest {
             """
             window.requests = [];
             const original = window.fetch;
-            window.fetch = async (path, options) => {
-              requests.push(path);
+            window.answers = [];
+            const ask = async (path, options) => {
               const response = await original(path, options);
               return path.endsWith('/status')
-                ? Response.json({...await response.json(), converged: false}) : response;
+                ? Response.json({...await response.json(), converged: false})
+                : new Response(await response.text(), response);
+            };
+            window.fetch = (path, options) => {
+              requests.push(path);
+              answers.push(ask(path, options));
+              return answers.at(-1);
             };
             document.dispatchEvent(new Event('visibilitychange'));
             """;
@@ -39,16 +48,14 @@ class PollingTest {
     private static Browser browser;
 
     @BeforeAll
-    static void start() throws Exception {
-        browser = Browser.startOrSkip();
+    static void start(Browser shared) throws Exception {
+        browser = shared;
         mesh = new MeshOfThree(temp);
     }
 
     @AfterAll
     static void stop() throws Exception {
-        if (browser != null) {
-            browser.close();
-        }
+
         if (mesh != null) {
             mesh.close();
         }
@@ -60,6 +67,7 @@ class PollingTest {
         try (var _ = browser.hide()) {
             browser.eval("requests.length = 0");
             mesh.register("late@h2");
+            awaitName("late@h2");
             letPass(4);
             assertThat(browser.eval("requests.join()")).isEqualTo("");
         }
@@ -71,35 +79,55 @@ class PollingTest {
     @Test
     void visibleTab_onASickAndBusyMesh_keepsItsPace() throws Exception {
         showSick("h2", "/names");
-        browser.eval("requests.length = 0; window.since = performance.now()");
-        for (int i = 0; i < 6; i++) {
+        letPass(1); // for the requests that are under way
+        browser.eval("requests.length = 0");
+        int seconds = 6;
+        for (int i = 0; i < seconds; i++) {
             mesh.register("busy%d@h3".formatted(i));
+            awaitName("busy%d@h3".formatted(i));
             letPass(1);
         }
-        double seconds =
-                number("window.counted = [...requests]; (performance.now() - since) / 1000");
 
-        assertThat(count("/api/v1/status")).isBetween(1.0, seconds / 3 + 2);
-        assertThat(count("/metrics")).isBetween(1.0, seconds / 3 + 1);
+        assertThat(count("/api/v1/status")).isBetween(1.0, seconds / 3.0 + 2);
+        assertThat(count("/metrics")).isBetween(1.0, seconds / 3.0 + 1);
         assertThat(count("/api/v1/cables")).as("this page shows no cables").isZero();
     }
 
     /// Several windows, or a few reloads, ask for the status together. Sent one after the other,
     /// each request would wait for a survey of its own, and the last ones would time out.
     @Test
-    void requestsThatComeTogether_areAllAnswered() throws Exception {
+    void requestsThatComeTogether_areNotQueuedByTheBrowser() throws Exception {
         show("h3", "/names");
+        browser.eval(
+                """
+                const original = window.fetch;
+                window.modes = new Set();
+                window.fetch = (path, options) => modes.add(options.cache) && original(path, options);
+                undefined
+                """);
 
-        Object failed =
-                browser.eval(
-                        """
-                        import('/mesh.js')
-                          .then(({get}) => Promise.allSettled(Array.from({length: 14},
-                            () => get('/api/v1/status').then((response) => response.json()))))
-                          .then((all) => all.filter((it) => it.status === 'rejected').length)
-                        """);
+        assertThat(failuresOf(6)).isZero();
+        assertThat(browser.eval("[...modes].join()")).isEqualTo("no-store");
+    }
 
-        assertThat(failed).isEqualTo(0.0);
+    @Tag("timing")
+    @Test
+    void requestsThatComeTogether_areAllAnsweredInTime() throws Exception {
+        show("h3", "/names");
+        browser.eval("clock.useRealDeadlines()");
+
+        assertThat(failuresOf(14)).isZero();
+    }
+
+    private static double failuresOf(int requests) throws Exception {
+        return number(
+                """
+                import('/mesh.js')
+                  .then(({get}) => Promise.allSettled(Array.from({length: %d},
+                    () => get('/api/v1/status').then((response) => response.json()))))
+                  .then((all) => all.filter((it) => it.status === 'rejected').length)
+                """
+                        .formatted(requests));
     }
 
     /// A frozen peer closes no connection, so only the requests that time out show it.
@@ -132,17 +160,36 @@ class PollingTest {
     private static void showSick(String host, String view) throws Exception {
         show(host, view);
         browser.eval(RECORD_ON_A_SICK_MESH);
-        browser.until("requests.includes('/api/v1/cables')"); // may wait for an earlier one
+        // Each may wait for an earlier one.
+        browser.until("requests.includes('/api/v1/cables') && requests.includes('/metrics')");
         browser.awaitText("#strip", "◐ no");
     }
 
-    /// Waits by the page's own timers, so that those that are due earlier have run.
-    private static void letPass(int seconds) throws Exception {
-        browser.eval("new Promise((done) => setTimeout(done, %d))".formatted(seconds * 1000));
+    /// Waits until the page has heard of a node. Unlike the browser's waits, it causes no poll.
+    private static void awaitName(String node) {
+        String script = "import('/mesh.js').then(({mesh}) => mesh.names.has('%s'))".formatted(node);
+        await(node).until(() -> Boolean.TRUE.equals(browser.eval(script)));
+    }
+
+    /// Advances the page's clock in steps. By that clock, the peer answers at once.
+    private static void letPass(int seconds) {
+        browser.eval(
+                """
+                (async () => {
+                  for (let step = 0; step < %d; step++) {
+                    clock.pass(100);
+                    if (answers.length > 0) {
+                      await Promise.all(answers.splice(0));
+                      await clock.sleep(0);
+                    }
+                  }
+                })()
+                """
+                        .formatted(seconds * 10));
     }
 
     private static double count(String path) throws Exception {
-        return number("counted.filter((it) => it === %s).length".formatted(Browser.quote(path)));
+        return number("requests.filter((it) => it === %s).length".formatted(Browser.quote(path)));
     }
 
     private static double number(String script) throws Exception {

@@ -2,6 +2,57 @@ package io.epmesh.node.dashboard;
 
 /// Scripts that tests run in the page.
 final class Scripts {
+    /// Gives a page a clock that stands still, and requests that never time out. Timers of less
+    /// than a second only merge work, so they also run by themselves.
+    ///
+    /// - `clock.pass(millis)` advances the clock, and runs the timers that are due.
+    /// - `clock.poll()` runs each longer timer once, as a wait for the page's next poll would.
+    /// - `clock.sleep(millis)` waits in real time.
+    /// - `clock.useRealDeadlines()` lets requests time out again.
+    static final String CLOCK =
+            """
+            (() => {
+              const [later, cancel, deadline] = [setTimeout, clearTimeout, AbortSignal.timeout];
+              const timers = new Map();
+              let now = Date.now();
+              let lastId = 0;
+              const remove = (id) => {
+                cancel(timers.get(id)?.real);
+                timers.delete(id);
+              };
+              const run = (id) => {
+                const timer = timers.get(id);
+                if (timer?.repeats) timer.due = now + timer.millis;
+                else remove(id);
+                timer?.task();
+              };
+              const add = (repeats) => (task, millis = 0) => {
+                const id = ++lastId;
+                const real = !repeats && millis < 1000 ? later(() => run(id), millis) : undefined;
+                timers.set(id, {task, millis, repeats, real, due: now + millis});
+                return id;
+              };
+              const next = () => [...timers].sort(([, a], [, b]) => a.due - b.due)[0];
+              Object.assign(window, {setTimeout: add(false), setInterval: add(true),
+                clearTimeout: remove, clearInterval: remove});
+              Date.now = () => now;
+              AbortSignal.timeout = () => new AbortController().signal;
+              window.clock = {
+                pass(millis) {
+                  const end = now + millis;
+                  for (let it = next(); it && it[1].due <= end; it = next()) {
+                    now = it[1].due;
+                    run(it[0]);
+                  }
+                  now = end;
+                },
+                poll: () => [...timers].forEach(([id, {real}]) => real ?? run(id)),
+                sleep: (millis) => new Promise((done) => later(done, millis)),
+                useRealDeadlines() { AbortSignal.timeout = deadline; },
+              };
+            })()
+            """;
+
     /// The cables and tags that are behind a host, in the map's own coordinates.
     static final String BEHIND =
             """
