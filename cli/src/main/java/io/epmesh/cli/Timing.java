@@ -1,5 +1,6 @@
 package io.epmesh.cli;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.node.session.MeshClient;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -8,16 +9,17 @@ import java.util.function.LongSupplier;
 
 /// How a command waits. Tests hand in their own, so that no real clock decides them.
 ///
-/// @param patience the least time that any answer may take; zero keeps the usual limits
+/// @param deadlines how long an answer may take
 /// @param nanoTime the clock by which a command polls
 /// @param sleep lets some nanoseconds of that clock pass
-record Timing(Duration patience, LongSupplier nanoTime, LongConsumer sleep) {
+record Timing(Deadlines deadlines, LongSupplier nanoTime, LongConsumer sleep) {
     /// The usual limits, and the system's clock.
-    static final Timing REAL = new Timing(Duration.ZERO, System::nanoTime, LockSupport::parkNanos);
+    static final Timing REAL =
+            new Timing(Deadlines.USUAL, System::nanoTime, LockSupport::parkNanos);
 
     /// {@return how long to wait for something that normally gets `usual`}
     Duration limit(Duration usual) {
-        return usual.compareTo(patience) < 0 ? patience : usual;
+        return deadlines.of(usual);
     }
 
     /// {@return how long a session with a peer may take}

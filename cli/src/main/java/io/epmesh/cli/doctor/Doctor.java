@@ -1,5 +1,6 @@
 package io.epmesh.cli.doctor;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.config.Configuration;
@@ -7,26 +8,23 @@ import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.handshake.Cookie;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /// The checks of `epmesh doctor`. Each blocks, and returns its results in order.
 public final class Doctor {
-    private final UnaryOperator<Duration> limit;
+    private final Deadlines deadlines;
 
-    /// @param limit how long to wait for an answer, given the usual time
-    public Doctor(UnaryOperator<Duration> limit) {
-        this.limit = limit;
+    public Doctor(Deadlines deadlines) {
+        this.deadlines = deadlines;
     }
 
     /// Checks this host and its peer.
     ///
     /// @param next the settings that the next start would use
     public List<CheckResult> host(Configuration configuration, List<Setting> next) {
-        try (SystemInspector inspector = new SystemInspector(limit)) {
+        try (SystemInspector inspector = new SystemInspector(deadlines)) {
             List<CheckResult> results =
                     new ArrayList<>(new HostCheck(configuration, next, inspector).run());
             new Namespaces(Path.of("/proc"))
@@ -59,7 +57,7 @@ public final class Doctor {
 
     /// Checks a name in `epmesh.internal`, given without a final dot.
     public List<CheckResult> discovery(String name, int epmdPort) {
-        try (SystemInspector inspector = new SystemInspector(limit)) {
+        try (SystemInspector inspector = new SystemInspector(deadlines)) {
             return new DiscoveryCheck(name, epmdPort, inspector).run();
         }
     }
@@ -71,7 +69,7 @@ public final class Doctor {
     /// @param cookie is compared with the node's
     public List<CheckResult> node(
             FullName node, int epmdPort, Path dataDir, Optional<Cookie> cookie) {
-        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, limit)) {
+        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, deadlines)) {
             return new NodeCheck(node, epmdPort, cookie, inspector).run();
         }
     }
@@ -86,7 +84,7 @@ public final class Doctor {
             int epmdPort,
             Path dataDir,
             Optional<Cookie> cookie) {
-        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, limit)) {
+        try (SystemInspector inspector = SystemInspector.withNodeCertificate(dataDir, deadlines)) {
             return new RouteFinder(node, epmdPort, cookie, inspector).find(entry);
         }
     }

@@ -4,6 +4,7 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.SocketHolders;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.gossip.transport.MeshKey;
@@ -39,7 +40,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -65,27 +65,25 @@ final class SystemInspector implements Inspector, AutoCloseable {
     private final Duration sessionTimeout;
 
     /// An inspector that identifies only nodes with clear text.
-    ///
-    /// @param limit how long to wait for an answer, given the usual time
-    SystemInspector(UnaryOperator<Duration> limit) {
-        this(Optional.empty(), limit);
+    SystemInspector(Deadlines deadlines) {
+        this(Optional.empty(), deadlines);
     }
 
-    private SystemInspector(Optional<SslContext> nodeTls, UnaryOperator<Duration> limit) {
-        timeout = limit.apply(TIMEOUT);
-        sessionTimeout = limit.apply(MeshClient.TIMEOUT);
+    private SystemInspector(Optional<SslContext> nodeTls, Deadlines deadlines) {
+        timeout = deadlines.of(TIMEOUT);
+        sessionTimeout = deadlines.of(MeshClient.TIMEOUT);
         this.nodeTls = nodeTls;
-        handshake = new DistributionHandshake(limit.apply(HANDSHAKE_TIMEOUT), () -> nodeTls);
+        handshake = new DistributionHandshake(deadlines.of(HANDSHAKE_TIMEOUT), () -> nodeTls);
     }
 
     /// An inspector that uses the node certificate in a data directory, if this user can read one.
-    static SystemInspector withNodeCertificate(Path dataDir, UnaryOperator<Duration> limit) {
+    static SystemInspector withNodeCertificate(Path dataDir, Deadlines deadlines) {
         try {
             return new SystemInspector(
-                    Optional.of(new TlsFiles(dataDir).read().forClient()), limit);
+                    Optional.of(new TlsFiles(dataDir).read().forClient()), deadlines);
         } catch (IOException noCertificate) {
             // Most hosts have none. It only matters for a node with TLS, and is reported then.
-            return new SystemInspector(limit);
+            return new SystemInspector(deadlines);
         }
     }
 
