@@ -3,6 +3,7 @@ package io.epmesh.cli;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.Syntax;
+import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
@@ -14,10 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 
 final class WaitCommand implements Command {
+    private static final String HOST_IS_NEW =
+            "this host is new to the mesh, and running nodes on other hosts may not resolve it yet."
+                    + " That takes 6 s or more, so give a longer --timeout";
+
     private final PeerOptions peer;
     private String timeout = "60s";
 
-    /// Why the last attempt failed; empty if the peer has joined, and can write its hosts file.
+    /// Why the last attempt failed; empty if the host is ready, or only its resolver is slow.
     private Optional<String> failure = Optional.empty();
 
     WaitCommand(Terminal terminal) {
@@ -26,7 +31,7 @@ final class WaitCommand implements Command {
 
     @Override
     public Usage usage() {
-        return peer.usage("Waits until the peer has joined its mesh.")
+        return peer.usage("Waits until the peer has joined and its host is known.")
                 .option("--timeout", "TIME", "how long, 1s to 1h; default: 60s", it -> timeout = it)
                 .example("epmesh wait --timeout 30s");
     }
@@ -67,13 +72,19 @@ final class WaitCommand implements Command {
             Readiness readiness = readiness(client);
             failure =
                     readiness.joined()
-                            ? readiness.unwrittenHosts().map(it -> "joined, but " + it.sentence())
+                            ? obstacle(readiness).map(it -> "joined, but " + it)
                             : notJoined(readiness.reason());
-            return readiness.joined() && !readiness.hostsPending();
+            return readiness.isReachable() && !readiness.hostsPending();
         } catch (MeshClientException e) {
             failure = notJoined(String.valueOf(e.getMessage()));
             return false;
         }
+    }
+
+    private static Optional<String> obstacle(Readiness joined) {
+        return joined.unwrittenHosts()
+                .map(UnwrittenFile::sentence)
+                .or(() -> Optional.of(HOST_IS_NEW).filter(_ -> joined.hostIsNew()));
     }
 
     private Optional<String> notJoined(String reason) {

@@ -46,6 +46,18 @@ class WaitCommandTest {
     }
 
     @Test
+    void wait_newHost_lastsUntilThePeerSaysThatOthersResolveIt() {
+        Readiness joined = new Readiness(true, List.of(), false, 0);
+        long known = Duration.ofSeconds(6).toNanos();
+        mesh.readiness = _ -> nanos.get() < known ? joined.onNewHost() : joined;
+        assertThat(run("wait", "--timeout", "2s")).isEqualTo(1);
+        assertThat(out.toString(UTF_8)).contains("joined, but this host is new", "--timeout");
+
+        assertThat(run("wait")).isZero();
+        assertThat(nanos).hasValue(known);
+    }
+
+    @Test
     void wait_peerDoesNotJoin_saysWhy() {
         mesh.readiness = _ -> Samples.NOT_JOINED;
         assertThat(run("wait", "--timeout", "1s")).isEqualTo(1);
