@@ -157,7 +157,7 @@ public final class NodesBenchmark {
     private NodePath throughPeers() throws IOException, InterruptedException {
         List<Process> peers = List.of(peer(near, sending), peer(far, receiving));
         for (LabHost host : List.of(near, far)) {
-            Machine.run(host.inside(List.of(epmesh.toString(), "wait", "--timeout=2m")));
+            awaitJoin(host);
         }
         Function<LabHost, String> erl =
                 peer ->
@@ -165,6 +165,13 @@ public final class NodesBenchmark {
                                 .formatted(peer.address(), ERL);
         // Only the peers know the way to this name.
         return path("two peers", "b@container.invalid", erl.apply(near), erl.apply(far), peers);
+    }
+
+    /// `epmesh wait` would also wait for ordinary nodes to reread their hosts files.
+    private void awaitJoin(LabHost host) throws IOException, InterruptedException {
+        String loop =
+                "until \"$0\" status --format json | grep -q '\"joined\":true'; do sleep 0.1; done";
+        Machine.run(host.inside(List.of("timeout", "2m", "sh", "-c", loop, epmesh.toString())));
     }
 
     private Process peer(LabHost host, LabHost container) throws IOException {

@@ -17,6 +17,10 @@ public final class EpmeshContainer extends GenericContainer<EpmeshContainer> {
     /// Docker resolves it to all peers of a network.
     private static final String PEERS = "epmesh-peers";
 
+    /// `epmesh wait` would also wait for nodes to reread their hosts files. These use Docker's DNS.
+    private static final String HAS_JOINED =
+            "case $(epmesh status --format json) in *'\"joined\":true'*) ;; *) exit 1 ;; esac";
+
     /// @param image built from epmesh's Dockerfile
     /// @param hostName the host part of its nodes' names
     public EpmeshContainer(String image, Network network, String hostName) {
@@ -33,7 +37,7 @@ public final class EpmeshContainer extends GenericContainer<EpmeshContainer> {
         withEnv("EPMESH_RELAY", "all");
         withEnv("EPMESH_JOIN", "dns:" + PEERS);
         withEnv("EPMESH_INSECURE_GOSSIP", "true");
-        waitingFor(Wait.forSuccessfulCommand("epmesh wait"));
+        waitingFor(Wait.forSuccessfulCommand(HAS_JOINED));
     }
 
     /// Gives an application this peer's network and host name, so that its nodes register here.
