@@ -3,6 +3,7 @@ package io.epmesh.cli;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NodeEntry;
+import io.epmesh.names.PeerEntry;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.session.MeshClient;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 final class AddNodeCommand implements Command {
     /// Longer than a resolver takes if its first name server is dead.
@@ -63,22 +65,30 @@ final class AddNodeCommand implements Command {
                 .formatted(host);
     }
 
-    /// A note on which nodes cannot use the mapping; empty if all can.
-    private String limitation(MeshClient client, FullName name) {
+    /// Notes on what is left to do; empty if the mapping works as it is.
+    private String notes(MeshClient client, FullName name) {
         try {
             Optional<NodeEntry> found = client.lookup(name.toString());
             if (found.isPresent() && found.get().source() == NodeEntry.Source.MAPPING) {
-                return new MappingReach(client.settings(), client.peers(), MappingReach::resolve)
-                        .limitation(name, found.get().address())
+                return reach(client).notes(found.get(), override).stream()
                         .map(sentence -> "\nnote: " + sentence)
-                        .orElse("");
+                        .collect(Collectors.joining());
             }
             return found.filter(entry -> entry.conflicting() && !override)
                     .map(AddNodeCommand::registered)
                     .orElse("");
         } catch (MeshClientException e) {
-            return ""; // the mapping is added anyway
+            return "\nnote: cannot tell which nodes can use it: "
+                    + Table.printable(String.valueOf(e.getMessage()));
         }
+    }
+
+    private MappingReach reach(MeshClient client) throws MeshClientException {
+        List<PeerEntry> peers = client.peers();
+        int epmdPort = peers.stream().filter(PeerEntry::self).findFirst().orElseThrow().epmdPort();
+        Duration timeout = peer.timing().limit(MappingProbes.TIMEOUT);
+        return new MappingReach(
+                client.settings(), peers, new MappingProbes(client, epmdPort, timeout));
     }
 
     private static String registered(NodeEntry entry) {
@@ -99,7 +109,7 @@ final class AddNodeCommand implements Command {
                 (client, _) ->
                         peer.done(
                                 "added %s at %s".formatted(name, endpoint)
-                                        + limitation(client, name)
+                                        + notes(client, name)
                                         + awaitHostsFile(client, name.host())),
                 client ->
                         override

@@ -2,87 +2,107 @@ package io.epmesh.cli;
 
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.names.FullName;
+import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
+import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import io.epmesh.node.session.MeshClientException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
-/// Determines which ordinary nodes can use a mapping. They resolve the host part, ask the epmd at
-/// that address, and connect to the same address.
+/// Determines what a user must still do so that nodes can use a mapping. Ordinary nodes resolve the
+/// host part, ask the epmd at that address, and connect to the same address.
 ///
 /// @param settings of this host's peer
-/// @param systemResolver resolves a host part to an address literal, without the mesh
-record MappingReach(
-        List<Setting> settings,
-        List<PeerEntry> peers,
-        Function<String, Optional<String>> systemResolver) {
-    private static final String MODULE = "only nodes with -epmd_module epmesh_epmd can use it";
+record MappingReach(List<Setting> settings, List<PeerEntry> peers, Surroundings surroundings) {
+    private static final String CLIENT_ONLY = "only nodes with -epmd_module epmesh_epmd can use it";
 
-    /// One sentence; empty if all nodes can use it.
+    /// Facts that take time to find, so they are asked for only when they decide something.
+    interface Surroundings {
+        /// The address literal of a host part, without the mesh.
+        Optional<String> resolve(String host);
+
+        /// The mapped nodes that have a host part.
+        List<NodeEntry> mappedOn(String host) throws MeshClientException;
+
+        /// Whether one epmd lists all of these nodes, at their mapped address and ports.
+        boolean hasEpmd(List<NodeEntry> nodes);
+    }
+
+    /// One sentence for each thing to do; none if the mapping works as it is.
     ///
-    /// @param address literal to which the mapping leads
-    Optional<String> limitation(FullName node, String address) {
-        String host = node.host();
-        if (List.of(setting("mesh-host").split("[,\\s]+")).contains(host)) {
-            return Optional.empty();
+    /// @param mapping the entry that lookups return
+    /// @param overrides whether it stands for a node that is registered
+    List<String> notes(NodeEntry mapping, boolean overrides) throws MeshClientException {
+        FullName node = mapping.node();
+        Optional<PeerEntry> peer = peerOf(node.host());
+        List<String> notes = new ArrayList<>();
+        if (!isMeshHost(node.host()) && peer.filter(it -> isAt(it, mapping.address())).isEmpty()) {
+            Optional<String> resolved =
+                    peer.flatMap(it -> it.advertise().stream().findFirst())
+                            .or(() -> surroundings.resolve(node.host()));
+            if (resolved.isEmpty()) {
+                notes.add(byHostsFile(mapping));
+            } else if (!resolved.get().equals(mapping.address())) {
+                notes.add(
+                        "%s: for all others %s is %s"
+                                .formatted(CLIENT_ONLY, node.host(), resolved.get()));
+            } else if (!surroundings.hasEpmd(List.of(mapping))) {
+                notes.add(
+                        "%s: no epmd at %s lists %s at that port"
+                                .formatted(CLIENT_ONLY, mapping.address(), node.name()));
+            } else {
+                return List.of(); // with DNS and an epmd, it finds other nodes as they find it
+            }
         }
-        Optional<PeerEntry> peer =
-                peers.stream()
-                        .filter(it ->
-                                it.state() != PeerEntry.State.LEFT && it.hosts().contains(host))
-                        .findFirst();
-        if (peer.filter(
-                        it ->
-                                it.advertise().contains(address)
-                                        || it.hosts().contains(address)
-                                        || (it.self() && OwnAddresses.containsLiteral(address)))
-                .isPresent()) {
-            return Optional.empty();
+        if (!overrides) {
+            notes.add(
+                    "start %s with '-connect_all false' unless it can find all other nodes,"
+                                    .formatted(node.name())
+                            + " or global disconnects them from each other");
         }
-        Optional<String> epmdAddress =
-                peer.flatMap(it -> it.advertise().stream().findFirst())
-                        .or(() -> systemResolver.apply(host));
-        if (epmdAddress.isPresent()) {
-            return Optional.of(
-                    epmdAddress.get().equals(address)
-                            ? "%s, unless an epmd at %s knows the node".formatted(MODULE, address)
-                            : "%s: for all others %s is %s"
-                                    .formatted(MODULE, host, epmdAddress.get()));
-        }
-        return Optional.of(
-                setting("dns").equals("off")
-                        ? MODULE + ", because this peer has no DNS port"
-                        : "ordinary nodes need 'epmesh env'. Unless %s has an epmd, they connect"
-                                        .formatted(host)
-                                + " through their peer, and lose the connection if the peer stops");
+        return notes;
     }
 
-    private String setting(String key) {
-        return settings.stream()
-                .filter(it -> it.key().equals(key))
-                .map(Setting::value)
-                .findFirst()
-                .orElse("off");
-    }
-
-    /// Asks the system's resolver, for a second at most.
-    static Optional<String> resolve(String host) {
-        return CompletableFuture.supplyAsync(
-                        () -> lookUp(host), Thread.ofPlatform().name("resolve").daemon()::start)
-                .completeOnTimeout(Optional.empty(), 1, TimeUnit.SECONDS)
-                .join();
-    }
-
-    private static Optional<String> lookUp(String host) {
-        try {
-            return Optional.of(InetAddress.getByName(host).getHostAddress());
-        } catch (UnknownHostException e) {
-            return Optional.empty();
+    /// For a host whose name only mappings give an address.
+    private String byHostsFile(NodeEntry mapping) throws MeshClientException {
+        if (!keepsHostsFile()) {
+            return CLIENT_ONLY + ": this peer has dns = off";
         }
+        String host = mapping.node().host();
+        return surroundings.hasEpmd(List.of(mapping))
+                        && surroundings.hasEpmd(surroundings.mappedOn(host))
+                ? "ordinary nodes need 'epmesh env' to resolve " + host
+                : "ordinary nodes need 'epmesh env'. They connect through their peer, and lose the connection if it stops";
+    }
+
+    private Optional<PeerEntry> peerOf(String host) {
+        return peers.stream()
+                .filter(it -> it.state() != PeerEntry.State.LEFT && it.hosts().contains(host))
+                .findFirst();
+    }
+
+    private static boolean isAt(PeerEntry peer, String address) {
+        return peer.advertise().contains(address)
+                || peer.hosts().contains(address)
+                || (peer.self() && OwnAddresses.containsLiteral(address));
+    }
+
+    private boolean isMeshHost(String host) {
+        return setting(ConfigurationKey.MESH_HOST)
+                .filter(it -> List.of(it.value().split("[,\\s]+")).contains(host))
+                .isPresent();
+    }
+
+    /// A peer whose default port for DNS is taken reports `off` too, but keeps the file.
+    private boolean keepsHostsFile() {
+        return setting(ConfigurationKey.DNS)
+                .filter(it -> !it.value().equals("off") || it.origin().equals("default"))
+                .isPresent();
+    }
+
+    private Optional<Setting> setting(ConfigurationKey key) {
+        return settings.stream().filter(it -> it.key().equals(key.key())).findFirst();
     }
 }
