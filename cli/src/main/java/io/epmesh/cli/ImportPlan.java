@@ -6,7 +6,9 @@ import io.epmesh.cli.MappingFile.Row;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.PeerEntry;
+import io.epmesh.names.PeerHosts;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -30,7 +32,7 @@ final class ImportPlan {
     }
 
     private final List<String> localHostNames = new ArrayList<>();
-    private final Map<String, String> peerAddresses = new HashMap<>();
+    private final PeerHosts hosts;
     private final Map<String, List<String>> resolved = new HashMap<>();
     private final Map<FullName, MappingEntry> existing = new HashMap<>();
     private final Map<FullName, Row> seen = new HashMap<>();
@@ -38,14 +40,8 @@ final class ImportPlan {
     private final List<Diagnostic> errors = new ArrayList<>();
 
     ImportPlan(List<Row> file, List<PeerEntry> peers, List<MappingEntry> mappings) {
-        for (PeerEntry peer : peers) {
-            if (peer.self()) {
-                localHostNames.addAll(peer.hosts());
-            }
-            if (peer.state() == PeerEntry.State.UP) {
-                peer.hosts().forEach(it -> peerAddresses.put(it, peer.advertise().getFirst()));
-            }
-        }
+        hosts = PeerHosts.of(peers);
+        peers.stream().filter(PeerEntry::self).forEach(it -> localHostNames.addAll(it.hosts()));
         mappings.stream()
                 .filter(it -> appliesHere(it.node(), it.writer()))
                 .forEach(it -> existing.put(it.node(), it));
@@ -91,21 +87,16 @@ final class ImportPlan {
 
     private void compare(Row row) {
         MappingRequest request = row.request();
-        String host = request.host().orElse(request.node().host());
-        List<String> addresses =
-                request.address()
-                        .or(() ->
-                                Optional.ofNullable(
-                                        request.host().isEmpty() ? peerAddresses.get(host) : null))
-                        .map(List::of)
-                        .orElseGet(() -> resolved.computeIfAbsent(host, ImportPlan::resolve));
         MappingEntry old = existing.get(request.node());
-        if (addresses.isEmpty()) {
+        Optional<String> address =
+                MappingTarget.of(request, hosts, host -> addressOf(host, request.node()))
+                        .map(MappingTarget::addressHere);
+        if (address.isEmpty()) {
             String text =
                     "host '%s' does not resolve here (expected: a known host, or ADDRESS:PORT)"
-                            .formatted(host);
+                            .formatted(request.hostName());
             errors.add(new Diagnostic(row.position(), text));
-        } else if (old != null && addresses.contains(old.address()) && isUnchanged(old, row)) {
+        } else if (old != null && address.get().equals(old.address()) && isUnchanged(old, row)) {
             MappingRequest same =
                     new MappingRequest(
                             old.node(),
@@ -119,10 +110,19 @@ final class ImportPlan {
                     .add(
                             new Row(
                                     row.position(),
-                                    request.at(addresses.getFirst()),
+                                    request.at(address.get()),
                                     row.writer(),
                                     row.detail()));
         }
+    }
+
+    /// Of a host's addresses, prefers the one that the node's mapping already has.
+    private Optional<String> addressOf(String host, FullName node) {
+        List<String> addresses = resolved.computeIfAbsent(host, ImportPlan::resolve);
+        return Optional.ofNullable(existing.get(node))
+                .map(MappingEntry::address)
+                .filter(addresses::contains)
+                .or(() -> addresses.stream().findFirst());
     }
 
     /// A mapping with conflicts counts as changed, because writing it again resolves them.
@@ -136,9 +136,6 @@ final class ImportPlan {
     }
 
     private static List<String> resolve(String host) {
-        if (MappingRequest.isShortAddress(host)) {
-            return List.of();
-        }
         try {
             return Stream.of(InetAddress.getAllByName(host))
                     .map(InetAddress::getHostAddress)

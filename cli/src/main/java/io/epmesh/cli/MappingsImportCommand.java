@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Adds the mappings of a file, if all of it is valid.
 final class MappingsImportCommand implements Command {
@@ -123,7 +124,22 @@ final class MappingsImportCommand implements Command {
             plan.rows(Action.REPLACED).forEach(row -> printDryRun("replace", row.request()));
         }
         summarize(plan, notMappings.size());
+        noteLoopback(plan);
         return ExitCode.OK;
+    }
+
+    private void noteLoopback(ImportPlan plan) {
+        long count =
+                Stream.of(Action.ADDED, Action.REPLACED)
+                        .flatMap(action -> plan.rows(action).stream())
+                        .filter(row -> row.request().sharesLoopback())
+                        .count();
+        if (count > 0) {
+            peer.terminal()
+                    .error(
+                            "note: mappings to a loopback address: %d. Each host that uses them needs its own tunnel there"
+                                    .formatted(count));
+        }
     }
 
     private void printDryRun(String verb, MappingRequest request) {

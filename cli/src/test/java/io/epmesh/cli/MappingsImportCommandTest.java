@@ -146,6 +146,12 @@ class MappingsImportCommandTest {
     }
 
     @Test
+    void loopbackAddress_isImportedWithANote() throws Exception {
+        assertThat(imported(peer, "a@db 127.0.0.1:1\nb@localhost 127.0.0.1:2\nc@here 3", 0))
+                .contains("3 added", "note: mappings to a loopback address: 1.");
+    }
+
+    @Test
     void localhostOfAnotherHost_isSkipped() throws Exception {
         String json =
                 """

@@ -31,6 +31,11 @@ public record MappingRequest(
         return host.orElse(node.host());
     }
 
+    /// {@return whether it gives all hosts a loopback address, as for a tunnel on each of them}
+    public boolean sharesLoopback() {
+        return !node.hasLoopbackHost() && Hosts.isLoopbackAddress(hostName());
+    }
+
     /// {@return the same request with an address}
     public MappingRequest at(String resolved) {
         return new MappingRequest(node, host, Optional.of(resolved), port, override);

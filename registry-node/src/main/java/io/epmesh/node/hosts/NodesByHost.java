@@ -49,7 +49,8 @@ final class NodesByHost {
     /// The history has only changes of winners, so it lacks a mapping that a registration hides.
     @SuppressWarnings("ReferenceEquality") // unchanged parts are shared, and equals would walk them
     private List<String> withOtherMappings(NameTable before, NameTable table) {
-        if (before.snapshot().mappings() == table.snapshot().mappings()) {
+        if (before.snapshot().mappings() == table.snapshot().mappings()
+                && before.peerHosts() == table.peerHosts()) {
             return List.of();
         }
         return nodes.entrySet().stream()

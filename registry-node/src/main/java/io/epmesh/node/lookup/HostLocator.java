@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Decides where a host is: for DNS, the hosts file, new mappings and `static-port`. Pure.
+/// Decides where a host is: for DNS, the hosts file and `static-port`. Pure.
 public final class HostLocator {
     private HostLocator() {}
 

@@ -13,6 +13,7 @@ import io.epmesh.names.LiveIterator;
 import io.epmesh.names.MappingChanges;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NameHistory;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NaturalOrder;
@@ -21,7 +22,6 @@ import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.Scope;
-import io.epmesh.node.lookup.HostLocator;
 import io.epmesh.node.lookup.Question;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
@@ -269,9 +269,11 @@ public final class ReplicatedMesh implements Mesh {
     private CompletionStage<WriteOutcome> add(
             MappingRequest request, UnaryOperator<MappingChange> dated) {
         return CompletableFuture.supplyAsync(
-                        () -> request.address().or(() -> address(request.node(), request.host())),
+                        () ->
+                                MappingTarget.of(
+                                        request, table().peerHosts(), ReplicatedMesh::resolve),
                         self.hostLookups())
-                .thenCompose(address -> put(request, address, dated));
+                .thenCompose(target -> put(request, target, dated));
     }
 
     @Override
@@ -377,18 +379,7 @@ public final class ReplicatedMesh implements Mesh {
                 || description.filter(it -> it.hosts().contains(peer)).isPresent();
     }
 
-    /// The node's address: that of the given host. Without one it is that of the peer on the node's
-    /// host, or what the node's host name resolves to here and now.
-    private Optional<String> address(FullName name, Optional<String> host) {
-        return host.isPresent()
-                ? resolve(host.get())
-                : HostLocator.peerAddress(name.host(), table()).or(() -> resolve(name.host()));
-    }
-
     private static Optional<String> resolve(String host) {
-        if (MappingRequest.isShortAddress(host)) {
-            return Optional.empty();
-        }
         try {
             return Optional.of(InetAddress.getByName(host).getHostAddress());
         } catch (UnknownHostException e) {
@@ -397,23 +388,16 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     private CompletionStage<WriteOutcome> put(
-            MappingRequest request, Optional<String> address, UnaryOperator<MappingChange> dated) {
-        FullName name = request.node();
-        Optional<String> host = request.host();
-        if (address.isEmpty()) {
+            MappingRequest request,
+            Optional<MappingTarget> target,
+            UnaryOperator<MappingChange> dated) {
+        if (target.isEmpty()) {
             return CompletableFuture.completedFuture(
                     new WriteOutcome.Refused(
                             "nxdomain: host '%s' does not resolve here (expected: a known host, or an address)"
-                                    .formatted(host.orElse(name.host()))));
+                                    .formatted(request.hostName())));
         }
-        NodeMapping mapping =
-                new NodeMapping(
-                        name,
-                        request.port(),
-                        address.get(),
-                        host,
-                        table().hostsHere().getFirst(),
-                        request.override());
+        NodeMapping mapping = NodeMapping.of(request, target.get(), table().hostsHere().getFirst());
         return write(MappingChanges.put(mapping, table()).stream().map(dated).toList());
     }
 

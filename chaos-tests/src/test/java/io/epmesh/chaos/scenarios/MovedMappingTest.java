@@ -1,0 +1,113 @@
+package io.epmesh.chaos.scenarios;
+
+import static io.epmesh.chaos.hosts.Polling.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.chaos.hosts.ErlangNode;
+import io.epmesh.chaos.hosts.Host;
+import io.epmesh.chaos.hosts.Hosts;
+import io.epmesh.chaos.hosts.Peer;
+import io.epmesh.chaos.hosts.Workplace;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// A mapping once kept its first address when the host of a peer got another, and Debian's address
+/// for a host's own name, 127.0.1.1, was sent to all hosts. Here the node `app@web` runs on h2 and
+/// finds no epmd to register with. Then h2 moves.
+final class MovedMappingTest {
+    private static final String MOVED = "10.213.77.102";
+    private static final List<String> MAPPED =
+            List.of("app@web", "noHost@h2", "imported@x", "byAddress@x", "byClient@x");
+
+    @Test
+    void hostOfAPeerMoves_mappingsFollow_andNodesReachTheMappedOne() throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            Host caller = hosts.host(1);
+            Host moving = hosts.host(2);
+            hosts.forgetNames();
+            hosts.write(moving, "hosts", "127.0.0.1 localhost\n127.0.1.1 h2\n");
+            Workplace workplace = Workplace.of(caller);
+            workplace.installClient();
+            Peer.first(caller).awaitHttp();
+            Peer.start(moving, "join = " + caller.address()).awaitHttp();
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(caller.get("/api/v1/peers"))
+                                    .contains("[\"%s\"]".formatted(moving.address())));
+            Path data = caller.directory().resolve("data");
+            String ebin = workplace.libraries().resolve("epmesh/ebin").toString();
+
+            try (ErlangNode app =
+                            ErlangNode.start(
+                                    moving,
+                                    "app@web",
+                                    9100,
+                                    "-erl_epmd_port",
+                                    "9100",
+                                    "-epmd_port",
+                                    "14369");
+                    ErlangNode client =
+                            ErlangNode.start(
+                                    caller,
+                                    "client",
+                                    9101,
+                                    "-pa",
+                                    ebin,
+                                    "-epmd_module",
+                                    "epmesh_epmd",
+                                    "-hidden");
+                    ErlangNode ordinary =
+                            ErlangNode.start(
+                                    caller,
+                                    "ordinary",
+                                    9102,
+                                    "-kernel",
+                                    "inetrc",
+                                    "\"%s\"".formatted(data.resolve("inetrc")),
+                                    "-hidden")) {
+                moving.epmesh("add-node", "app@web", "h2:9100").orFail();
+                Path list =
+                        Files.writeString(
+                                moving.directory().resolve("list"),
+                                "imported@x h2:1\nbyAddress@x %s:2\nnoHost@h2 3\n"
+                                        .formatted(moving.address()));
+                moving.epmesh("mappings", "import", list.toString()).orFail();
+                assertThat(client.eval("epmesh:add_node(byClient@x, \"h2\", 4).")).isEqualTo("ok");
+                awaitMappings(caller, moving.address());
+                awaitReaches(client, app);
+                awaitReaches(ordinary, app);
+                for (ErlangNode node : List.of(client, ordinary)) {
+                    assertThat(node.eval("erlang:disconnect_node(app@web).")).isEqualTo("true");
+                }
+                eventually().until(() -> app.eval("nodes(connected).").equals("[]"));
+
+                moving.run("ip", "address", "flush", "dev", "eth0").orFail();
+                moving.run("ip", "address", "add", MOVED + "/24", "dev", "eth0").orFail();
+
+                awaitMappings(caller, MOVED);
+                awaitMappings(moving, MOVED);
+                awaitReaches(client, app);
+                awaitReaches(ordinary, app);
+                assertThat(moving.api("nodes/app@web").path("source").asText())
+                        .isEqualTo("mapping");
+            }
+        }
+    }
+
+    private static void awaitMappings(Host host, String address) {
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(host.api("mappings").findParents("node"))
+                                .as("mappings on %s", host)
+                                .filteredOn(it -> it.path("address").asText().equals(address))
+                                .extracting(it -> it.path("node").asText())
+                                .containsExactlyInAnyOrderElementsOf(MAPPED));
+    }
+
+    /// A node reads the hosts file, and a client gets changes, some time after the peer has them.
+    private static void awaitReaches(ErlangNode from, ErlangNode to) {
+        eventually().until(() -> from.reaches(to.fullName()));
+    }
+}

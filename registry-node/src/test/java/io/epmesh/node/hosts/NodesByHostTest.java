@@ -1,0 +1,45 @@
+package io.epmesh.node.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.names.FollowedHost;
+import io.epmesh.names.FullName;
+import io.epmesh.names.MeshState;
+import io.epmesh.names.NameHistory;
+import io.epmesh.names.NameTable;
+import io.epmesh.names.NodeEntry;
+import io.epmesh.names.NodeMapping;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class NodesByHostTest {
+    @Test
+    void follow_hostOfAHiddenMappingMoves_hasItsNewAddress() {
+        MeshState mesh = new MeshState();
+        mesh.describe(1, "10.0.0.1", "h1");
+        mesh.describe(2, "10.0.0.2", "h2");
+        mesh.register(1, MeshState.verified("app@web", 9000));
+        FollowedHost h2 = new FollowedHost("h2", Optional.empty(), Optional.empty());
+        NodeMapping mapping =
+                new NodeMapping(
+                        FullName.parse("app@web"),
+                        9100,
+                        "10.0.0.2",
+                        Optional.empty(),
+                        "h1",
+                        false,
+                        Optional.of(h2));
+        mesh.put(mapping.key(), mapping.encode());
+        NameHistory history =
+                NameHistory.begin(1, mesh.publish(NameTable.empty(MeshState.id(1)), 1));
+        NodesByHost nodes = new NodesByHost();
+        assertThat(nodes.follow(history)).isTrue();
+
+        mesh.describe(2, "10.0.0.22", "h2");
+
+        assertThat(nodes.follow(history.next(mesh.publish(history.table(), 1)))).isTrue();
+        assertThat(nodes.current().values().stream().flatMap(it -> it.mapped().stream()))
+                .extracting(NodeEntry::address)
+                .containsExactly("10.0.0.22");
+    }
+}
