@@ -17,6 +17,8 @@ public final class Handshakes {
         return new DistributionHandshake(Duration.ofMillis(20));
     }
 
+    /// For a test that decides when each deadline passes.
+    ///
     /// @param sleep gives the future that the test completes when that time has passed
     public static DistributionHandshake timedBy(Function<Duration, CompletableFuture<?>> sleep) {
         return new DistributionHandshake(HANG, Optional::empty, NioSocketChannel::new, sleep);
