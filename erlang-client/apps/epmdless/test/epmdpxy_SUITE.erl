@@ -3,24 +3,27 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("../../epmesh/test/epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
 all() ->
-    [{group, waiting}, start_findsTheProxy_andMakesANode, orders_thatMakeNoSense_areRefused].
+    [{group, cuts}, start_findsTheProxy_andMakesANode, orders_thatMakeNoSense_areRefused].
 
-%% These mostly wait for Erlang's timeouts. Each has its own peer.
+%% In the group timing, Erlang's own timeouts end the connections that are cut, and the others must
+%% beat them. Each case has its own peer.
 groups() ->
-    [
-        {waiting, [parallel], [
-            twoIslands_seeExactlyThemselves_untilTheyAreFixed,
-            cutBeforeAnyConnection_keepsThemApart,
-            oneWay_endsTheConnection_andLetsNoneBegin
-        ]}
-    ].
+    Cuts = [
+        twoIslands_seeExactlyThemselves_untilTheyAreFixed,
+        cutBeforeAnyConnection_keepsThemApart,
+        oneWay_endsTheConnection_andLetsNoneBegin
+    ],
+    [{cuts, [parallel], Cuts}, {timing, [], Cuts}].
+
+suite() ->
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 init_per_testcase(Case, Config) ->
-    ct:timetrap({seconds, 150}),
     Dir = filename:join(?config(priv_dir, Config), Case),
     ok = filelib:ensure_dir(filename:join(Dir, "x")),
     Port = epmesh_world:free_port(),
@@ -33,7 +36,7 @@ end_per_testcase(_Case, _Config) ->
 
 twoIslands_seeExactlyThemselves_untilTheyAreFixed(Config) ->
     Nodes = [N1, N2, N3, N4, N5] = [stock(Config, N) || N <- [node1, node2, node3, node4, node5]],
-    Operator = operator(Config),
+    Operator = operator(Config, Nodes),
     [?assertEqual(pong, ping(N1, full(N))) || N <- [N2, N3, N4, N5]],
     epmesh_world:until(fun() -> meshed(Nodes) end),
     Cables = order(Operator, status, []),
@@ -42,29 +45,28 @@ twoIslands_seeExactlyThemselves_untilTheyAreFixed(Config) ->
 
     Islands = [[node1, node2], [node3, node4, node5]],
     ?assertEqual(ok, order(Operator, cut_cables, Islands)),
-    epmesh_world:until(
-        fun() -> apart([[N1, N2], [N3, N4, N5]]) end, 60000
-    ),
-    ?assertEqual(pang, ping(N1, full(N3))),
-    ?assertEqual(pang, ping(N5, full(N2))),
+    [time_out(Config, [{A, B}, {B, A}]) || A <- [N1, N2], B <- [N3, N4, N5]],
+    epmesh_world:until(fun() -> apart([[N1, N2], [N3, N4, N5]]) end),
+    assert_unreachable(Config, N1, N3),
+    assert_unreachable(Config, N5, N2),
     ?assertEqual(pong, ping(N4, full(N5))),
     ?assertEqual(true, apart([[N1, N2], [N3, N4, N5]])),
 
     ?assertEqual(ok, order(Operator, fix_cables, Islands)),
     epmesh_world:until(fun() -> ping(N1, full(N3)) =:= pong end),
-    epmesh_world:until(fun() -> meshed(Nodes) end, 60000),
+    epmesh_world:until(fun() -> meshed(Nodes) end),
     ?assertEqual([], lists:flatmap(fun epmesh_world:crashes/1, Nodes)).
 
 cutBeforeAnyConnection_keepsThemApart(Config) ->
     Nodes = [N1, N2] = [stock(Config, N) || N <- [node1, node2]],
-    Operator = operator(Config),
+    Operator = operator(Config, Nodes),
     ?assertMatch(
         {ok, [{no_cable, <<"node1@localhost">>, <<"node2@localhost">>}]},
         epmesh_world:call(
             Operator, {epmesh, cut_cables, [['node1@localhost'], ['node2@localhost']]}
         )
     ),
-    ?assertEqual(pang, ping(N1, full(N2))),
+    assert_unreachable(Config, N1, N2),
     ?assertEqual(ok, order(Operator, fix_cables, [[node1], [node2]])),
     epmesh_world:until(fun() -> ping(N1, full(N2)) =:= pong end),
     ?assertEqual(true, meshed(Nodes)).
@@ -97,7 +99,7 @@ vm(Config) ->
 %% stalled. No connection can begin, since a handshake needs both.
 oneWay_endsTheConnection_andLetsNoneBegin(Config) ->
     Nodes = [N1, N2] = [stock(Config, N) || N <- [node1, node2]],
-    Operator = operator(Config),
+    Operator = operator(Config, Nodes),
     ?assertEqual(pong, ping(N1, full(N2))),
     ?assertEqual(
         {ok, []},
@@ -106,16 +108,16 @@ oneWay_endsTheConnection_andLetsNoneBegin(Config) ->
             {epmesh, cut_cables, ['node1@localhost', 'node2@localhost', #{one_way => true}]}
         )
     ),
-    epmesh_world:until(fun() -> apart([[N1], [N2]]) end, 60000),
-    ?assertEqual(pang, ping(N1, full(N2))),
-    ?assertEqual(pang, ping(N2, full(N1))),
+    time_out(Config, [{N2, N1}]),
+    epmesh_world:until(fun() -> apart([[N1], [N2]]) end),
+    assert_unreachable(Config, N1, N2),
+    assert_unreachable(Config, N2, N1),
     ?assertEqual(ok, epmesh_world:call(Operator, {epmesh, fix_cables, []})),
     epmesh_world:until(fun() -> ping(N2, full(N1)) =:= pong end),
     ?assertEqual(true, meshed(Nodes)).
 
 orders_thatMakeNoSense_areRefused(Config) ->
-    _ = stock(Config, node1),
-    Operator = operator(Config),
+    Operator = operator(Config, [stock(Config, node1)]),
     ?assertMatch(
         {error, {bad_argument, <<"sides overlap", _/binary>>}},
         order(Operator, cut_cables, [[node1], [node1]])
@@ -127,17 +129,40 @@ orders_thatMakeNoSense_areRefused(Config) ->
     Rows = epmesh_world:call(Operator, {epmesh, cables, []}),
     ?assertEqual([], [Row || {cut, _} = Row <- Rows]).
 
-%% An unmodified node that notices a cut within seconds.
+is_timing(Config) ->
+    proplists:get_value(name, proplists:get_value(tc_group_properties, Config, [])) =:= timing.
+
+%% Without real timeouts, the first node of each pair does what it would do after net_ticktime.
+time_out(Config, Pairs) ->
+    [
+        begin
+            assert_unreachable(Config, Node, Other),
+            true = epmesh_world:call(Node, {erlang, disconnect_node, [full(Other)]})
+        end
+     || not is_timing(Config), {Node, Other} <- Pairs
+    ].
+
+assert_unreachable(Config, Node, Other) ->
+    case is_timing(Config) of
+        true ->
+            ?assertEqual(pang, ping(Node, full(Other)));
+        false ->
+            Ask = {rpc, call, [full(Other), erlang, node, [], 3 * ?SHORT]},
+            ?assertMatch({badrpc, _}, epmesh_world:call(Node, Ask))
+    end.
+
+%% An unmodified node. In the group timing it notices a cut within seconds.
 stock(Config, Name) ->
+    Quick = ["-kernel", "net_ticktime", "4", "-kernel", "net_setuptime", "3"],
     epmesh_world:node(?config(dir, Config), Name, #{
         port => ?config(port, Config),
         flags => ["-start_epmd", "false", "-setcookie", "epmesh"],
         args =>
-            ["-kernel", "net_ticktime", "4", "-kernel", "net_setuptime", "3"] ++
+            [Flag || is_timing(Config), Flag <- Quick] ++
                 ["-kernel", "prevent_overlapping_partitions", "false"]
     }).
 
-operator(Config) ->
+operator(Config, Nodes) ->
     Node = epmesh_world:node(?config(dir, Config), operator, #{
         port => ?config(port, Config),
         args => ["-pa", filename:join(code:lib_dir(epmdless), "ebin")]
@@ -145,6 +170,7 @@ operator(Config) ->
     epmesh_world:until(fun() ->
         maps:get(link, epmesh_world:call(Node, {epmesh, info, []})) =:= up
     end),
+    [epmesh_world:await_full_name(Node, full(Other)) || Other <- Nodes],
     Node.
 
 order(Operator, Function, Args) ->

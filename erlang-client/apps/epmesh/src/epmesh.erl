@@ -12,7 +12,7 @@
 -export_type([name/0, entry/0, mapping/0, event/0, reason/0]).
 -export_type([side/0, cut_options/0, slow_options/0, rule_id/0, rule_result/0]).
 
--define(ASK_MS, 5000).
+-define(ASK_MS, epmesh_deadline:ms(ask, 5000)).
 
 %% A full node name.
 -type name() :: node() | string() | binary().

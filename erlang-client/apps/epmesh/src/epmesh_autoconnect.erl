@@ -9,7 +9,7 @@
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 %% How long the start waits for nodes that do not answer.
--define(START_MS, 5000).
+-define(START_MS, epmesh_deadline:ms(start, 5000)).
 %% How long it waits for the peer before that.
 -define(WAIT_SECONDS, 5).
 -define(MOST_WAIT_SECONDS, 86400).

@@ -11,7 +11,7 @@
 
 %% Longer names can be registered, but no node has one: it would not fit into an atom.
 -define(MOST_CHARACTERS, 255).
--define(ASK_MS, 2000).
+-define(ASK_MS, epmesh_deadline:ms(ask, 2000)).
 
 %% The node that dials, its peer, and the host names of peers as far as guesses need them.
 -type caller() :: #{

@@ -6,7 +6,7 @@
 
 -export_type([peer/0, result/0]).
 
--define(CONNECT_MS, 1000).
+-define(CONNECT_MS, epmesh_deadline:ms(connect, 1000)).
 
 %% Names or addresses to try in turn.
 -type peer() :: {[inet:ip_address() | inet:hostname()], inet:port_number()}.

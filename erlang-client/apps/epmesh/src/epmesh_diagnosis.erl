@@ -6,8 +6,8 @@
 
 -export_type([result/0]).
 
--define(ASK_MS, 5000).
--define(CONNECT_MS, 3000).
+-define(ASK_MS, epmesh_deadline:ms(ask, 5000)).
+-define(CONNECT_MS, epmesh_deadline:ms(dial, 3000)).
 
 %% unknown: no cause was found, but not everything could be checked.
 -type result() :: ok | {pang | unknown, epmesh_causes:finding()}.

@@ -7,7 +7,7 @@
 -export_type([call/0, dialler/0, result/0]).
 
 %% An attempt that fails later than this has timed out.
--define(REFUSAL_MS, 3000).
+-define(REFUSAL_MS, epmesh_deadline:ms(refusal, 3000)).
 %% Nothing but another attempt shows that a partition has ended.
 -define(AGAIN_MS, 10000).
 -define(FIRST_REFUSED_MS, 5000).

@@ -12,8 +12,8 @@
 
 -define(BOOT_POLL_MS, 100).
 -define(POLL_MS, 10).
--define(STUCK_MS, 3000).
--define(LIMIT_MS, 30000).
+-define(STUCK_MS, epmesh_deadline:ms(flush, 3000)).
+-define(LIMIT_MS, epmesh_deadline:ms(flush, 30000)).
 %% A carrier that reads less than this between two polls has caught up with distribution.
 -define(TRICKLE_BYTES, 16384).
 %% More than the buffers before a carrier hold. It ends the wait for a process that keeps sending.
@@ -81,6 +81,7 @@ flush(Carrier) ->
 flush(Carrier, #{delivered := Before} = Last, Goal, MovedAt, Deadline) ->
     timer:sleep(?POLL_MS),
     Now = now_ms(),
+    IsStuck = Now - MovedAt > ?STUCK_MS,
     case epmesh_carrier:progress(Carrier) of
         ended ->
             ended;
@@ -88,7 +89,7 @@ flush(Carrier, #{delivered := Before} = Last, Goal, MovedAt, Deadline) ->
             delivered;
         _ when Now > Deadline ->
             epmesh_carrier:abandon(Carrier);
-        #{delivered := Before} when Now - MovedAt > ?STUCK_MS ->
+        #{delivered := Before} when IsStuck ->
             epmesh_carrier:abandon(Carrier);
         #{delivered := Before} = Next ->
             flush(Carrier, Next, goal(Last, Next, Goal), MovedAt, Deadline);

@@ -11,8 +11,9 @@
 
 -export_type([endpoint/0, transport/0, result/0]).
 
--define(CONNECT_MS, 3000).
--define(ANSWER_MS, 3000).
+-define(CONNECT_MS, epmesh_deadline:ms(dial, 3000)).
+-define(ANSWER_MS, epmesh_deadline:ms(handshake, 3000)).
+-define(TLS_MS, epmesh_deadline:ms(tls, 3000)).
 -define(LINGER_MS, 200).
 %% The flags that OTP 25 to 29 require. Without PUBLISHED (1) this is a hidden node.
 -define(FLAGS, 16#407070f94).
@@ -157,7 +158,7 @@ with_tls(Ssl, Socket, Host, Use) ->
     Ours = [{server_name_indication, Host}, {log_level, none}],
     Theirs = tls_options(inet_tls_dist),
     Options = [Option || {Key, _} = Option <- Ours, not lists:keymember(Key, 1, Theirs)] ++ Theirs,
-    case Ssl:connect(Socket, Options, ?ANSWER_MS) of
+    case Ssl:connect(Socket, Options, ?TLS_MS) of
         {ok, Encrypted} ->
             try
                 Use({Ssl, Encrypted, 32})

@@ -11,11 +11,11 @@
 
 -export([address_please/3, plain_address/3, port_please/3, names/1]).
 
--define(ASK_MS, 1000).
--define(NAMES_MS, 5000).
+-define(ASK_MS, epmesh_deadline:ms(ask, 1000)).
+-define(NAMES_MS, epmesh_deadline:ms(ask, 5000)).
 -define(UNMAPPED_MS, 2000).
 %% Leaves some of the 7 s that distribution allows for a connection.
--define(PORT_MS, 5000).
+-define(PORT_MS, epmesh_deadline:ms(epmd, 5000)).
 
 -type name() :: epmesh_text:text().
 -type host() :: epmesh_text:text() | inet:ip_address().

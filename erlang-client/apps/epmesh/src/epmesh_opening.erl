@@ -15,7 +15,7 @@
 
 -define(VERSION, 1).
 %% A rule may slow the cable.
--define(ANSWER_MS, 30000).
+-define(ANSWER_MS, epmesh_deadline:ms(opening, 30000)).
 
 -type key() :: {Id :: binary(), Secret :: binary()}.
 %% forwarded: it uses EPMESH_VIA.

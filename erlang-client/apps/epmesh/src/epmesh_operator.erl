@@ -10,7 +10,7 @@
 -export_type([failure/0]).
 
 -define(MOST_BYTES, 4096).
--define(LOAD_MS, 2000).
+-define(LOAD_MS, epmesh_deadline:ms(load, 2000)).
 
 %% The file cannot be read, or holds no token.
 -type failure() :: {operator_file, file:name_all(), file:posix() | no_token}.

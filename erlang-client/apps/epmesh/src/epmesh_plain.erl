@@ -6,7 +6,7 @@
 
 -export_type([result/0]).
 
--define(ANSWER_MS, 2000).
+-define(ANSWER_MS, epmesh_deadline:ms(epmd, 2000)).
 
 %% peer: only a peer finds full names. unknown: the node is registered with neither, so its name
 %% says nothing.

@@ -10,10 +10,12 @@
 -export([start_link/0, register/4, info/0]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--define(BOOT_MS, 2000).
+-define(BOOT_MS, epmesh_deadline:ms(boot, 2000)).
 %% As erl_epmd does.
 -define(RETRY_MS, 2000).
--define(REPLY_MS, 10000).
+%% A restarted peer may not know a name's holder, which gets this time to register first.
+-define(HOLDER_MS, epmesh_deadline:ms(holder, 2000)).
+-define(REPLY_MS, epmesh_deadline:ms(register, 10000)).
 
 -record(state, {
     own :: epmesh_codec:registration() | undefined,
@@ -125,8 +127,8 @@ handle_cast({link, Link}, #state{way = Way} = State) ->
     Now = monitor_session(State#state{link = Link}),
     case Link of
         {down, _} when Way =:= session -> {noreply, try_now(Now#state{way = none})};
-        %% A restarted peer may not know the name's holder, which must register first.
-        up when Way =:= none, Now#state.is_second -> {noreply, retry_later(duplicate_name, Now)};
+        up when Way =:= none, Now#state.is_second ->
+            {noreply, retry_after(?HOLDER_MS, duplicate_name, Now)};
         _ when Way =:= none -> {noreply, try_now(Now)};
         _ -> {noreply, Now}
     end.
@@ -274,7 +276,10 @@ withdraw(#state{way = Way} = State) ->
     State#state{own = undefined, way = none, refusal = undefined}.
 
 retry_later(Reason, State) ->
-    Timer = erlang:start_timer(?RETRY_MS, self(), retry),
+    retry_after(?RETRY_MS, Reason, State).
+
+retry_after(Ms, Reason, State) ->
+    Timer = erlang:start_timer(Ms, self(), retry),
     State#state{retry = Timer, refusal = Reason}.
 
 answer(_Answer, #state{from = undefined} = State) ->

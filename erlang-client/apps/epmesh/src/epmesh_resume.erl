@@ -6,10 +6,10 @@
 
 -export_type([ends/0]).
 
--define(DIAL_MS, 6500).
--define(ASK_MS, 1000).
+-define(DIAL_MS, epmesh_deadline:ms(join, 6500)).
+-define(ASK_MS, epmesh_deadline:ms(ask, 1000)).
 %% Inquiries, a second apart, in which a running node finds its restarted peer and registers.
--define(MOST_MISSES, 8).
+-define(MOST_MISSES, (epmesh_deadline:ms(missing, 8000) div 1000)).
 %% Each question costs a connection. Hundreds of streams at full rate would take the processor from
 %% the peer that they wait for.
 -define(STREAMS_AT_FULL_RATE, 8).
@@ -117,8 +117,9 @@ look_for(#{other := Other, peer := Peer, misses := Misses} = Ends) ->
         ->
             ended;
         {Entry, _} ->
+            IsLast = Misses + 1 >= ?MOST_MISSES,
             case is_missing(Entry) andalso is_up(Peer) of
-                true when Misses + 1 >= ?MOST_MISSES -> ended;
+                true when IsLast -> ended;
                 true -> {waiting, Ends#{misses := Misses + 1}};
                 false -> {waiting, Ends#{misses := 0}}
             end

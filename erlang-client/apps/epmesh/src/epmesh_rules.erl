@@ -3,7 +3,7 @@
 
 -export([cut/3, slow/3, partition/2, fix/2, fix_rule/1, fix_all/0]).
 
--define(ASK_MS, 5000).
+-define(ASK_MS, epmesh_deadline:ms(ask, 5000)).
 
 -spec cut(epmesh:side(), epmesh:side(), epmesh:cut_options()) -> epmesh:rule_result().
 cut(Left, Right, Options) ->

@@ -14,14 +14,14 @@
 -export_type([link/0, failure/0]).
 
 %% Time limit for the peer's welcome.
--define(WELCOME_MS, 2000).
+-define(WELCOME_MS, epmesh_deadline:ms(welcome, 2000)).
 %% Time between pings. A peer that sends nothing from one ping to the next counts as hanging.
--define(PING_MS, 5000).
--define(READINESS_MS, 1000).
+-define(PING_MS, epmesh_deadline:ms(ping, 5000)).
+-define(READINESS_MS, epmesh_deadline:ms(ask, 1000)).
 -define(FIRST_RETRY_MS, 50).
 -define(LAST_RETRY_MS, 2000).
 %% In place of these while a stream waits.
--define(HURRIED_PING_MS, 3000).
+-define(HURRIED_PING_MS, epmesh_deadline:ms(ping, 3000)).
 -define(HURRIED_RETRY_MS, 100).
 %% A C epmd in the peer's place is asked less often. It logs unknown requests, so it only gets
 %% lookups. After this many that do not find the node's own name, a session is tried.
@@ -29,7 +29,7 @@
 -define(PLAIN_QUESTIONS, 30).
 %% How long the mesh's names are kept when a C epmd is in the peer's place: it may have taken the
 %% port during a restart.
--define(PLAIN_KEEP_MS, 60000).
+-define(PLAIN_KEEP_MS, epmesh_deadline:ms(keep, 60000)).
 %% Most requests that may wait for answers.
 -define(MOST_REQUESTS, 1000).
 

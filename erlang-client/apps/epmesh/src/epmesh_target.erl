@@ -8,8 +8,8 @@
 -export([accept/2]).
 
 -define(QUESTION_BYTES, 47).
--define(QUESTION_MS, 5000).
--define(CONNECT_MS, 1000).
+-define(QUESTION_MS, epmesh_deadline:ms(opening, 5000)).
+-define(CONNECT_MS, epmesh_deadline:ms(connect, 1000)).
 
 %% The sockets close when this process ends.
 -spec accept(gen_tcp:socket(), Ticket :: binary()) -> ok.

@@ -10,9 +10,9 @@
 -export([accept/2]).
 
 %% Distribution connects at once, unless it only wanted to know whether there is an address.
--define(ACCEPT_MS, 10000).
+-define(ACCEPT_MS, epmesh_deadline:ms(accept, 10000)).
 %% More than the 5 s in which the peer tries to reach a node, less than the 7 s of distribution.
--define(JOIN_MS, 6500).
+-define(JOIN_MS, epmesh_deadline:ms(join, 6500)).
 
 -spec is_set() -> boolean().
 is_set() ->

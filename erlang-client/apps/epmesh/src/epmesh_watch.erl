@@ -14,7 +14,7 @@
 %% A session can have at most 256 watches.
 -define(MOST_WATCHED, 250).
 %% A restarted peer may know less than before, until it has joined the mesh.
--define(JOINING_MS, 5000).
+-define(JOINING_MS, epmesh_deadline:ms(joining, 5000)).
 
 -type watch() :: #{
     kind := all | on_demand | none,

@@ -3,6 +3,7 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
@@ -21,26 +22,34 @@ all() ->
         epmd_restarts_nodeRegistersAgain,
         {group, waiting},
         server_hangs_nodeStarts,
+        server_hangs_netKernelDoesNotWait,
         server_talksGarbage_nodeStarts,
         server_closesAtOnce_nodeStarts,
         peerVariable_isMalformed_nodeStarts,
-        peerVariable_isAName_firstAttemptConnects,
+        peerVariable_isAName_nodeConnects,
         mix_prunesTheCodePath_nodeStillConnects,
         boot_isSilent,
         stop_ofDistribution_isCleanAndMayStartAgain
     ].
 
-%% These mostly wait for the client's next attempt.
 groups() ->
     [
+        {timing, [], [
+            server_isBroken_distributionStartsInTime,
+            server_hangs_netKernelAnswersAtOnce,
+            peerVariable_isAName_firstAttemptConnects
+        ]},
+        %% These mostly wait for the client's next attempt.
         {waiting, [parallel], [
             epmd_stays_itIsToldOnceWhatItDoesNotKnow,
             peer_replacesEpmd_stockNodeFindsIt
         ]}
     ].
 
+suite() ->
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
+
 init_per_testcase(Case, Config) ->
-    ct:timetrap({seconds, 90}),
     Dir = filename:join(?config(priv_dir, Config), Case),
     ok = filelib:ensure_dir(filename:join(Dir, "x")),
     [{dir, Dir} | Config].
@@ -104,7 +113,7 @@ epmd_listens_lookupsAreAsErlEpmds(Config) ->
             {port_please, ["b", {127, 0, 0, 1}]},
             {port_please, ["nobody", "localhost"]},
             {port_please, ["b", "no.such.host.invalid"]},
-            {port_please, ["b", "localhost", 1000]},
+            {port_please, ["b", "localhost", ?HANG]},
             {address_please, ["b", "localhost", inet]},
             {address_please, ["b", "no.such.host.invalid", inet]},
             {listen_port_please, [a, "localhost"]},
@@ -170,15 +179,25 @@ peer_replacesEpmd_stockNodeFindsIt(Config) ->
     _ = epmesh_world:said_until(Epmd, "sent PORT2_RESP (ok)"),
     epmesh_world:stop_epmd(Epmd),
     _ = epmesh_world:peer(?config(dir, Config), Port),
-    epmesh_world:until(fun() -> Link() =:= up end, 30000).
+    epmesh_world:until(fun() -> Link() =:= up end).
 
-%% Looks like a stopped process: the kernel accepts connections, but nothing answers.
 server_hangs_nodeStarts(Config) ->
-    Port = epmesh_world:listener(fun(Socket) -> {error, _} = gen_tcp:recv(Socket, 1000000) end),
-    distribution_starts_in_time(Config, Port),
-    Node = start(Config, Port),
+    Node = start(Config, hanging_server(), #{all => ?SHORT}),
     ?assertEqual(pang, epmesh_world:call(Node, {net_adm, ping, ['b@localhost']})),
-    %% While the session waits for its welcome, lookups wait too, but net_kernel does not.
+    ?assertEqual([], epmesh_world:crashes(Node)).
+
+%% While the session waits for its welcome, lookups wait too, but net_kernel does not.
+server_hangs_netKernelDoesNotWait(Config) ->
+    Node = start(Config, hanging_server(), #{boot => ?SHORT}),
+    _ = epmesh_world:call(Node, {erlang, spawn, [net_kernel, connect_node, [c@localhost]]}),
+    State = fun() -> epmesh_world:call(Node, {net_kernel, node_info, [c@localhost, state]}) end,
+    epmesh_world:until(fun() -> State() =:= {ok, pending} end),
+    ?assert(is_integer(epmesh_world:call(Node, {net_kernel, get_net_ticktime, []}))),
+    ?assertEqual({ok, pending}, State()).
+
+server_hangs_netKernelAnswersAtOnce(Config) ->
+    Node = start(Config, hanging_server()),
+    ?assertEqual(pang, epmesh_world:call(Node, {net_adm, ping, ['b@localhost']})),
     epmesh_world:until(fun() ->
         #{link := Link} = epmesh_world:call(Node, {epmesh, info, []}),
         Link =:= connecting
@@ -189,20 +208,32 @@ server_hangs_nodeStarts(Config) ->
     ?assertEqual([], epmesh_world:crashes(Node)).
 
 server_talksGarbage_nodeStarts(Config) ->
-    Port = epmesh_world:listener(fun(Socket) ->
-        {ok, _} = gen_tcp:recv(Socket, 0),
-        gen_tcp:send(Socket, <<"HTTP/1.1 400 Bad Request\r\n\r\n">>)
-    end),
-    distribution_starts_in_time(Config, Port),
-    Node = start(Config, Port),
+    Node = start(Config, http_server(), #{boot => ?SHORT}),
+    epmesh_world:until(fun() -> registered(Node) =/= no end),
     ?assertMatch({no, _}, registered(Node)),
     ?assertEqual([], epmesh_world:crashes(Node)).
 
 server_closesAtOnce_nodeStarts(Config) ->
-    Port = epmesh_world:listener(fun gen_tcp:close/1),
-    distribution_starts_in_time(Config, Port),
-    Node = start(Config, Port),
+    Node = start(Config, closing_server(), #{boot => ?SHORT}),
+    epmesh_world:until(fun() -> registered(Node) =/= no end),
     ?assertEqual([], epmesh_world:crashes(Node)).
+
+server_isBroken_distributionStartsInTime(Config) ->
+    Ports = [hanging_server(), http_server(), closing_server()],
+    [distribution_starts_in_time(Config, Port) || Port <- Ports].
+
+%% Looks like a stopped process: the kernel accepts connections, but nothing answers.
+hanging_server() ->
+    epmesh_world:listener(fun(Socket) -> {error, _} = gen_tcp:recv(Socket, 1000000) end).
+
+http_server() ->
+    epmesh_world:listener(fun(Socket) ->
+        {ok, _} = gen_tcp:recv(Socket, 0),
+        gen_tcp:send(Socket, <<"HTTP/1.1 400 Bad Request\r\n\r\n">>)
+    end).
+
+closing_server() ->
+    epmesh_world:listener(fun gen_tcp:close/1).
 
 peerVariable_isMalformed_nodeStarts(Config) ->
     Node = epmesh_world:node(?config(dir, Config), a, #{
@@ -213,11 +244,18 @@ peerVariable_isMalformed_nodeStarts(Config) ->
         epmesh_world:call(Node, {epmesh, add_node, ['b@localhost', 8002]})
     ).
 
+peerVariable_isAName_nodeConnects(Config) ->
+    connects_by_name(Config, ?SHORT).
+
+%% The resolver starts later than the time for connecting would end.
 peerVariable_isAName_firstAttemptConnects(Config) ->
+    connects_by_name(Config, 2000).
+
+connects_by_name(Config, BusyMs) ->
     Node = epmesh_world:node(?config(dir, Config), undefined, #{
-        port => epmesh_world:listener(fun gen_tcp:close/1), env => [{"EPMESH_PEER", "localhost"}]
+        port => closing_server(), env => [{"EPMESH_PEER", "localhost"}]
     }),
-    ?assertMatch({connected, _}, epmesh_world:call(Node, {epmesh_booting, connect, []})).
+    ?assertMatch({connected, _}, epmesh_world:call(Node, {epmesh_booting, connect, [BusyMs]})).
 
 mix_prunesTheCodePath_nodeStillConnects(Config) ->
     Port = epmesh_world:free_port(),
@@ -241,10 +279,10 @@ mix_prunesTheCodePath_nodeStillConnects(Config) ->
 boot_isSilent(_Config) ->
     Filter = "logger:add_primary_filter(all, {fun(E, _) -> erlang:display(E), E end, []})",
     Args = ["-sname", "a@localhost", "-eval", Filter, "-s", "init", "stop"],
-    Hangs = epmesh_world:listener(fun(Socket) -> gen_tcp:recv(Socket, 1000000) end),
+    Env = [epmesh_world:deadlines(#{boot => 2 * ?SHORT, welcome => ?SHORT})],
     [
-        ?assertEqual({0, <<>>}, epmesh_world:erl(Port, epmesh_world:flags() ++ Args, []))
-     || Port <- [epmesh_world:free_port(), Hangs]
+        ?assertEqual({0, <<>>}, epmesh_world:erl(Port, epmesh_world:flags() ++ Args, Env))
+     || Port <- [epmesh_world:free_port(), hanging_server()]
     ].
 
 stop_ofDistribution_isCleanAndMayStartAgain(Config) ->
@@ -267,7 +305,10 @@ stop_ofDistribution_isCleanAndMayStartAgain(Config) ->
     epmesh_world:stop_epmd(Epmd).
 
 start(Config, Port) ->
-    epmesh_world:node(?config(dir, Config), a, #{port => Port}).
+    start(Config, Port, #{}).
+
+start(Config, Port, Deadlines) ->
+    epmesh_world:node(?config(dir, Config), a, #{port => Port, deadlines => Deadlines}).
 
 %% Times distribution alone: on a busy machine, the VM's own start takes seconds.
 distribution_starts_in_time(Config, Port) ->

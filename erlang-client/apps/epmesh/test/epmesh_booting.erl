@@ -1,17 +1,20 @@
 %% A connection attempt under the conditions of a boot, run on the node itself.
 -module(epmesh_booting).
 
--export([connect/0]).
+-include("epmesh_test.hrl").
+
+-export([connect/1]).
 
 %% In a boot, the supervisor that starts the resolver is busy until the registration gives up.
--spec connect() -> term().
-connect() ->
+-spec connect(non_neg_integer()) -> term().
+connect(BusyMs) ->
     Resolver = monitor(process, inet_gethost_native),
     _ = supervisor:terminate_child(kernel_safe_sup, inet_gethost_native_sup),
     _ = exit_reason(Resolver),
-    {ok, _} = timer:apply_after(2000, sys, resume, [kernel_safe_sup]),
-    ok = sys:suspend(kernel_safe_sup),
+    ok = sys:suspend(kernel_safe_sup, ?HANG),
     {_, Connector} = epmesh_connector:start(inet),
+    timer:sleep(BusyMs),
+    ok = sys:resume(kernel_safe_sup, ?HANG),
     exit_reason(Connector).
 
 exit_reason(Monitor) ->

@@ -3,6 +3,7 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
@@ -10,7 +11,7 @@
 
 all() ->
     [
-        start_frozenNodes_hasConnectedTheOthers,
+        start_frozenNodes_connectsTheOthers,
         start_tlsAndLongNames_connects,
         start_peerHasNotJoined_waitsAndSaysSo,
         application_restartedUnderDistribution_registersAgain,
@@ -24,25 +25,44 @@ all() ->
         crash_ofTheSession_nodeIsRegisteredAgain
     ].
 
-suite() ->
-    [{timetrap, {minutes, 2}}].
+groups() ->
+    [{timing, [], [start_frozenNodes_hasConnectedTheOthers]}].
 
-init_per_testcase(_Case, Config) ->
+suite() ->
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
+
+init_per_suite(Config) ->
     Port = epmesh_world:free_port(),
-    [{port, Port}, {peer, epmesh_world:peer(?config(priv_dir, Config), Port)} | Config].
+    Dir = ?config(priv_dir, Config),
+    {Keeper, _} = epmesh_world:keep(fun() -> epmesh_world:peer(Dir, Port) end),
+    [{port, Port}, {keeper, Keeper} | Config].
+
+end_per_suite(Config) ->
+    epmesh_world:release(?config(keeper, Config)).
 
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
-%% An attempt outlasts the test, so a node that waits for its turn is never dialled.
+%% An attempt outlasts the test, so the nodes must be dialled at the same time.
+start_frozenNodes_connectsTheOthers(Config) ->
+    beside_frozen_nodes(Config, #{start => ?SHORT}, fun(A) ->
+        State = fun(Name) -> call(A, {net_kernel, node_info, [Name, state]}) end,
+        Names = [app1@localhost, web1@localhost, web2@localhost],
+        until(fun() -> lists:map(State, Names) =:= [{ok, pending}, {ok, up}, {ok, pending}] end)
+    end).
+
 start_frozenNodes_hasConnectedTheOthers(Config) ->
+    beside_frozen_nodes(Config, #{}, fun(_A) -> ok end).
+
+beside_frozen_nodes(Config, Deadlines, Await) ->
     Frozen = [start(Config, Name, #{}) || Name <- [app1, web2]],
     _ = [start(Config, Name, #{}) || Name <- [web1, other]],
-    A = start(Config, a, #{args => ["-kernel", "net_setuptime", "120"]}),
+    A = start(Config, a, #{args => ["-kernel", "net_setuptime", "120"], deadlines => Deadlines}),
     _ = entry(A, "other@localhost"),
     [epmesh_world:signal(Node, "STOP") || Node <- Frozen],
     try
         {ok, _} = auto_connect(A, ["app?@*", <<"web?@*">>]),
+        Await(A),
         ?assertEqual([web1@localhost], call(A, {erlang, nodes, []}))
     after
         [epmesh_world:signal(Node, "CONT") || Node <- Frozen]
@@ -90,10 +110,11 @@ application_stoppedUnderDistribution_nodeStaysInTheMesh(Config) ->
     await_listed_and_connected(start(Config, b, #{}), a@localhost).
 
 application_stoppedInTheWaitForThePeer_stops(Config) ->
-    A = start_waiting(Config, [epmesh]),
+    A = start_waiting(with_unused_port(Config), [epmesh]),
     ?assertEqual(ok, call(A, {application, stop, [epmesh]})).
 
-distribution_restartedInTheWaitForThePeer_registers(Config) ->
+distribution_restartedInTheWaitForThePeer_registers(Shared) ->
+    Config = with_unused_port(Shared),
     A = start_waiting(Config, []),
     ok = call(A, {net_kernel, stop, []}),
     {ok, _} = call(A, {net_kernel, start, [[renamed@localhost, shortnames]]}),
@@ -102,7 +123,6 @@ distribution_restartedInTheWaitForThePeer_registers(Config) ->
 
 %% The report of the bad pattern shows that the wait begins.
 start_waiting(Config, Applications) ->
-    epmesh_world:kill(?config(peer, Config)),
     Env = [{"EPMESH_AUTO_CONNECT", "typo, b@*"}, {"EPMESH_WAIT_SECONDS", "600"}],
     A = start(Config, undefined, #{env => Env}),
     [ok = call(A, {application, start, [Application]}) || Application <- Applications],
@@ -134,11 +154,13 @@ dial(Entry, Node) ->
         {'DOWN', Monitor, process, _, Result} -> Result
     end.
 
-outage_isLoggedOnce(Config) ->
+outage_isLoggedOnce(Shared) ->
+    Config = with_unused_port(Shared),
+    Peer = epmesh_world:peer(?config(priv_dir, Config), ?config(port, Config)),
     A = start(Config, a, #{}),
     ?assertMatch({error, _}, auto_connect(A, [app])),
     {ok, _} = auto_connect(A, true),
-    epmesh_world:kill(?config(peer, Config)),
+    epmesh_world:kill(Peer),
     until(fun() -> logged(A, "no peer answers at 127.0.0.1:") > 0 end),
     _ = epmesh_world:peer(?config(priv_dir, Config), ?config(port, Config)),
     _ = start(Config, b, #{}),
@@ -169,6 +191,9 @@ crash_ofTheSession_nodeIsRegisteredAgain(Config) ->
     until(fun() -> entry(B, "a@localhost") =/= Before end),
     ?assertEqual(pong, call(B, {net_adm, ping, [a@localhost]})).
 
+with_unused_port(Config) ->
+    [{port, epmesh_world:free_port()} | Config].
+
 start(Config, Name, Options) ->
     epmesh_world:node(?config(priv_dir, Config), Name, Options#{port => ?config(port, Config)}).
 
@@ -187,5 +212,4 @@ entry(Node, Name) ->
     end.
 
 logged(Node, Text) ->
-    ok = call(Node, {logger_std_h, filesync, [default]}),
-    length(binary:matches(epmesh_world:log(Node), list_to_binary(Text))).
+    length(binary:matches(epmesh_world:synced_log(Node), list_to_binary(Text))).

@@ -1,13 +1,14 @@
 %% epmesh:diagnose/1 among real nodes: one test for each cause. pang/4 checks that a ping fails
-%% too; it is left out where the ping would take seven seconds.
+%% too; it is left out where the ping would wait for net_setuptime.
 -module(epmesh_diagnose_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
--import(epmesh_world, [call/2, until/1]).
+-import(epmesh_world, [call/2, synced_log/1, until/1]).
 
 all() ->
     [
@@ -40,34 +41,23 @@ all() ->
     ].
 
 suite() ->
-    [{timetrap, {minutes, 2}}].
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 %% The tests share a peer and two nodes, since starting them takes longer than a test.
 init_per_suite(Config) ->
-    Suite = self(),
-    Keeper = spawn(fun() -> keep(Suite, Config) end),
-    Monitor = monitor(process, Keeper),
-    receive
-        {Keeper, Shared} -> [{keeper, Keeper} | Shared];
-        {'DOWN', Monitor, process, _, Reason} -> ct:fail(Reason)
-    end.
+    {Keeper, Shared} = epmesh_world:keep(fun() -> start_shared(Config) end),
+    [{keeper, Keeper} | Shared].
 
-keep(Suite, Config) ->
+start_shared(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(priv_dir, Config), Port),
     WithPort = [{port, Port} | Config],
-    Nodes = [{client, start(WithPort, client, #{})}, {plain, start(WithPort, plain, ordinary())}],
-    Suite ! {self(), Nodes ++ WithPort},
-    receive
-        stop -> epmesh_world:stop_all()
-    end.
+    [Client, Plain] = [start(WithPort, client, #{}), start(WithPort, plain, ordinary())],
+    ok = epmesh_world:await_full_name(Client, plain@localhost),
+    [{client, Client}, {plain, Plain} | WithPort].
 
 end_per_suite(Config) ->
-    Monitor = monitor(process, ?config(keeper, Config)),
-    ?config(keeper, Config) ! stop,
-    receive
-        {'DOWN', Monitor, process, _, _} -> ok
-    end.
+    epmesh_world:release(?config(keeper, Config)).
 
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
@@ -79,7 +69,7 @@ allWell_leavesNoConnectionAndNoNodeup(Config) ->
     [?assertEqual(ok, diagnose(A, well@localhost)) || A <- both(Config)],
     [until(fun() -> call(Node, {erlang, nodes, [connected]}) =:= [] end) || Node <- Nodes],
     [?assertEqual([], messages(Node, Monitor)) || {Node, Monitor} <- Monitors],
-    ?assertEqual(<<>>, log(B)),
+    ?assertEqual(<<>>, synced_log(B)),
     {_, OfB} = hd(Monitors),
     pong = call(?config(client, Config), {net_adm, ping, [well@localhost]}),
     ?assertEqual([{nodeup, client@localhost}], messages(B, OfB)).
@@ -119,11 +109,11 @@ closedPort(Config) ->
 filteredPort(Config) ->
     {ok, Listener} = gen_tcp:listen(0, [{ip, {127, 0, 0, 1}}, {backlog, 0}]),
     {ok, Port} = inet:port(Listener),
-    until(fun() -> gen_tcp:connect({127, 0, 0, 1}, Port, [], 200) =:= {error, timeout} end),
+    until(fun() -> gen_tcp:connect({127, 0, 0, 1}, Port, [], ?SHORT) =:= {error, timeout} end),
     map(Config, filtered@localhost, Port),
     ?assertMatch(
         {pang, #{cause := port_filtered, reason := timeout, port := Port}},
-        diagnose(?config(client, Config), filtered@localhost)
+        diagnose(start(Config, walled, #{deadlines => #{dial => ?SHORT}}), filtered@localhost)
     ).
 
 anotherProgram(Config) ->
@@ -165,7 +155,9 @@ tlsAgainstClearText(Config) ->
     Tls = #{args => ["-proto_dist", "inet_tls" | epmesh_world:tls(?config(priv_dir, Config))]},
     [A, _] = [start(Config, Name, Tls) || Name <- [tls1, tls2]],
     pang(?config(client, Config), tls2@localhost, tls_mismatch, "uses TLS, and this node clear"),
+    true = epmesh_world:give_deadlines(A, #{tls => ?SHORT}),
     ?assertMatch({pang, #{cause := tls_mismatch, own := tls}}, diagnose(A, plain@localhost)),
+    true = epmesh_world:give_deadlines(A, #{}),
     ?assertEqual(ok, diagnose(A, tls2@localhost)),
     true = call(A, {erlang, set_cookie, [tls2@localhost, another]}),
     pang(A, tls2@localhost, cookie, "another cookie"),
@@ -179,7 +171,7 @@ cookie(Config) ->
     B = start(Config, locked, #{}),
     true = call(B, {erlang, set_cookie, [locked@localhost, s3cret]}),
     [pang(A, locked@localhost, cookie, "has another cookie") || A <- both(Config)],
-    ?assertMatch({match, _}, re:run(log(B), "epmesh-diagnose-.* Invalid challenge reply")),
+    ?assertMatch({match, _}, re:run(synced_log(B), "epmesh-diagnose-.* Invalid challenge reply")),
     A = ?config(client, Config),
     true = call(A, {erlang, set_cookie, [locked@localhost, s3cret]}),
     ?assertEqual(ok, diagnose(A, "locked@localhost")).
@@ -205,7 +197,8 @@ autoConnectOnce(Config) ->
     ?assertEqual(ok, diagnose(A, lost@localhost)),
     pong = call(A, {net_adm, ping, [lost@localhost]}),
     true = call(B, {erlang, disconnect_node, [once@localhost]}),
-    until(fun() -> call(A, {erlang, nodes, []}) =:= [] end),
+    until(fun() -> call(A, {net_kernel, nodes_info, []}) =:= {ok, []} end),
+    _ = call(A, {sys, get_status, [net_kernel, ?HANG]}),
     ?assertMatch({pang, #{cause := auto_connect, own := once}}, diagnose(A, lost@localhost)).
 
 %% No host has that address, so no connection can start from it.
@@ -226,7 +219,7 @@ tls_logsNothing(Config) ->
     Tls = #{args => ["-proto_dist", "inet_tls" | epmesh_world:tls(?config(priv_dir, Config))]},
     [A, B] = [start(Config, Name, Tls) || Name <- [quiet1, quiet2]],
     [?assertEqual(ok, diagnose(A, quiet2@localhost)) || _ <- lists:seq(1, 30)],
-    ?assertEqual(<<>>, log(B)).
+    ?assertEqual(<<>>, synced_log(B)).
 
 %% Only the peer knows whether an open connection is cut.
 silentPeer_isNotOk(Shared) ->
@@ -235,6 +228,7 @@ silentPeer_isNotOk(Shared) ->
     [A, _] = [start([{port, Port} | Shared], Name, #{}) || Name <- [near, far]],
     pong = call(A, {net_adm, ping, [far@localhost]}),
     "" = os:cmd("kill -STOP " ++ integer_to_list(Peer)),
+    true = epmesh_world:give_deadlines(A, #{ask => ?SHORT}),
     ?assertMatch({unknown, #{cause := cuts_unknown}}, diagnose(A, far@localhost)).
 
 %% The other node's epmd answers, but only this node's peer knows whether that port is a relay's.
@@ -242,7 +236,7 @@ silentPeer_beforeConnecting_isNotOk(Config) ->
     {ok, Silent} = gen_tcp:listen(0, [{ip, {127, 0, 0, 1}}]),
     {ok, Port} = inet:port(Silent),
     Env = [{"EPMESH_PEER", "127.0.0.1:" ++ integer_to_list(Port)}],
-    A = start(Config, unsure, (ordinary())#{env => Env}),
+    A = start(Config, unsure, (ordinary())#{env => Env, deadlines => #{ask => ?SHORT}}),
     ?assertMatch({unknown, #{cause := cuts_unknown}}, diagnose(A, plain@localhost)).
 
 notBeam_getsNoConnection(Config) ->
@@ -284,6 +278,7 @@ cut(Shared) ->
     _ = epmesh_world:peer(?config(priv_dir, Shared), Port, Flags, []),
     Config = [{port, Port} | Shared],
     [A, B, _] = [start(Config, Name, ordinary()) || Name <- [a, b, c]],
+    [epmesh_world:await_full_name(A, Name) || Name <- [a@localhost, b@localhost, c@localhost]],
     pong = call(A, {net_adm, ping, [b@localhost]}),
     {ok, _} = call(A, {epmesh, cut_cables, [a@localhost, b@localhost]}),
     ?assertMatch({pang, #{cause := cut}}, diagnose(B, a@localhost)),
@@ -343,7 +338,3 @@ monitor_nodes(Node) ->
 messages(Node, Process) ->
     {messages, Messages} = call(Node, {erlang, process_info, [Process, messages]}),
     Messages.
-
-log(Node) ->
-    ok = call(Node, {logger_std_h, filesync, [default]}),
-    epmesh_world:log(Node).

@@ -6,7 +6,7 @@
 
 -include("epmesh_test.hrl").
 
--export([main/0, tests/0]).
+-export([main/0, tests/0, run/1]).
 
 %% Writes the reports into the directory that follows -extra, and ends the VM.
 -spec main() -> no_return().
@@ -17,8 +17,14 @@ main() ->
         _ -> halt(1)
     end.
 
+-spec run([module()]) -> ok | error | {error, term()}.
+run(Modules) ->
+    eunit:test(lists:map(fun module/1, Modules)).
+
+%% Also gives the client long deadlines.
 -spec tests() -> [{Title :: string(), [tuple()]}].
 tests() ->
+    true = epmesh_world:give_deadlines(#{all => ?HANG}),
     [_ | _] = Files = filelib:wildcard("erlang-client/apps/*/test/*_tests.erl", epmesh_tree:root()),
     [module(list_to_atom(filename:basename(File, ".erl"))) || File <- Files].
 

@@ -5,6 +5,7 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
@@ -25,7 +26,7 @@ all() ->
     ].
 
 suite() ->
-    [{timetrap, {minutes, 4}}].
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 init_per_suite(Config) ->
     case {os:cmd("id -u"), os:find_executable("ip")} of
@@ -37,10 +38,10 @@ start(Config) ->
     Prefix = "epmesherl" ++ os:getpid() ++ "-",
     Dir = ?config(priv_dir, Config),
     Self = self(),
-    Keeper = spawn(fun() -> keep(Self, Prefix, Dir) end),
+    {Keeper, Monitor} = spawn_monitor(fun() -> keep(Self, Prefix, Dir) end),
     receive
-        {Keeper, up} -> [{keeper, Keeper}, {prefix, Prefix} | Config]
-    after 180000 -> ct:fail(hosts_are_not_up)
+        {Keeper, up} -> [{keeper, Keeper}, {prefix, Prefix} | Config];
+        {'DOWN', Monitor, process, _, Reason} -> ct:fail(Reason)
     end.
 
 %% Owns the peers, which end with it.
@@ -276,7 +277,7 @@ mix_cluster(Bin, Config) ->
     _ = [epmesh_world:spawned("ip", On(N, ["start"]), ?EPMD_PORT) || N <- [1, 2, 3]],
     Sees = fun(Nodes) ->
         Rpc = ["rpc", "IO.inspect(Enum.sort(Node.list()))"],
-        epmesh_world:until(fun() -> Run(1, Rpc) =:= {0, Nodes} end, 120000)
+        epmesh_world:until(fun() -> Run(1, Rpc) =:= {0, Nodes} end)
     end,
     Sees(<<"[:my_app@nowhere2, :my_app@nowhere3]\n">>),
     ?assertEqual({0, <<>>}, Run(3, ["stop"])),

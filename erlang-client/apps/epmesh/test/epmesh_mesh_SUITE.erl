@@ -3,6 +3,7 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
@@ -32,32 +33,19 @@ all() ->
         vmThatIsNoNode_mayAskAndWrite
     ].
 
+suite() ->
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
+
 init_per_suite(Config) ->
     Port = epmesh_world:free_port(),
     Dir = ?config(priv_dir, Config),
-    Self = self(),
-    %% A separate process, because that of init_per_suite ends with it.
-    Keeper = spawn(fun() ->
-        Peer = epmesh_world:peer(Dir, Port),
-        Self ! {peer, Peer},
-        receive
-            stop -> epmesh_world:kill(Peer)
-        end
-    end),
-    receive
-        {peer, _} -> [{port, Port}, {keeper, Keeper} | Config]
-    after 60000 -> ct:fail(no_peer)
-    end.
+    {Keeper, _} = epmesh_world:keep(fun() -> epmesh_world:peer(Dir, Port) end),
+    [{port, Port}, {keeper, Keeper} | Config].
 
 end_per_suite(Config) ->
-    Mon = monitor(process, ?config(keeper, Config)),
-    ?config(keeper, Config) ! stop,
-    receive
-        {'DOWN', Mon, _, _, _} -> ok
-    end.
+    epmesh_world:release(?config(keeper, Config)).
 
 init_per_testcase(Case, Config) ->
-    ct:timetrap({seconds, 60}),
     Dir = filename:join(?config(priv_dir, Config), Case),
     ok = filelib:ensure_dir(filename:join(Dir, "x")),
     [{dir, Dir} | Config].
@@ -228,11 +216,12 @@ write_whileAnApplicationStops_works(Config) ->
 
 %% Nothing has loaded the application on b.
 firstWrite_whileAnApplicationStops_works(Config) ->
-    assert_removes_in_stop(start(Config, a), start(Config, b)).
+    assert_removes_in_stop(start(Config, a), start(Config, b, #{deadlines => #{load => ?SHORT}})).
 
+%% A write that waited for the application to load would hang.
 firstWrites_whileTheNodeStops_allArrive(Config) ->
     A = start(Config, a),
-    B = start(Config, b, #{args => ["-shutdown_time", "15000"]}),
+    B = start(Config, b),
     Before = epmesh_world:call(A, {epmesh, list_nodes, []}),
     Names = [lists:concat([leaving, N, "@localhost"]) || N <- lists:seq(1, 10)],
     [ok = epmesh_world:call(A, {epmesh, add_node, [Name, 8002]}) || Name <- Names],
@@ -341,12 +330,12 @@ restarted(Config, A) ->
     Before = creation(B, <<"a@localhost">>),
     %% Control over standard input does not survive a restart, so b watches from outside.
     ?assertEqual(pong, ping(B, 'a@localhost')),
-    ok = epmesh_world:call(B, {rpc, call, ['a@localhost', init, restart, []]}),
+    true = epmesh_world:call(B, {rpc, cast, ['a@localhost', init, restart, []]}),
     epmesh_world:until(fun() ->
         not lists:member(creation(B, <<"a@localhost">>), [Before, none])
     end),
     epmesh_world:until(fun() -> ping(B, 'a@localhost') =:= pong end),
-    ok = epmesh_world:call(B, {rpc, call, ['a@localhost', init, stop, []]}),
+    true = epmesh_world:call(B, {rpc, cast, ['a@localhost', init, stop, []]}),
     ?assertEqual([], epmesh_world:crashes(A)).
 
 codeUpgrade_keepsTheSession(Config) ->

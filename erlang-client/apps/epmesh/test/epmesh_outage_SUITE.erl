@@ -3,6 +3,7 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
@@ -16,12 +17,16 @@ all() ->
     [
         nodes_outliveTheirPeer,
         boot_besideAStoppedPeer_registersLater,
-        boot_beforeThePeersAnswer_isListedWithItsCreation,
-        boot_isAsQuickAsErlsOwn
+        boot_beforeThePeersAnswer_isListedWithItsCreation
     ].
 
+groups() ->
+    [{timing, [], [lookups_inAnOutage_answerAtOnce, boot_isAsQuickAsErlsOwn]}].
+
+suite() ->
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
+
 init_per_testcase(Case, Config) ->
-    ct:timetrap({minutes, 6}),
     Dir = filename:join(?config(priv_dir, Config), Case),
     ok = filelib:ensure_dir(filename:join(Dir, "x")),
     [{dir, Dir} | Config].
@@ -29,7 +34,15 @@ init_per_testcase(Case, Config) ->
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
 
+%% A lookup that waited for the stopped peer would hang, since the deadlines are long.
 nodes_outliveTheirPeer(Config) ->
+    outages(Config, fun lookups_answer/1, fun notice_the_hang/1).
+
+lookups_inAnOutage_answerAtOnce(Config) ->
+    Notice = fun([First | _]) -> epmesh_world:until(fun() -> link_of(First) =/= up end) end,
+    outages(Config, fun lookups_answer_at_once/1, Notice).
+
+outages(Config, LookUp, Notice) ->
     Port = epmesh_world:free_port(),
     Dir = ?config(dir, Config),
     Peer = epmesh_world:peer(Dir, Port),
@@ -39,18 +52,18 @@ nodes_outliveTheirPeer(Config) ->
     ct:pal("killed"),
     epmesh_world:kill(Peer),
     epmesh_world:until(fun() -> link_of(hd(Nodes)) =/= up end),
-    lookups_answer_at_once(Nodes),
+    LookUp(Nodes),
     Again = epmesh_world:peer(Dir, Port),
-    lookups_answer_at_once(Nodes),
+    LookUp(Nodes),
     all_registered(Nodes, [mesh, epmd]),
     all_known(Nodes),
 
     ct:pal("stopped"),
     ok = epmesh_world:signal(Again, "STOP"),
-    lookups_answer_at_once(Nodes),
+    LookUp(Nodes),
     %% Before the nodes have noticed, and after.
-    epmesh_world:until(fun() -> link_of(hd(Nodes)) =/= up end),
-    lookups_answer_at_once(Nodes),
+    Notice(Nodes),
+    LookUp(Nodes),
     ok = epmesh_world:signal(Again, "CONT"),
     all_registered(Nodes, [mesh, epmd]),
     all_known(Nodes),
@@ -59,7 +72,7 @@ nodes_outliveTheirPeer(Config) ->
     epmesh_world:kill(Again),
     Epmd = epmesh_world:c_epmd(Port),
     all_registered(Nodes, [epmd]),
-    lookups_answer_at_once(Nodes),
+    LookUp(Nodes),
     epmesh_world:stop_epmd(Epmd),
     _ = epmesh_world:peer(Dir, Port),
     all_registered(Nodes, [mesh, epmd]),
@@ -69,12 +82,21 @@ nodes_outliveTheirPeer(Config) ->
     %% Nothing else is logged either: an outage is not news to the node.
     ?assertEqual([], [Log || Node <- Nodes, Log <- [epmesh_world:log(Node)], Log =/= <<>>]).
 
+%% The pings' deadline is short only while no answer can come.
+notice_the_hang(Nodes) ->
+    [epmesh_world:give_deadlines(Node, #{ping => ?SHORT}) || Node <- Nodes],
+    [epmesh_world:call(Node, {epmesh_session, hurry, []}) || Node <- Nodes],
+    [epmesh_world:until(fun() -> link_of(Node) =/= up end) || Node <- Nodes],
+    [epmesh_world:give_deadlines(Node, #{}) || Node <- Nodes].
+
 boot_besideAStoppedPeer_registersLater(Config) ->
     Port = epmesh_world:free_port(),
     Dir = ?config(dir, Config),
     Peer = epmesh_world:peer(Dir, Port),
     ok = epmesh_world:signal(Peer, "STOP"),
-    Node = start(Dir, Port, 1),
+    Deadlines = #{boot => 2 * ?SHORT, welcome => ?SHORT},
+    Node = epmesh_world:node(Dir, a, #{port => Port, deadlines => Deadlines}),
+    true = epmesh_world:give_deadlines(Node, #{}),
     ok = epmesh_world:signal(Peer, "CONT"),
     epmesh_world:until(fun() -> is_registered(Node, [mesh, epmd]) end),
     ?assertEqual([], epmesh_world:crashes(Node)).
@@ -84,7 +106,7 @@ boot_beforeThePeersAnswer_isListedWithItsCreation(Config) ->
     Port = epmesh_world:free_port(),
     Dir = ?config(dir, Config),
     Peer = epmesh_world:peer(Dir, Port),
-    Node = epmesh_world:node(Dir, undefined, #{port => Port}),
+    Node = epmesh_world:node(Dir, undefined, #{port => Port, deadlines => #{boot => ?SHORT}}),
     {ok, _} = epmesh_world:call(Node, {application, ensure_all_started, [epmesh]}),
     epmesh_world:until(fun() -> link_of(Node) =:= up end),
     ok = epmesh_world:signal(Peer, "STOP"),
@@ -140,15 +162,18 @@ start(Dir, Port, N) ->
     Small = ["+S", "1:1", "+sbwt", "none", "-kernel", "connect_all", "false"],
     epmesh_world:node(Dir, list_to_atom("n" ++ integer_to_list(N)), #{port => Port, args => Small}).
 
-%% Each node finds all nodes in its own table.
 lookups_answer_at_once(Nodes) ->
+    ?assertMatch(Micros when Micros < ?AT_ONCE_MS * 1000, lists:max(lookups_answer(Nodes))).
+
+%% Each node finds all nodes in its own table. Returns the microseconds that each has taken.
+lookups_answer(Nodes) ->
     [
         begin
             {Micros, Answers} = epmesh_world:call(
                 Node, {timer, tc, [epmesh_lookups, all, [?NODES]]}
             ),
             ?assertEqual([], [Bad || Bad <- Answers, not is_found(Bad)]),
-            ?assert(Micros < ?AT_ONCE_MS * 1000)
+            Micros
         end
      || Node <- Nodes
     ].

@@ -3,13 +3,11 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
 -import(epmesh_project, [block/2, ended/1, flags/0, run/4, spawned/4, write/3]).
-
-%% Virtual machines of RabbitMQ and build tools take seconds, and many on a busy machine.
--define(PATIENCE_MS, 120000).
 
 all() ->
     [
@@ -20,7 +18,7 @@ all() ->
     ].
 
 suite() ->
-    [{timetrap, {minutes, 5}}].
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 init_per_testcase(Case, Config) ->
     Dir = filename:join(?config(priv_dir, Config), Case),
@@ -49,7 +47,7 @@ rebar3(Dir) ->
     Script = filename:join(App, "_build/default/rel/my_app/bin/my_app"),
     Env = [{"ERL_EPMD_PORT", integer_to_list(Port)}],
     Release = spawned(Script, ["foreground"], App, Env),
-    epmesh_world:until(fun() -> seen(Port) =:= ["my_app"] orelse seen(Port) end, ?PATIENCE_MS),
+    epmesh_world:until(fun() -> seen(Port) =:= ["my_app"] orelse seen(Port) end),
     %% The script has two ways to ask.
     [
         ?assertEqual({0, <<"pong\n">>}, run(Script, ["ping"], App, More ++ Env))
@@ -131,9 +129,7 @@ rabbit(Dir, Scripts) ->
     Alone = lists:keydelete("ERL_EPMD_PORT", 1, Env) ++ Elsewhere,
     Ctl = fun(Args) -> run(Tool, Args, Dir, [{"RABBITMQ_CTL_ERL_ARGS", Module} | Alone]) end,
     Running = ["eval", "{node(), rabbit:is_running()}."],
-    epmesh_world:until(
-        fun() -> Ctl(Running) =:= {0, <<"{rabbit@localhost,true}\n">>} end, ?PATIENCE_MS
-    ),
+    epmesh_world:until(fun() -> Ctl(Running) =:= {0, <<"{rabbit@localhost,true}\n">>} end),
     ?assertMatch({69, _}, run(Tool, Running, Dir, Alone)),
     ?assertMatch({0, _}, Ctl(["stop"])),
     ended(Broker).

@@ -3,6 +3,7 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
@@ -10,7 +11,7 @@ all() ->
     [release_bootsJoinsAndAnswers, elixirStrategy_connects, package_compilesAlone].
 
 suite() ->
-    [{timetrap, {minutes, 4}}].
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 release_bootsJoinsAndAnswers(Config) ->
     Example = filename:join(epmesh_tree:root(), "erlang-client/examples/mesh_release"),

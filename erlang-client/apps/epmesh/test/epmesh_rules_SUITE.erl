@@ -3,6 +3,7 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
@@ -10,16 +11,15 @@ all() ->
     [
         allOthers_leavesTheSideConnected,
         forCaller_endsWithItsHolder,
-        rule_isInForceOnOtherRelays,
+        rule_reachesOtherRelays,
         rules_addUp_andEndAlone
     ].
 
-init_per_testcase(_Case, Config) ->
-    ct:timetrap({seconds, 150}),
-    Config.
+groups() ->
+    [{timing, [], [rule_isInForceOnOtherRelays]}].
 
-end_per_testcase(_Case, _Config) ->
-    epmesh_world:stop_all().
+suite() ->
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 allOthers_leavesTheSideConnected(Config) ->
     Peer = peer(Config, epmesh_world:free_port(), ["--gossip-port", "0"]),
@@ -51,20 +51,23 @@ forCaller_endsWithItsHolder(Config) ->
     await_cuts(Vm, ["dies@*", "ends@*", "replaced@*", "stays@*"]),
     [peer:send(Vm, Name, stop) || Name <- [replaced, ends]],
     unlink(Doomed),
-    epmesh_world:signal(#{pid => list_to_integer(peer:call(Doomed, os, getpid, []))}, "KILL"),
+    Pid = list_to_integer(peer:call(Doomed, os, getpid, [], ?HANG)),
+    epmesh_world:signal(#{pid => Pid}, "KILL"),
     await_cuts(Vm, ["replaced@*", "stays@*"]),
     epmesh_world:kill(Peer),
     _ = peer(Config, Port, ["--gossip-port", "0"]),
     await_cuts(Vm, ["replaced@*"]).
 
+rule_reachesOtherRelays(Config) ->
+    {Vm, A} = far_cable(Config),
+    {ok, _} = call(Vm, cut_cables, ["a@*", "*", #{treatment => reset}]),
+    epmesh_world:until(fun() -> ping(A, b@localhost) =:= pang end),
+    ok = call(Vm, fix_cables, []),
+    epmesh_world:until(fun() -> ping(A, b@localhost) =:= pong end).
+
+%% A peer waits only 1.4 s for the other relays to confirm.
 rule_isInForceOnOtherRelays(Config) ->
-    Gossip = integer_to_list(epmesh_world:free_port()),
-    Far = peer(Config, epmesh_world:free_port(), ["--gossip-port", Gossip]),
-    Join = ["--gossip-port", "0", "--host-name", "near", "--join", "127.0.0.1:" ++ Gossip],
-    Vm = vm(peer(Config, epmesh_world:free_port(), Join), tester),
-    [A, _] = [vm(Far, Name) || Name <- [a, b]],
-    pong = ping(A, b@localhost),
-    epmesh_world:until(fun() -> lists:keymember(cable, 1, call(Vm, cables, [])) end),
+    {Vm, A} = far_cable(Config),
     Round = fun(_) ->
         ?assertEqual({ok, []}, call(Vm, cut_cables, ["a@*", "*", #{treatment => reset}])),
         ?assertEqual(pang, ping(A, b@localhost)),
@@ -73,13 +76,24 @@ rule_isInForceOnOtherRelays(Config) ->
     end,
     lists:foreach(Round, lists:seq(1, 20)).
 
+%% Returns a node of one peer, and a node of another peer that is connected with b there.
+far_cable(Config) ->
+    Gossip = integer_to_list(epmesh_world:free_port()),
+    Far = peer(Config, epmesh_world:free_port(), ["--gossip-port", Gossip]),
+    Join = ["--gossip-port", "0", "--host-name", "near", "--join", "127.0.0.1:" ++ Gossip],
+    Vm = vm(peer(Config, epmesh_world:free_port(), Join), tester),
+    [A, _] = [vm(Far, Name) || Name <- [a, b]],
+    pong = ping(A, b@localhost),
+    epmesh_world:until(fun() -> lists:keymember(cable, 1, call(Vm, cables, [])) end),
+    {Vm, A}.
+
 %% The scenes share a peer. Each runs in one process of the node a, which holds its rules.
 rules_addUp_andEndAlone(Config) ->
     Peer = peer(Config, epmesh_world:free_port(), ["--gossip-port", "0"]),
     [A, _, _] = [vm(Peer, Name) || Name <- [a, b, c]],
     Nodes = [a@localhost, b@localhost, c@localhost],
     [
-        ok = peer:call(A, ?MODULE, Scene, Nodes, 60000)
+        ok = peer:call(A, ?MODULE, Scene, Nodes, ?HANG)
      || Scene <- [partitions, both_directions, cut_under_delay, short_cut]
     ].
 
@@ -135,7 +149,7 @@ sockets() ->
     length([It || It <- erlang:ports(), erlang:port_info(It, connected) =:= {connected, self()}]).
 
 hold(Vm, Name) ->
-    {ok, _} = peer:call(Vm, proc_lib, start, [?MODULE, holder, [Name]], 20000).
+    {ok, _} = peer:call(Vm, proc_lib, start, [?MODULE, holder, [Name]], ?HANG).
 
 holder(Name) ->
     register(Name, self()),
@@ -156,15 +170,17 @@ peer(Config, Port, Flags) ->
 vm(#{port := Port}, Name) ->
     Flags = "+S 1:1 -start_epmd false -setcookie rules -connect_all false -pa",
     Paths = [filename:dirname(code:which(Module)) || Module <- [epmesh, ?MODULE]],
-    {ok, Vm, _} = peer:start_link(#{
+    {ok, Vm, Full} = peer:start_link(#{
         name => Name,
         host => "localhost",
         connection => standard_io,
+        wait_boot => ?HANG,
         args => string:lexemes(Flags, " ") ++ Paths,
         env => [{"ERL_EPMD_PORT", integer_to_list(Port)}]
     }),
+    ok = epmesh_world:await_full_name(#{control => Vm}, Full),
     Vm.
 
-call(Vm, Function, Arguments) -> peer:call(Vm, epmesh, Function, Arguments, 20000).
+call(Vm, Function, Arguments) -> peer:call(Vm, epmesh, Function, Arguments, ?HANG).
 
-ping(Vm, Node) -> peer:call(Vm, net_adm, ping, [Node], 20000).
+ping(Vm, Node) -> peer:call(Vm, net_adm, ping, [Node], ?HANG).

@@ -3,6 +3,7 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
@@ -23,15 +24,19 @@ all() ->
         crashOfTheSession_keepsNamesAndSubscribers
     ].
 
+suite() ->
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
+
 init_per_testcase(Case, Config) ->
-    ct:timetrap({seconds, 60}),
     ct:pal("~s", [Case]),
     Port = epmesh_world:listener(fake(self())),
     os:putenv("EPMESH_PEER", "127.0.0.1:" ++ integer_to_list(Port)),
     {ok, Sup} = epmesh_epmd:start(),
-    [{sup, Sup} | Config].
+    [{sup, Sup}, {deadlines, epmesh_world:deadlines(#{})} | Config].
 
 end_per_testcase(_Case, Config) ->
+    {Variable, Deadlines} = ?config(deadlines, Config),
+    os:putenv(Variable, Deadlines),
     Sup = ?config(sup, Config),
     ok = epmesh_epmd:stop(),
     ?assertNot(is_process_alive(Sup)),
@@ -42,6 +47,7 @@ lookup_readsTheTable_whilePeerIsAway(_Config) ->
     Watch = watched(Peer, undefined),
     snapshot(Peer, Watch, [<<"a@h">>]),
     until_known(<<"a@h">>),
+    epmesh_world:give_deadlines(#{ask => ?SHORT}),
     hang_up(Peer),
     ?assertEqual({ok, {10, 0, 0, 1}, 4000, 6}, epmesh_epmd:address_please("a", "h", inet)),
     ?assertEqual(
@@ -156,7 +162,7 @@ busyPeer_isToldAsReason(_Config) ->
     epmesh_world:until(fun() ->
         Peer = greeted(),
         Closed = monitor(process, Peer),
-        answer(Peer, 0, 255, <<10:16, 1, 4:16, "busy">>),
+        refuse(Peer),
         receive
             {'DOWN', Closed, process, Peer, _} -> ok
         end,
@@ -165,12 +171,27 @@ busyPeer_isToldAsReason(_Config) ->
             Other -> Other
         end
     end),
-    ?assertEqual({error, no_peer}, epmesh:add_node('b@h', 8002)).
+    Self = self(),
+    spawn_link(fun() -> Self ! {added, epmesh:add_node('b@h', 8002)} end),
+    ?assertEqual({error, no_peer}, refuse_until_added()).
+
+refuse_until_added() ->
+    receive
+        {added, Added} ->
+            Added;
+        {accepted, Peer} ->
+            refuse(Peer),
+            refuse_until_added()
+    end.
+
+refuse(Peer) ->
+    answer(Peer, 0, 255, <<10:16, 1, 4:16, "busy">>).
 
 unansweredRequest_isATimeout(_Config) ->
     _ = welcomed(),
-    ?assertEqual({error, timeout}, epmesh_session:request({lookup, <<"a@h">>}, 100)),
+    ?assertEqual({error, timeout}, epmesh_session:request({lookup, <<"a@h">>}, ?SHORT)),
     %% The callback then asks the resolver.
+    epmesh_world:give_deadlines(#{ask => ?SHORT}),
     ?assertEqual({error, nxdomain}, epmesh_epmd:address_please("a", "no.such.host.invalid", inet)).
 
 unansweredWrite_mayHaveHappened(_Config) ->
@@ -222,6 +243,7 @@ crashOfTheSession_keepsNamesAndSubscribers(_Config) ->
     exit(whereis(epmesh_session), kill),
     ?assertEqual({port, 4000, 6}, epmesh_epmd:port_please("a", "h")),
     Again = welcomed(),
+    epmesh_world:give_deadlines(#{joining => ?SHORT}),
     snapshot(Again, watched(Again, undefined), [<<"b@h">>]),
     Heard = [receive {epmesh, Ref, {C, #{node := N}}} -> {C, N} end || _ <- [1, 2]],
     ?assertEqual([{down, <<"a@h">>}, {up, <<"b@h">>}], lists:sort(Heard)).

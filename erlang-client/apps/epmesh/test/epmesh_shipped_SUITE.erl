@@ -3,6 +3,7 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
@@ -12,12 +13,13 @@ all() ->
     [
         oldestRelease_runsIt,
         newestRelease_runsIt,
+        newestRelease_compilesTheTests,
         unfitRelease_saysSo,
         preload_leavesNothingToLoadLater
     ].
 
 suite() ->
-    [{timetrap, {minutes, 4}}].
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 init_per_suite(Config) ->
     Lib = filename:join(?config(priv_dir, Config), "lib"),
@@ -38,6 +40,14 @@ oldestRelease_runsIt(Config) ->
 
 newestRelease_runsIt(Config) ->
     epmesh_project:with_newest(fun(Bin) -> runs(Bin, "29", Config) end).
+
+newestRelease_compilesTheTests(_Config) ->
+    epmesh_project:with_newest(fun(Bin) ->
+        Client = filename:join(epmesh_tree:root(), "erlang-client"),
+        Files = filelib:wildcard("apps/*/test/*.erl", Client),
+        Args = ["-Werror", "+warn_export_vars", "+strong_validation" | Files],
+        ?assertEqual({0, <<>>}, epmesh_project:run(filename:join(Bin, "erlc"), Args, Client, []))
+    end).
 
 unfitRelease_saysSo(Config) ->
     Root = epmesh_tree:root(),
@@ -88,8 +98,8 @@ runs(Bin, Release, Config) ->
     ?assertMatch({ok, #{port := 8003}}, call(A, {epmesh, lookup, [c@localhost]})),
     %% Releases differ most in how they match binaries.
     Tests = [epmesh_codec_tests, epmesh_alive_tests],
-    [load_source(A, Module) || Module <- [epmesh_tree | Tests]],
-    ?assertEqual(ok, call(A, {eunit, test, [Tests]})),
+    [load_source(A, Module) || Module <- [epmesh_eunit, epmesh_tree | Tests]],
+    ?assertEqual(ok, call(A, {epmesh_eunit, run, [Tests]})),
     ?assertEqual([], epmesh_world:crashes(A) ++ epmesh_world:crashes(B)).
 
 load_source(Node, Module) ->

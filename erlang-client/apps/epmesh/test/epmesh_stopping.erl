@@ -2,6 +2,8 @@
 %% node itself.
 -module(epmesh_stopping).
 
+-include("epmesh_test.hrl").
+
 -behaviour(application).
 -behaviour(supervisor).
 
@@ -28,10 +30,10 @@ apply_in_stop(Call) ->
 belongs_in_stop() ->
     ok = application:start(epmesh),
     Standing = whereis(epmesh_standing),
-    ok = sys:suspend(Standing),
+    ok = sys:suspend(Standing, ?HANG),
     epmesh_world:until(fun() -> process_info(Standing, messages) =:= {messages, [check]} end),
     Ask = fun() ->
-        ok = sys:resume(Standing),
+        ok = sys:resume(Standing, ?HANG),
         epmesh_standing:belongs()
     end,
     apply_in_stop({erlang, apply, [Ask, []]}).

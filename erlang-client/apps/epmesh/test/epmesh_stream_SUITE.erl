@@ -5,10 +5,14 @@
 
 -include_lib("common_test/include/ct.hrl").
 -include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
 
 -compile([export_all, nowarn_export_all]).
 
 -import(epmesh_world, [call/2, until/1]).
+
+%% For cases in which a stream must give up on its other end.
+-define(GIVING_UP, #{grace => 1000, missing => 8000}).
 
 %% bin/verify --long sets the variable.
 all() ->
@@ -18,7 +22,6 @@ long() ->
     [
         network_resetOrSilent_isUnnoticed,
         ends_duringAnOutage_areSeenAfterIt,
-        manyStreams_askLessOften,
         refusedNamesake_doesNotWinARestart
     ].
 
@@ -37,8 +40,11 @@ quick() ->
         peers_stoppedKilledAndReplaced_areUnnoticed
     ].
 
+groups() ->
+    [{timing, [], [manyStreams_askLessOften]}].
+
 suite() ->
-    [{timetrap, {seconds, 240}}].
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
 
 init_per_suite(Config) ->
     Ports = maps:from_list([{Key, epmesh_world:free_port()} || Key <- [h1, h2, gossip]]),
@@ -50,8 +56,18 @@ init_per_suite(Config) ->
 end_per_suite(Config) ->
     exit(?config(keeper, Config), kill).
 
+init_per_testcase(Case, Config) when
+    Case =:= realEnds_areSeenAtBothEnds;
+    Case =:= ends_duringAnOutage_areSeenAfterIt;
+    Case =:= silentCut_staysSilent_andBounded;
+    Case =:= stop_onASlowLink_deliversAll
+->
+    [{deadlines, ?GIVING_UP} | Config];
+%% A ping that is late by accident only replaces a session, which the case does anyway.
+init_per_testcase(network_resetOrSilent_isUnnoticed, Config) ->
+    [{deadlines, #{ping => 3000}} | Config];
 init_per_testcase(_Case, Config) ->
-    Config.
+    [{deadlines, #{}} | Config].
 
 end_per_testcase(_Case, _Config) ->
     epmesh_world:stop_all().
@@ -107,9 +123,10 @@ ends_duringAnOutage_areSeenAfterIt(Config) ->
     [await_name(A, Caller) || Caller <- Callers],
     [connect(Caller, A) || Caller <- Callers],
     [connect(A, Target) || Target <- Targets],
-    [X, Y] = [node(Host, #{ticktime => "4"}, Config) || Host <- [h1, h2]],
+    [X, Y] = [node(Host, Config) || Host <- [h1, h2]],
     connect(X, Y),
     stop_peer(h2, "KILL", Config),
+    [change_initiated = call(Node, {net_kernel, set_net_ticktime, [1, 0]}) || Node <- [X, Y]],
     lists:foreach(fun alone/1, [X, Y]),
     End = fun([Killed, Replaced, Leaving, Cut]) ->
         lists:foreach(fun kill/1, [Killed, Replaced]),
@@ -128,11 +145,13 @@ refusedNamesake_doesNotWinARestart(Config) ->
     {_, Holder} = Pair = traffic({node(h1, Config), node(h2, Config)}),
     Options = #{short => maps:get(short, Holder), args => ["-erl_epmd_port", "0"]},
     Namesake = start_node(h2, Options, Config),
+    until(fun() -> registered(Namesake) =:= {no, duplicate_name} end),
     ok = epmesh_world:signal(Holder, "STOP"),
     stop_peer(h2, "KILL", Config),
     remove_data(h2, Config),
     start_peer(h2, "127.0.0.2", Config),
-    until(fun() -> element(1, call(Namesake, {epmesh_session, request, [peers, 1000]})) =:= ok end),
+    Ask = {epmesh_session, request, [peers, ?HANG]},
+    until(fun() -> element(1, call(Namesake, Ask)) =:= ok end),
     ok = epmesh_world:signal(Holder, "CONT"),
     flows(Pair).
 
@@ -336,7 +355,7 @@ node(Host, Config) ->
 
 node(Host, Options, Config) ->
     Node = start_node(Host, Options, Config),
-    until(fun() -> maps:get(registered, maps:get(registration, info(Node))) =:= mesh end),
+    until(fun() -> registered(Node) =:= mesh end),
     Node.
 
 laptop(#{port := Port}, Config) ->
@@ -349,11 +368,11 @@ ordinary(Config) ->
 start_node(Host, Options, Config) ->
     Unique = list_to_atom("n" ++ integer_to_list(erlang:unique_integer([positive]))),
     Short = maps:get(short, Options, Unique),
-    Flags = "+S 1:1 +sbwt none -connect_all false -kernel dist_auto_connect never net_ticktime ",
-    Ticktime = maps:get(ticktime, Options, "600"),
-    Args = string:lexemes(Flags ++ Ticktime, " ") ++ maps:get(args, Options, []),
+    Flags = "+S 1:1 +sbwt none -connect_all false -kernel dist_auto_connect never net_ticktime 600",
+    Args = string:lexemes(Flags, " ") ++ maps:get(args, Options, []),
     All = maps:merge(#{port => port(Host, Config), host => atom_to_list(Host)}, Options),
-    Node = epmesh_world:node(?config(priv_dir, Config), Short, All#{args => Args}),
+    Given = All#{args => Args, deadlines => ?config(deadlines, Config)},
+    Node = epmesh_world:node(?config(priv_dir, Config), Short, Given),
     Node#{short => Short}.
 
 kill(#{control := Control} = Node) ->
@@ -367,6 +386,8 @@ stop(#{control := Control}) ->
 name(#{node := Name}) -> Name.
 
 info(Node) -> call(Node, {epmesh, info, []}).
+
+registered(Node) -> maps:get(registered, maps:get(registration, info(Node))).
 
 connected(Node) -> call(Node, {erlang, nodes, [connected]}).
 
@@ -397,9 +418,9 @@ traffic({A, B} = Pair) ->
 flows({A, B}) ->
     Rounds = fun() -> call(A, {epmesh_traffic, rounds, [name(B)]}) end,
     Before = Rounds(),
-    epmesh_world:until(fun() -> Rounds() > Before + 2 end, 60000).
+    until(fun() -> Rounds() > Before + 2 end).
 
 %% Waits until a node has neither a connection nor a stream.
 alone(Node) ->
     Left = fun() -> {connected(Node), maps:get(streams, info(Node))} end,
-    epmesh_world:until(fun() -> Left() =:= {[], 0} orelse {name(Node), Left()} end, 60000).
+    until(fun() -> Left() =:= {[], 0} orelse {name(Node), Left()} end).

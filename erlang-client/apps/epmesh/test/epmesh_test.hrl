@@ -2,5 +2,8 @@
 %% verdict on a busy machine.
 -define(HANG, 120000).
 
+%% A deadline that a test needs to pass. Nothing else in that test may need to beat it.
+-define(SHORT, 100).
+
 %% The bound of a whole test. It is longer than a wait, so that the wait can say what is missing.
 -define(CASE_SECONDS, (5 * ?HANG div 1000)).

@@ -1,6 +1,8 @@
 %% What epmesh_stream_SUITE runs on its nodes.
 -module(epmesh_traffic).
 
+-include("epmesh_test.hrl").
+
 -export([start/1, rounds/1, echo/1, sink/0, send/2, count/0, hog/1, reload/0, fill/1, knock/3]).
 
 %% Sends numbered messages to a node, and checks their echoes. Any other message ends it.
@@ -48,12 +50,12 @@ hog(Node) ->
     Echo = spawn(Node, ?MODULE, echo, [self()]),
     process_flag(priority, high),
     Echo ! back,
-    spin(erlang:monotonic_time(second) + 15).
+    spin(erlang:monotonic_time(millisecond) + ?HANG).
 
 spin(Deadline) ->
     receive
         back -> true
-    after 0 -> erlang:monotonic_time(second) < Deadline andalso spin(Deadline)
+    after 0 -> erlang:monotonic_time(millisecond) < Deadline andalso spin(Deadline)
     end.
 
 %% As a release upgrade does.

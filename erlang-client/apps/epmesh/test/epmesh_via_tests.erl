@@ -47,7 +47,8 @@ session_closedByTheForward_triesAgainSoon_test() ->
             {ok, First} = gen_tcp:accept(Listener, ?HANG),
             read_hello(First),
             ok = gen_tcp:close(First),
-            ?assertMatch({ok, _}, gen_tcp:accept(Listener, ?HANG))
+            {ok, _} = gen_tcp:accept(Listener, ?HANG),
+            ?assertMatch(#{link := connecting, outage := closed}, epmesh_session:info())
         after
             epmesh_epmd:stop()
         end

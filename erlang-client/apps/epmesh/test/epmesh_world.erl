@@ -7,13 +7,17 @@
 %% and OTP_UNDER_TEST_EBIN that of the modules compiled with it.
 -module(epmesh_world).
 
+-include("epmesh_test.hrl").
+
 -export([free_port/0, peer/2, peer/4, kill/1, signal/2, gone/1]).
 -export([c_epmd/1, c_epmd/2, said_until/2, stop_epmd/1, listener/1]).
 -export([node/3, stop/1, stop_all/0, call/2, log/1, crashes/1]).
 -export([is_other_release/0, ebin/0, tests/0, flags/0, tls/1, erl/3]).
--export([spawned/3, until/2, until/1]).
+-export([spawned/3, until/2, until/1, keep/1, release/1]).
+-export([deadlines/1, give_deadlines/1, give_deadlines/2, await_full_name/2, synced_log/1]).
 
--define(PATIENCE_MS, 20000).
+%% The line after a program's output.
+-define(ENDED, "epmesh_world_program_ended").
 
 %% A port that was free a moment ago.
 free_port() ->
@@ -42,7 +46,9 @@ peer(Dir, Port, Flags, By) ->
 %% id may belong to another program by then. The id of the shell's process group cannot.
 spawned(Command, Args, Port) ->
     %% The child prints its id itself, so that it comes before the program's output.
-    Script = "/bin/sh -c 'echo $$; exec \"$@\"' sh \"$@\" </dev/null & cat >/dev/null; kill -9 0",
+    Script =
+        "{ /bin/sh -c 'echo $$; exec \"$@\"' sh \"$@\"; echo " ?ENDED "; } </dev/null & "
+        "cat >/dev/null; kill -9 0",
     Process = open_port(
         {spawn_executable, "/bin/sh"},
         [{args, ["-c", Script, "sh", Command | Args]}, {line, 1000}, stderr_to_stdout]
@@ -50,17 +56,19 @@ spawned(Command, Args, Port) ->
     receive
         {Process, {data, {eol, Pid}}} ->
             #{process => Process, pid => list_to_integer(Pid), port => Port}
-    after ?PATIENCE_MS -> error({not_spawned, Command})
+    after ?HANG -> error({not_spawned, Command})
     end.
 
 until_up(Process, Said) ->
     receive
+        {Process, {data, {eol, ?ENDED}}} ->
+            error({peer_has_ended, lists:reverse(Said)});
         {Process, {data, {_, Line}}} ->
             case string:find(Line, " is up: ") of
                 nomatch -> until_up(Process, [Line | Said]);
                 _ -> ok
             end
-    after 3 * ?PATIENCE_MS ->
+    after ?HANG ->
         error({peer_is_not_up, lists:reverse(Said)})
     end.
 
@@ -92,7 +100,7 @@ said_until(#{process := Process} = Started, Text) ->
                 nomatch -> [Line | said_until(Started, Text)];
                 _ -> [Line]
             end
-    after ?PATIENCE_MS ->
+    after ?HANG ->
         error({not_said, Text})
     end.
 
@@ -129,6 +137,58 @@ accept(Listen, Treat) ->
     ok = gen_tcp:controlling_process(Socket, Servant),
     Servant ! go,
     accept(Listen, Treat).
+
+%% Calls Start in a process that outlives init_per_suite, and so do its peers and nodes.
+-spec keep(fun(() -> Result)) -> {Keeper :: pid(), Result}.
+keep(Start) ->
+    Caller = self(),
+    {Keeper, Monitor} = spawn_monitor(fun() ->
+        Caller ! {self(), Start()},
+        receive
+            release -> stop_all()
+        end
+    end),
+    receive
+        {Keeper, Result} -> {Keeper, Result};
+        {'DOWN', Monitor, process, _, Reason} -> error(Reason)
+    end.
+
+-spec release(Keeper :: pid()) -> ok.
+release(Keeper) ->
+    Monitor = monitor(process, Keeper),
+    Keeper ! release,
+    receive
+        {'DOWN', Monitor, process, _, _} -> ok
+    end.
+
+%% The variable that gives a client these deadlines, by their names in calls of
+%% epmesh_deadline:ms/2, or `all`. The others stay as they are in this VM.
+-spec deadlines(#{atom() => pos_integer()}) -> {string(), string()}.
+deadlines(Given) ->
+    Name = "TEST_EPMESH_DEADLINES",
+    Entries = [lists:concat([Key, "=", Ms, " "]) || {Key, Ms} <- maps:to_list(Given)],
+    {Name, lists:append(Entries) ++ os:getenv(Name, "")}.
+
+%% Changes the deadlines of this VM's client. One that has begun keeps its time.
+-spec give_deadlines(#{atom() => pos_integer()}) -> true.
+give_deadlines(Given) ->
+    {Name, Value} = deadlines(Given),
+    os:putenv(Name, Value).
+
+%% The same for a node. It replaces those that the node was given before.
+-spec give_deadlines(map(), #{atom() => pos_integer()}) -> true.
+give_deadlines(Node, Given) ->
+    call(Node, {os, putenv, tuple_to_list(deadlines(Given))}).
+
+%% A peer must ask a node without the client for its host part. Only then do rules find it.
+-spec await_full_name(Asker :: map(), node()) -> ok.
+await_full_name(Asker, Name) ->
+    until(fun() ->
+        case call(Asker, {epmesh, lookup, [Name]}) of
+            {ok, #{host_is := verified}} -> true;
+            Other -> Other
+        end
+    end).
 
 %% Whether nodes run on another release than this VM.
 is_other_release() ->
@@ -182,14 +242,16 @@ tls(Dir) ->
     ["-ssl_dist_optfile", Options].
 
 %% Starts a node. Options: port (of epmd or peer), flags (default: flags()), more args, env, host,
-%% longnames, wait_boot, exec.
+%% longnames, wait_boot, exec, deadlines (see deadlines/1).
 node(Dir, Name, Options) ->
     #{port := Port} = Options,
     Log = filename:join(Dir, atom_to_list(Name) ++ "-" ++ unique() ++ ".log"),
     Logger = io_lib:format(
         "[{handler,default,logger_std_h,#{config=>#{file=>~p}}}]", [Log]
     ),
-    Env = [{"ERL_EPMD_PORT", integer_to_list(Port)} | maps:get(env, Options, [])],
+    Env =
+        [{"ERL_EPMD_PORT", integer_to_list(Port)}, deadlines(maps:get(deadlines, Options, #{}))] ++
+            maps:get(env, Options, []),
     Args =
         maps:get(flags, Options, flags()) ++ maps:get(args, Options, []) ++ controllable() ++
             ["-kernel", "logger", lists:flatten(Logger)],
@@ -203,13 +265,13 @@ node(Dir, Name, Options) ->
         shutdown => close,
         longnames => maps:get(longnames, Options, false),
         connection => standard_io,
-        wait_boot => maps:get(wait_boot, Options, ?PATIENCE_MS),
+        wait_boot => maps:get(wait_boot, Options, ?HANG),
         args => Args,
         env => Env
     },
     Exec = maps:get(exec, Options, erl_command()),
     {ok, Control, Full} = peer:start_link(Start#{exec => Exec}),
-    Pid = list_to_integer(peer:call(Control, os, getpid, [], ?PATIENCE_MS)),
+    Pid = list_to_integer(peer:call(Control, os, getpid, [], ?HANG)),
     Node = #{control => Control, node => Full, log => Log, pid => Pid},
     _ = put(?MODULE, [Node | started()]),
     Node.
@@ -247,13 +309,19 @@ stop(Node) ->
     gone(Node).
 
 call(#{control := Control}, {Module, Function, Args}) ->
-    peer:call(Control, Module, Function, Args, ?PATIENCE_MS).
+    peer:call(Control, Module, Function, Args, ?HANG).
 
 log(#{log := Log}) ->
     case file:read_file(Log) of
         {ok, Text} -> Text;
         {error, enoent} -> <<>>
     end.
+
+%% With all that the node has logged until now. The handler reports an error after 10 s.
+-spec synced_log(map()) -> binary().
+synced_log(Node) ->
+    until(fun() -> call(Node, {logger_std_h, filesync, [default]}) =:= ok end),
+    log(Node).
 
 %% The lines about crashes in a node's log.
 crashes(Node) ->
@@ -277,12 +345,12 @@ output(Process, Said) ->
     receive
         {Process, {data, Data}} -> output(Process, <<Said/binary, Data/binary>>);
         {Process, {exit_status, Status}} -> {Status, Said}
-    after ?PATIENCE_MS -> error({no_end, Said})
+    after ?HANG -> error({no_end, Said})
     end.
 
 %% Waits until something is true; fails with its last value.
 until(Holds) ->
-    until(Holds, ?PATIENCE_MS).
+    until(Holds, ?HANG).
 
 until(Holds, PatienceMs) ->
     until_deadline(Holds, erlang:monotonic_time(millisecond) + PatienceMs).
