@@ -91,6 +91,13 @@ final class AddNodeCommand implements Command {
                 client.settings(), peers, new MappingProbes(client, epmdPort, timeout));
     }
 
+    private static String loopbackNote(MappingRequest request) {
+        return request.sharesLoopback()
+                ? "\nnote: %s is a loopback address, so each host that uses the mapping needs its own tunnel there"
+                        .formatted(request.hostName())
+                : "";
+    }
+
     private static String registered(NodeEntry entry) {
         return "; the node is registered, so lookups return "
                 + NodeTable.endpoint(entry.address(), entry.port())
@@ -102,7 +109,7 @@ final class AddNodeCommand implements Command {
         FullName name = Arguments.node(node);
         EndpointArgument address = Arguments.endpoint(endpoint);
         int port = address.port().orElseThrow();
-        var _ =
+        MappingRequest request =
                 Arguments.checked(() ->
                         new MappingRequest(name, address.host(), Optional.empty(), port, override));
         return peer.write(
@@ -110,6 +117,7 @@ final class AddNodeCommand implements Command {
                         peer.done(
                                 "added %s at %s".formatted(name, endpoint)
                                         + notes(client, name)
+                                        + loopbackNote(request)
                                         + awaitHostsFile(client, name.host())),
                 client ->
                         override

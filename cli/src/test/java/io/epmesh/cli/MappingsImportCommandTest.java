@@ -146,9 +146,12 @@ class MappingsImportCommandTest {
     }
 
     @Test
-    void loopbackAddress_isImportedWithANote() throws Exception {
+    void loopbackAddress_isImportedOrAdded_withANote() throws Exception {
         assertThat(imported(peer, "a@db 127.0.0.1:1\nb@localhost 127.0.0.1:2\nc@here 3", 0))
                 .contains("3 added", "note: mappings to a loopback address: 1.");
+        assertThat(run(peer, 0, "add-node", "d@here", "127.0.0.1:4"))
+                .contains("note: 127.0.0.1 is a loopback address");
+        assertThat(run(peer, 0, "add-node", "d@here", "localhost:4")).doesNotContain("loopback");
     }
 
     @Test
