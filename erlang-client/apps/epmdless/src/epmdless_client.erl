@@ -1,16 +1,13 @@
-%% epmdless's epmd module with variable ports, for nodes with an epmesh peer. It is used as before:
-%% erl -epmd_module epmdless_client. A node that add_node/2 adds on one node is known to all.
+%% epmdless's epmd module with variable ports. It is used as before: erl -epmd_module
+%% epmdless_client. With a peer, a node that add_node/2 adds on one node is known to all.
 %%
-%% ERL_DIST_PORT is the port to listen on. In a remote shell, which does not listen, it is the port
-%% of the node to reach if no peer knows that node. EPMDLESS_REMSH_PORT does the same in any node.
+%% ERL_DIST_PORT is the port to listen on. An unknown node is tried at EPMDLESS_REMSH_PORT, or
+%% otherwise at ERL_DIST_PORT.
 -module(epmdless_client).
 
 -export([start_link/0, register_node/2, register_node/3, listen_port_please/2]).
--export([address_please/3, port_please/2, port_please/3, names/0, names/1]).
+-export([address_please/3, plain_address/3, port_please/2, port_please/3, names/0, names/1]).
 -export([add_node/2, add_node/4, remove_node/1, list_nodes/0, get_info/0]).
-
-%% A mapping in epmdless's format.
--type listed() :: {{Name :: string(), inet:ip_address()}, {Host :: string(), inet:port_number()}}.
 
 -spec start_link() -> {ok, pid()} | ignore | {error, term()}.
 start_link() ->
@@ -27,29 +24,35 @@ register_node(Name, Port, Driver) ->
 
 -spec listen_port_please(atom() | string(), term()) -> {ok, inet:port_number()}.
 listen_port_please(Name, Host) ->
-    case {epmesh_epmd:listen_port_please(Name, Host), epmdless_port:dist()} of
-        {{ok, 0}, {ok, Port}} -> {ok, Port};
-        {Given, _} -> Given
+    case {epmdless_port:dist(), epmesh_epmd:listen_port_please(Name, Host)} of
+        {{ok, Port}, _} -> {ok, Port};
+        {error, Given} -> Given
     end.
 
--spec address_please(string(), string(), inet | inet6) ->
-    {ok, inet:ip_address(), inet:port_number(), 5..6} | {ok, inet:ip_address()} | {error, term()}.
+-spec address_please(string(), string(), inet | inet6) -> epmdless_lookup:found().
 address_please(Name, Host, Family) ->
-    epmesh_epmd:address_please(Name, Host, Family).
+    epmdless_lookup:address_please(Name, Host, Family, fallback()).
 
--spec port_please(atom() | string(), term()) ->
-    {port, inet:port_number(), non_neg_integer()} | noport | closed | {error, term()}.
+%% For epmesh:diagnose/1.
+-spec plain_address(string(), string(), inet | inet6) -> epmdless_lookup:found().
+plain_address(Name, Host, Family) ->
+    epmdless_lookup:plain_address(Name, Host, Family, fallback()).
+
+-spec port_please(atom() | string(), term()) -> epmdless_lookup:port_found().
 port_please(Name, Host) ->
     port_please(Name, Host, infinity).
 
-%% ERL_DIST_PORT counts as another node's port only in a remote shell. In nodes that listen,
-%% epmdless led unknown names back to the node itself.
--spec port_please(atom() | string(), term(), timeout()) ->
-    {port, inet:port_number(), non_neg_integer()} | noport | closed | {error, term()}.
+-spec port_please(atom() | string(), term(), timeout()) -> epmdless_lookup:port_found().
 port_please(Name, Host, Timeout) ->
-    case epmesh_epmd:port_please(Name, Host, Timeout) of
-        {port, _, _} = Found -> Found;
-        Other -> epmdless_port:remsh(Other)
+    epmdless_lookup:port_please(Name, Host, Timeout, fallback()).
+
+%% With -erl_epmd_port no epmd is asked, and the flag's port would pass for its answer.
+fallback() ->
+    Given = epmdless_port:first([epmdless_port:remsh(), epmdless_port:dist()]),
+    case {Given, epmdless_port:flag()} of
+        {{ok, Port}, error} -> {guess, Port};
+        {{ok, Port}, {ok, _}} -> {fixed, Port};
+        {error, _} -> none
     end.
 
 -spec names() -> {ok, [{string(), inet:port_number()}]} | {error, term()}.
@@ -62,35 +65,27 @@ names(Host) ->
 
 -spec add_node(node(), inet:port_number()) -> ok | {error, term()}.
 add_node(Node, Port) ->
-    epmesh:add_node(Node, Port).
+    epmdless_mappings:add(Node, named, Port).
 
 %% Adds a node Name@Host at an address, without resolving Host.
--spec add_node(atom() | string(), atom() | string(), inet:ip_address(), inet:port_number()) ->
+-spec add_node(epmesh:name(), epmdless_mappings:host(), inet:ip_address(), inet:port_number()) ->
     ok | {error, term()}.
 add_node(Name, Host, Address, Port) ->
-    case epmesh_text:full_name(Name, Host) of
-        {ok, Node} -> epmesh:add_node(Node, Address, Port);
+    case epmesh_text:full_name(Name, host_text(Host)) of
+        {ok, Node} -> epmdless_mappings:add(Node, {at, Address}, Port);
         error -> {error, {bad_name, Name}}
     end.
 
+host_text(Host) when is_tuple(Host) -> inet:ntoa(Host);
+host_text(Host) -> Host.
+
 -spec remove_node(node()) -> ok | {error, term()}.
 remove_node(Node) ->
-    epmesh:remove_node(Node).
+    epmdless_mappings:remove(Node).
 
-%% The mappings of the mesh, in epmdless's format.
--spec list_nodes() -> [listed()] | {error, term()}.
+-spec list_nodes() -> [epmdless_mappings:listed()] | {error, term()}.
 list_nodes() ->
-    case epmesh:list_nodes() of
-        {error, _} = Error -> Error;
-        Mappings -> lists:map(fun listed/1, Mappings)
-    end.
-
-listed(#{node := Node, address := Address, port := Port}) ->
-    [Name, Host] = binary:split(Node, <<"@">>),
-    {
-        {unicode:characters_to_list(Name), Address},
-        {unicode:characters_to_list(Host), Port}
-    }.
+    epmdless_mappings:list().
 
 %% The port that this node listens on. If it does not listen: ERL_DIST_PORT, or 0.
 -spec get_info() -> [{dist_port, inet:port_number()}].

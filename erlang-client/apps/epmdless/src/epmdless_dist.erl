@@ -5,41 +5,21 @@
 
 -spec add_node(node(), inet:port_number()) -> ok | {error, term()}.
 add_node(Node, Port) ->
-    epmesh:add_node(Node, Port).
+    epmdless_mappings:add(Node, named, Port).
 
--spec add_node(node(), atom() | string() | inet:ip_address(), inet:port_number()) ->
-    ok | {error, term()}.
+-spec add_node(node(), epmdless_mappings:host(), inet:port_number()) -> ok | {error, term()}.
 add_node(Node, Host, Port) ->
-    epmesh:add_node(Node, Host, Port).
+    epmdless_mappings:add(Node, {at, Host}, Port).
 
 -spec remove_node(node()) -> ok | {error, term()}.
 remove_node(Node) ->
-    epmesh:remove_node(Node).
+    epmdless_mappings:remove(Node).
 
--spec list_nodes() ->
-    [{{string(), inet:ip_address()}, {string(), inet:port_number()}}] | {error, term()}.
+-spec list_nodes() -> [epmdless_mappings:listed()] | {error, term()}.
 list_nodes() ->
-    epmdless_client:list_nodes().
+    epmdless_mappings:list().
 
-%% Replaces all mappings of the mesh. Not atomic: it stops at the first write that fails.
+%% Replaces the mappings that this node has added. Those of other nodes stay.
 -spec set_nodes([{node(), inet:port_number()}]) -> ok | {error, term()}.
 set_nodes(Nodes) ->
-    case epmesh:list_nodes() of
-        {error, _} = Error ->
-            Error;
-        Mappings ->
-            Kept = [atom_to_binary(Node, utf8) || {Node, _} <- Nodes],
-            Gone = [Node || #{node := Node} <- Mappings, not lists:member(Node, Kept)],
-            Writes =
-                [fun() -> epmesh:remove_node(Node) end || Node <- Gone] ++
-                    [fun() -> epmesh:add_node(Node, Port) end || {Node, Port} <- Nodes],
-            write(Writes)
-    end.
-
-write([]) ->
-    ok;
-write([Write | Others]) ->
-    case Write() of
-        ok -> write(Others);
-        {error, _} = Error -> Error
-    end.
+    epmdless_mappings:set(Nodes).

@@ -3,7 +3,7 @@
 -module(epmdless_static).
 
 -export([start_link/0, register_node/2, register_node/3, listen_port_please/2]).
--export([address_please/3, port_please/2, port_please/3, names/0, names/1]).
+-export([address_please/3, plain_address/3, port_please/2, port_please/3, names/0, names/1]).
 
 -spec start_link() -> {ok, pid()} | ignore | {error, term()}.
 start_link() ->
@@ -27,22 +27,34 @@ listen_port_please(Name, Host) ->
 
 %% The mesh takes precedence over the common port: its addresses need no resolver, and nodes on
 %% other ports are reached too.
--spec address_please(string(), string(), inet | inet6) ->
-    {ok, inet:ip_address(), inet:port_number(), 5..6} | {ok, inet:ip_address()} | {error, term()}.
+-spec address_please(string(), string(), inet | inet6) -> epmdless_lookup:found().
 address_please(Name, Host, Family) ->
-    epmesh_epmd:address_please(Name, Host, Family).
+    epmdless_lookup:address_please(Name, Host, Family, fallback()).
 
--spec port_please(atom() | string(), term()) ->
-    {port, inet:port_number(), non_neg_integer()} | noport | closed | {error, term()}.
+%% For epmesh:diagnose/1.
+-spec plain_address(string(), string(), inet | inet6) -> epmdless_lookup:found().
+plain_address(Name, Host, Family) ->
+    epmdless_lookup:plain_address(Name, Host, Family, fallback()).
+
+-spec port_please(atom() | string(), term()) -> epmdless_lookup:port_found().
 port_please(Name, Host) ->
     port_please(Name, Host, infinity).
 
--spec port_please(atom() | string(), term(), timeout()) ->
-    {port, inet:port_number(), non_neg_integer()} | noport | closed | {error, term()}.
+-spec port_please(atom() | string(), term(), timeout()) -> epmdless_lookup:port_found().
 port_please(Name, Host, Timeout) ->
-    case epmdless_port:dist() of
-        {ok, Port} -> {port, Port, 6};
-        error -> epmesh_epmd:port_please(Name, Host, Timeout)
+    epmdless_lookup:port_please(Name, Host, Timeout, fallback()).
+
+fallback() ->
+    case epmdless_port:first([epmdless_port:dist(), flag()]) of
+        {ok, Port} -> {fixed, Port};
+        error -> none
+    end.
+
+%% epmesh_lookup knows the flag's new spelling, which takes precedence.
+flag() ->
+    case epmesh_listening:node_listen_port() of
+        undefined -> epmdless_port:flag();
+        {ok, _} -> error
     end.
 
 -spec names() -> {ok, [{string(), inet:port_number()}]} | {error, term()}.

@@ -1,4 +1,4 @@
-%% The documented uses of epmdless, with a peer.
+%% The documented uses of epmdless, with and without a peer.
 -module(epmdless_SUITE).
 
 -include_lib("common_test/include/ct.hrl").
@@ -10,13 +10,23 @@
 all() ->
     [
         variablePorts_addNodeOnOneNode_makesAFullMesh,
-        setNodes_replacesAllMappings,
+        setNodes_replacesTheOwnMappings,
         remoteShell_takesThePortFromTheEnvironment,
         staticPort_isThatOfEveryNode,
         protoDist_takesItsPort,
         protoDist_takesItsTransport,
         protoDist_whileAnApplicationStops_connects,
-        withoutPeer_addNodeSaysSo
+        commonPort_reachesNodesThatHaveNotMoved,
+        commonPort_comesAfterMappingsAndTheMesh,
+        takenName_doesNotEndTheStart,
+        withoutPeer_mappingsWorkAndAreLoggedOnce,
+        withoutPeer_anyNameOfTheHostFindsTheNode,
+        withoutToken_mappingsHoldOnTheirNode,
+        peerAppears_sharesOnceAndARemovalHolds,
+        lateChanges_replaceOnlyOlderMappings,
+        olderPeer_getsNoLateChange,
+        hostThatOnlyTheNodeResolves_isSharedByAddress,
+        otherEpmdModule_getsTheErrorsOfTheMesh
     ].
 
 suite() ->
@@ -71,7 +81,7 @@ variablePorts_addNodeOnOneNode_makesAFullMesh(Config) ->
     ),
     ?assertEqual([], lists:flatmap(fun epmesh_world:crashes/1, [A, B, C])).
 
-setNodes_replacesAllMappings(Config) ->
+setNodes_replacesTheOwnMappings(Config) ->
     Port = epmesh_world:free_port(),
     _ = epmesh_world:peer(?config(dir, Config), Port),
     A = start(Config, Port, a, epmdless_client, []),
@@ -95,8 +105,11 @@ setNodes_replacesAllMappings(Config) ->
         lists:sort(Do(list_nodes, []))
     ),
     ?assertEqual({error, {bad_port, 0}}, Do(set_nodes, [[{'x@localhost', 0}]])),
+    B = start(Config, Port, b, epmdless_client, []),
+    ?assertEqual(ok, dist(B, set_nodes, [[{nohost, 9000}, {'v@localhost', 9003}]])),
+    logged_once(B, "set_nodes leaves out nohost"),
     ?assertEqual(ok, Do(set_nodes, [[]])),
-    ?assertEqual([], Do(list_nodes, [])).
+    lists_ports(A, [{"v", 9003}]).
 
 remoteShell_takesThePortFromTheEnvironment(Config) ->
     APort = epmesh_world:free_port(),
@@ -115,8 +128,9 @@ remoteShell_takesThePortFromTheEnvironment(Config) ->
     ?assertEqual({0, <<"pong">>}, Ask("EPMDLESS_REMSH_PORT", APort, Deaf)),
     ?assertEqual({0, <<"pong">>}, Ask("EPMDLESS_REMSH_PORT", APort, [])),
     ?assertEqual({0, <<"pang">>}, Ask("ERL_DIST_PORT", epmesh_world:free_port(), Deaf)),
-    %% In a node that listens, the port is its own.
-    ?assertEqual({0, <<"pang">>}, Ask("ERL_DIST_PORT", epmesh_world:free_port(), [])).
+    %% A node that listens finds itself at that port, and logs that, as with the original.
+    {0, Said} = Ask("ERL_DIST_PORT", epmesh_world:free_port(), []),
+    ?assertNotEqual(nomatch, string:find(Said, "pang")).
 
 staticPort_isThatOfEveryNode(Config) ->
     Port = str(epmesh_world:free_port()),
@@ -186,13 +200,238 @@ protoDist_whileAnApplicationStops_connects(Config) ->
 proto() ->
     ["-proto_dist", "epmdless_proto"].
 
-withoutPeer_addNodeSaysSo(Config) ->
+%% The plain nodes stand for those that still have the original library.
+commonPort_reachesNodesThatHaveNotMoved(Config) ->
+    Port = str(epmesh_world:free_port()),
+    Nobody = epmesh_world:free_port(),
+    One = fun(Host, Flags) ->
+        epmesh_world:node(?config(dir, Config), app, #{
+            port => Nobody,
+            host => Host,
+            longnames => true,
+            flags => Flags,
+            env => [{"ERL_DIST_PORT", Port}],
+            args => ["-kernel", "inet_dist_use_interface", address(Host)]
+        })
+    end,
+    Plain = ["-start_epmd", "false", "-erl_epmd_port", Port, "-setcookie", "epmesh"],
+    Moved = One("127.0.0.2", flags(epmdless_client)),
+    Old = One("127.0.0.3", Plain),
+    _ = One("127.0.0.4", Plain),
+    ?assertEqual(pong, ping(Old, 'app@127.0.0.4')),
+    ?assertEqual(ok, mesh(Moved, diagnose, ['app@127.0.0.3'])),
+    ?assertEqual(pong, ping(Moved, 'app@127.0.0.3')),
+    epmesh_world:until(fun() -> nodes_of(Moved) =:= ['app@127.0.0.3', 'app@127.0.0.4'] end).
+
+commonPort_comesAfterMappingsAndTheMesh(Config) ->
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    [APort, BPort, Closed] = [epmesh_world:free_port() || _ <- [a, b, closed]],
+    A = start(Config, Port, a, epmdless_client, [{"ERL_DIST_PORT", str(APort)}]),
+    _ = start(Config, Port, b, epmdless_client, [{"ERL_DIST_PORT", str(BPort)}]),
+    ?assertEqual(APort, port(A, "unknown")),
+    true = epmesh_world:call(A, {os, putenv, ["EPMDLESS_REMSH_PORT", "8009"]}),
+    ?assertEqual(8009, port(A, "unknown")),
+    leads(A, "b", BPort),
+    %% A forwarded port counts, an outdated one does not.
+    Forwarded = epmesh_proxy:start(BPort),
+    ok = dist(A, add_node, ['b@localhost', maps:get(port, Forwarded)]),
+    leads(A, "b", maps:get(port, Forwarded)),
+    ok = dist(A, add_node, ['b@localhost', Closed]),
+    leads(A, "b", BPort).
+
+takenName_doesNotEndTheStart(Config) ->
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:c_epmd(Port),
+    First = start(Config, Port, a, epmdless_client, []),
+    epmesh_world:until(fun() -> registered(First) =:= epmd end),
+    Second = start(Config, Port, a, epmdless_client, []),
+    ?assert(epmesh_world:call(Second, {erlang, is_alive, []})).
+
+withoutPeer_mappingsWorkAndAreLoggedOnce(Config) ->
+    [Nobody, BPort] = [epmesh_world:free_port() || _ <- [nobody, b]],
+    A = start(Config, Nobody, a, epmdless_client, []),
+    _ = start(Config, Nobody, b, epmdless_client, [{"ERL_DIST_PORT", str(BPort)}]),
+    ?assertEqual([], dist(A, list_nodes, [])),
+    ?assertEqual(ok, dist(A, add_node, ['b@localhost', BPort])),
+    ?assertEqual(pong, ping(A, 'b@localhost')),
+    ?assertEqual(ok, dist(A, set_nodes, [[{'b@localhost', BPort}, {'c@localhost', 8003}]])),
+    ?assertEqual([{"b", BPort}, {"c", 8003}], ports(A)),
+    logged_once(A, "mapping of c@localhost holds only on this node: no peer answers"),
+    logged_once(A, "mapping of b@localhost"),
+    ?assertEqual(ok, dist(A, remove_node, ['c@localhost'])),
+    ?assertEqual([{{"b", {127, 0, 0, 1}}, {"localhost", BPort}}], dist(A, list_nodes, [])),
+    ?assertEqual(unknown, port(A, "c")),
+    ?assertEqual({error, {bad_port, 0}}, dist(A, add_node, ['b@localhost', 0])),
+    ?assertEqual({error, {bad_host, {1, 2}}}, dist(A, add_node, ['b@localhost', {1, 2}, 1])),
+    ?assertEqual({error, {bad_name, b}}, dist(A, remove_node, [b])),
+    ?assertEqual([], epmesh_world:crashes(A)).
+
+withoutPeer_anyNameOfTheHostFindsTheNode(Config) ->
     A = start(Config, epmesh_world:free_port(), a, epmdless_client, []),
-    ?assertEqual(
-        {error, no_peer}, epmesh_world:call(A, {epmdless_client, add_node, ['b@localhost', 8002]})
-    ),
-    ?assertEqual({error, no_peer}, epmesh_world:call(A, {epmdless_client, list_nodes, []})),
-    ?assertEqual({error, no_peer}, epmesh_world:call(A, {epmdless_dist, set_nodes, [[]]})).
+    Here = {127, 0, 0, 1},
+    Client = fun(F, Args) -> epmesh_world:call(A, {epmdless_client, F, Args}) end,
+    ?assertEqual(ok, Client(add_node, ["b", Here, Here, 8002])),
+    ?assertEqual({port, 8002, 6}, Client(port_please, ["b", Here])),
+    ?assertEqual(8002, port(A, "b")),
+    ?assertEqual(ok, Client(remove_node, ['b@localhost'])),
+    ?assertEqual([], Client(list_nodes, [])).
+
+withoutToken_mappingsHoldOnTheirNode(Config) ->
+    Dir = ?config(dir, Config),
+    [Token, Copy] = [filename:join(Dir, Name) || Name <- ["operator", "copy"]],
+    ok = file:write_file(Token, "0123456789abcdef"),
+    ok = file:change_mode(Token, 8#600),
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(Dir, Port, ["--gossip-port", "0", "--operator-file", Token], []),
+    Operator = start(Config, Port, op, epmesh_epmd, [{"EPMESH_OPERATOR_FILE", Token}]),
+    A = start(Config, Port, a, epmdless_client, []),
+    [ok = mesh(Operator, add_node, [Node, 8001]) || Node <- [old@localhost, gone@localhost]],
+    leads(A, "gone", 8001),
+    [ok = dist(A, add_node, [N, 8002]) || N <- [old@localhost, x@localhost, y@localhost]],
+    ok = dist(A, remove_node, [gone@localhost]),
+    ?assertEqual([8002, 8002, unknown], [port(A, Name) || Name <- ["old", "x", "gone"]]),
+    ?assertEqual([{"old", 8002}, {"x", 8002}, {"y", 8002}], ports(A)),
+    ?assertEqual([{"gone", 8001}, {"old", 8001}], ports(Operator)),
+    logged_once(A, "or run \"epmesh add-node x@localhost 8002\""),
+    logged_once(A, "or run \"epmesh remove-node gone@localhost\""),
+
+    %% What the operator does later also holds on this node.
+    ok = mesh(Operator, add_node, [x@localhost, 8003]),
+    leads(A, "x", 8003),
+    ok = mesh(Operator, remove_node, [x@localhost]),
+    leads(A, "x", unknown),
+
+    true = epmesh_world:call(A, {os, putenv, ["EPMESH_OPERATOR_FILE", Copy]}),
+    logged_once(A, "mapping of y@localhost holds only on this node: the operator token cannot"),
+    ok = file:rename(Token, Copy),
+    lists_ports(Operator, [{"old", 8002}, {"y", 8002}]),
+    logged_once(A, "or run \"epmesh add-node y@localhost 8002\"").
+
+peerAppears_sharesOnceAndARemovalHolds(Config) ->
+    Port = epmesh_world:free_port(),
+    Way = epmdless_way:new(Port, current),
+    A = start(Config, maps:get(port, Way), a, epmdless_client, []),
+    [ok = dist(A, add_node, [Node, 8002]) || Node <- [x@localhost, y@localhost]],
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    Operator = start(Config, Port, op, epmesh_epmd, []),
+    back(Way),
+    lists_ports(Operator, [{"x", 8002}, {"y", 8002}]),
+    ok = mesh(Operator, remove_node, [x@localhost]),
+    leads(A, "x", unknown),
+
+    %% A removal that the node cannot see, while its program repeats the mapping.
+    away(Way, A),
+    ok = mesh(Operator, remove_node, [y@localhost]),
+    [ok = dist(A, add_node, [Node, 8002]) || Node <- [y@localhost, z@localhost]],
+    ?assertEqual(8002, port(A, "y")),
+    back(Way),
+    leads(A, "y", unknown),
+    lists_ports(Operator, [{"z", 8002}]),
+    ?assertEqual([], epmesh_world:crashes(A)).
+
+lateChanges_replaceOnlyOlderMappings(Config) ->
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    Operator = start(Config, Port, op, epmesh_epmd, []),
+    [AWay, BWay] = [epmdless_way:new(Port, current) || _ <- [a, b]],
+    lists:foreach(fun back/1, [AWay, BWay]),
+    A = start(Config, maps:get(port, AWay), a, epmdless_client, []),
+    B = start(Config, maps:get(port, BWay), b, epmdless_client, []),
+    Before = [old@localhost, gone@localhost, kept@localhost],
+    [ok = mesh(Operator, add_node, [N, 8000]) || N <- Before],
+    leads(A, "kept", 8000),
+    away(AWay, A),
+    away(BWay, B),
+    [ok = dist(A, add_node, [N, 8001]) || N <- [old@localhost, new@localhost, both@localhost]],
+    [ok = dist(A, remove_node, [N]) || N <- [gone@localhost, kept@localhost]],
+    next_millisecond(),
+    ok = dist(B, add_node, [both@localhost, 8002]),
+    [ok = mesh(Operator, add_node, [N, 8003]) || N <- [new@localhost, kept@localhost]],
+    back(AWay),
+    AfterA = [{"both", 8001}, {"kept", 8003}, {"new", 8003}, {"old", 8001}],
+    lists_ports(A, AfterA),
+    lists_ports(Operator, AfterA),
+    leads(A, "new", 8003),
+    %% b shares after a has shared, but what counts is when they added.
+    back(BWay),
+    lists_ports(Operator, [{"both", 8002} | tl(AfterA)]),
+    leads(A, "both", 8002).
+
+olderPeer_getsNoLateChange(Config) ->
+    Port = epmesh_world:free_port(),
+    Way = epmdless_way:new(Port, older),
+    A = start(Config, maps:get(port, Way), a, epmdless_client, []),
+    ok = dist(A, add_node, [x@localhost, 8001]),
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    Operator = start(Config, Port, op, epmesh_epmd, []),
+    back(Way),
+    logged_once(A, "the peer is too old"),
+    ?assertEqual([], ports(Operator)),
+    ?assertEqual(8001, port(A, "x")),
+    ok = dist(A, add_node, [x@localhost, 8001]),
+    lists_ports(Operator, [{"x", 8001}]).
+
+hostThatOnlyTheNodeResolves_isSharedByAddress(Config) ->
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    A = start(Config, Port, a, epmdless_client, []),
+    ok = epmesh_world:call(A, {inet_db, set_lookup, [[file]]}),
+    ok = epmesh_world:call(A, {inet_db, add_host, [{192, 0, 2, 7}, ["db.invalid"]]}),
+    ok = dist(A, add_node, ['x@db.invalid', 8001]),
+    epmesh_world:until(fun() ->
+        [{At, P} || #{address := At, port := P} <- mesh(A, list_nodes, [])] =:=
+            [{{192, 0, 2, 7}, 8001}]
+    end).
+
+otherEpmdModule_getsTheErrorsOfTheMesh(Config) ->
+    A = start(Config, epmesh_world:free_port(), a, epmesh_epmd, []),
+    ?assertEqual({error, no_peer}, dist(A, add_node, ['b@localhost', 8002])),
+    ?assertEqual({error, no_peer}, dist(A, list_nodes, [])),
+    ?assertEqual({error, no_peer}, dist(A, set_nodes, [[]])).
+
+registered(Node) ->
+    maps:get(registered, maps:get(registration, mesh(Node, info, []))).
+
+back(Way) ->
+    ok = epmdless_way:open(Way).
+
+away(Way, Node) ->
+    ok = epmdless_way:close(Way),
+    epmesh_world:until(fun() -> maps:get(outage, mesh(Node, info, [])) =/= undefined end).
+
+%% Changes of one millisecond have no order.
+next_millisecond() ->
+    Now = os:system_time(millisecond),
+    epmesh_world:until(fun() -> os:system_time(millisecond) > Now end).
+
+dist(Node, Function, Args) ->
+    epmesh_world:call(Node, {epmdless_dist, Function, Args}).
+
+mesh(Node, Function, Args) ->
+    epmesh_world:call(Node, {epmesh, Function, Args}).
+
+ports(Node) ->
+    [{Name, Port} || {{Name, _}, {_, Port}} <- dist(Node, list_nodes, [])].
+
+lists_ports(Node, Ports) ->
+    epmesh_world:until(fun() -> ports(Node) =:= Ports orelse ports(Node) end).
+
+%% The port that a node would dial for Name@localhost.
+port(Node, Name) ->
+    case epmesh_world:call(Node, {epmdless_client, address_please, [Name, "localhost", inet]}) of
+        {ok, _, Port, _} -> Port;
+        {ok, _} -> unknown
+    end.
+
+leads(Node, Name, Port) ->
+    epmesh_world:until(fun() -> port(Node, Name) =:= Port orelse port(Node, Name) end).
+
+logged_once(Node, Text) ->
+    Count = fun() -> length(binary:matches(epmesh_world:log(Node), list_to_binary(Text))) end,
+    epmesh_world:until(fun() -> Count() > 0 orelse epmesh_world:log(Node) end),
+    ok = epmesh_world:call(Node, {logger_std_h, filesync, [default]}),
+    ?assertEqual(1, Count()).
 
 address(Host) ->
     {ok, Address} = inet:parse_address(Host),

@@ -159,10 +159,11 @@ protocol(Host) ->
 %% The address and the port that distribution would connect to.
 find(Node, Name, Host, Family) ->
     Epmd = net_kernel:epmd_module(),
-    IsClient = lists:member(Epmd, [epmesh_epmd, epmdless_client, epmdless_static]),
+    IsEpmdless = epmesh_own:is_epmdless() andalso erlang:function_exported(Epmd, plain_address, 3),
     Found =
         case erlang:function_exported(Epmd, address_please, 3) of
-            true when IsClient -> epmesh_lookup:plain_address(Name, Host, Family);
+            true when Epmd =:= epmesh_epmd -> epmesh_lookup:plain_address(Name, Host, Family);
+            true when IsEpmdless -> Epmd:plain_address(Name, Host, Family);
             true -> Epmd:address_please(Name, Host, Family);
             false -> erl_epmd:address_please(Name, Host, Family)
         end,

@@ -59,10 +59,10 @@ family(inet_tcp) -> inet;
 family(inet6_tcp) -> inet6;
 family(Family) -> Family.
 
-%% A node with a fixed port starts whatever epmd says, as with erl_epmd.
+%% A node with a fixed port starts whatever epmd says, as with erl_epmd. So does any with epmdless.
 on_taken() ->
-    case {init:get_argument(erl_epmd_port), node_listen_port()} of
-        {error, undefined} -> fail;
+    case {init:get_argument(erl_epmd_port), node_listen_port(), epmesh_own:is_epmdless()} of
+        {error, undefined, false} -> fail;
         _ -> start
     end.
 

@@ -10,6 +10,7 @@
 -module(epmesh_lookup).
 
 -export([address_please/3, plain_address/3, port_please/3, names/1]).
+-export([reach/2, resolve/2, loopback_host/1]).
 
 -define(ASK_MS, epmesh_deadline:ms(ask, 1000)).
 -define(NAMES_MS, epmesh_deadline:ms(ask, 5000)).
@@ -122,6 +123,8 @@ is_mapped(Node) ->
         _ -> false
     end.
 
+%% The host of a name such as x@localhost.
+-spec loopback_host(Node :: binary()) -> {ok, inet:ip_address() | string()} | error.
 loopback_host(Node) ->
     case host_part(Node) of
         <<"localhost">> -> {ok, {127, 0, 0, 1}};
@@ -202,6 +205,8 @@ unknown(Node, Host, Family) ->
 any(inet) -> {0, 0, 0, 0};
 any(inet6) -> {0, 0, 0, 0, 0, 0, 0, 0}.
 
+%% An endpoint as distribution of this family dials it.
+-spec reach(epmesh_names:endpoint(), inet | inet6) -> found().
 reach({Address, Port, Version}, Family) when is_tuple(Address) ->
     case as_family(Address, Family) of
         {ok, Reached} -> {ok, Reached, Port, Version};
@@ -224,6 +229,7 @@ as_family({127, _, _, _}, inet6) -> {ok, {0, 0, 0, 0, 0, 0, 0, 1}};
 as_family({A, B, C, D}, inet6) ->
     {ok, {0, 0, 0, 0, 0, 16#ffff, A bsl 8 + B, C bsl 8 + D}}.
 
+-spec resolve(host(), inet | inet6) -> {ok, inet:ip_address()} | {error, inet:posix()}.
 resolve(Host, Family) when is_binary(Host) -> resolve(binary_to_list(Host), Family);
 resolve(Host, Family) ->
     case self() =:= whereis(net_kernel) of

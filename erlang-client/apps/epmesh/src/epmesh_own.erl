@@ -1,7 +1,7 @@
 %% What this node is: its name and port, whether it is only a tool, and whether it is stopping.
 -module(epmesh_own).
 
--export([remember/1, listener/0, is_stopping/0, is_tool/0]).
+-export([remember/1, listener/0, is_stopping/0, is_tool/0, is_epmdless/0]).
 
 -export_type([listener/0]).
 
@@ -31,6 +31,11 @@ listener() ->
 -spec is_stopping() -> boolean().
 is_stopping() ->
     element(1, init:get_status()) =:= stopping.
+
+%% Whether the epmd module is one of the replacement library for epmdless.
+-spec is_epmdless() -> boolean().
+is_epmdless() ->
+    lists:member(net_kernel:epmd_module(), [epmdless_client, epmdless_static]).
 
 %% Whether this VM serves a command such as rpc or rabbitmqctl. It inherits the variables that are
 %% meant for the application's node, and scripts read its output.

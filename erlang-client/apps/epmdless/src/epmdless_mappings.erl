@@ -1,0 +1,163 @@
+%% What epmdless's functions do with mappings. Runs in the caller's process.
+%%
+%% A VM with another epmd module, or without distribution, would never read mappings of its own.
+%% There the functions act on the mesh alone, and return its errors.
+-module(epmdless_mappings).
+
+-export([add/3, remove/1, list/0, set/1]).
+
+-export_type([host/0, listed/0]).
+
+-type host() :: epmesh_text:text() | inet:ip_address().
+%% A mapping in epmdless's format.
+-type listed() :: {{Name :: string(), inet:ip_address()}, {Host :: string(), inet:port_number()}}.
+
+-spec add(epmesh:name(), named | {at, host()}, inet:port_number()) -> ok | {error, term()}.
+add(Node, Where, Port) ->
+    case {has_own(), Where} of
+        {true, _} -> add_own(Node, Where, Port);
+        {false, named} -> epmesh:add_node(Node, Port);
+        {false, {at, Host}} -> epmesh:add_node(Node, Host, Port)
+    end.
+
+add_own(_Node, _Where, Port) when not is_integer(Port); Port < 1; Port > 65535 ->
+    {error, {bad_port, Port}};
+add_own(Node, Where, Port) ->
+    case {parse(Node), given(Where)} of
+        {{ok, Full, _Short, Named}, {ok, Host}} ->
+            Address = resolve(hd([Text || Text <- [Host, Named], Text =/= undefined])),
+            epmdless_sharing:change(Full, #{host => Host, address => Address, port => Port});
+        {error, _} ->
+            {error, {bad_name, Node}};
+        {_, {error, _} = Error} ->
+            Error
+    end.
+
+given(named) ->
+    {ok, undefined};
+given({at, Host}) ->
+    Text =
+        case is_tuple(Host) of
+            true -> inet:ntoa(Host);
+            false -> Host
+        end,
+    case epmesh_text:to_binary(Text) of
+        {ok, Binary} when Binary =/= <<>> -> {ok, Binary};
+        _ -> {error, {bad_host, Host}}
+    end.
+
+-spec remove(epmesh:name()) -> ok | {error, term()}.
+remove(Node) ->
+    case has_own() andalso parse(Node) of
+        {ok, Full, Short, Host} ->
+            lists:foreach(fun remove_own/1, [Full | aliases(Full, Short, Host)]);
+        error ->
+            {error, {bad_name, Node}};
+        false ->
+            epmesh:remove_node(Node)
+    end.
+
+remove_own(Node) ->
+    ok = epmdless_sharing:change(Node, removed).
+
+%% The node may have been added under another name of its host.
+aliases(Node, Short, Host) ->
+    IsUnknown = epmdless_own:get(Node) =:= undefined andalso epmesh_names:info(Node) =:= undefined,
+    case IsUnknown andalso epmdless_own:all() =/= [] andalso resolve(Host) of
+        Address when is_tuple(Address) -> [Alias || {Alias, _} <- epmdless_own:at(Short, Address)];
+        _ -> []
+    end.
+
+%% The mappings of the mesh, with the changes of this node that the mesh lacks.
+-spec list() -> [listed()] | {error, term()}.
+list() ->
+    case has_own() andalso epmdless_sharing:mappings() of
+        {ok, Mappings} ->
+            with_own(Mappings, [Own || {_, #{shared := false}} = Own <- epmdless_own:all()]);
+        {error, _} ->
+            Known = [Entry || #{source := mapping} = Entry <- epmesh_names:all()],
+            with_own(Known, [Own || {_, #{to := To}} = Own <- epmdless_own:all(), is_listable(To)]);
+        false ->
+            with_mappings(fun(Mappings) -> with_own(Mappings, []) end)
+    end.
+
+is_listable(#{address := undefined}) -> false;
+is_listable(_) -> true.
+
+with_own(Mappings, Changes) ->
+    Own = maps:from_list(Changes),
+    lists:sort(
+        [listed(Node, It) || #{node := Node} = It <- Mappings, not is_map_key(Node, Own)] ++
+            [listed(Node, To) || {Node, #{to := #{} = To}} <- Changes]
+    ).
+
+listed(Node, #{address := Address, port := Port}) ->
+    [Name, Host] = binary:split(Node, <<"@">>),
+    {{unicode:characters_to_list(Name), Address}, {unicode:characters_to_list(Host), Port}}.
+
+%% Replaces the mappings that this node has added. As in epmdless, a node whose name is bad or does
+%% not resolve is left out.
+-spec set([{epmesh:name(), inet:port_number()}]) -> ok | {error, term()}.
+set(Nodes) ->
+    case has_own() of
+        true -> replace([Node || {Node, #{to := #{}}} <- epmdless_own:all()], Nodes);
+        false -> with_mappings(fun(All) -> replace([Node || #{node := Node} <- All], Nodes) end)
+    end.
+
+replace(Before, Nodes) ->
+    Kept = [Full || {Node, _} <- Nodes, {ok, Full, _, _} <- [parse(Node)]],
+    Removed = [remove(Node) || Node <- Before -- Kept],
+    Added = [add_or_skip(Node, Port) || {Node, Port} <- Nodes],
+    hd([Error || {error, _} = Error <- Removed ++ Added] ++ [ok]).
+
+add_or_skip(Node, Port) ->
+    case add(Node, named, Port) of
+        {error, nxdomain} -> skip(Node, "its host does not resolve");
+        {error, {bad_name, _}} -> skip(Node, "it is not a full name (expected: name@host)");
+        Result -> Result
+    end.
+
+skip(Node, Why) ->
+    logger:warning("epmesh: set_nodes leaves out ~tp, because ~s.", [Node, Why]).
+
+with_mappings(Do) ->
+    case epmesh:list_nodes() of
+        {error, _} = Error -> Error;
+        Mappings -> Do(Mappings)
+    end.
+
+has_own() ->
+    whereis(epmesh_sup) =/= undefined andalso epmesh_own:is_epmdless().
+
+parse(Node) ->
+    case epmesh_text:to_binary(Node) of
+        {ok, Full} ->
+            case binary:split(Full, <<"@">>, [global]) of
+                [Short, Host] when Short =/= <<>>, Host =/= <<>> -> {ok, Full, Short, Host};
+                _ -> error
+            end;
+        error ->
+            error
+    end.
+
+%% undefined if the host does not resolve here. The peer may still know it.
+resolve(Host) ->
+    Name = binary_to_list(Host),
+    case inet:parse_strict_address(Name) of
+        {ok, Address} -> Address;
+        {error, einval} -> resolve(Name, [inet | [inet6 || uses_inet6()]])
+    end.
+
+resolve(_Name, []) ->
+    undefined;
+resolve(Name, [Family | Others]) ->
+    case inet:getaddr(Name, Family) of
+        {ok, Address} -> Address;
+        {error, _} -> resolve(Name, Others)
+    end.
+
+uses_inet6() ->
+    case epmesh_own:listener() of
+        #{family := inet} -> false;
+        _ -> true
+    end.

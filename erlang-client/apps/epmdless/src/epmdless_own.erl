@@ -1,0 +1,71 @@
+%% The table of this node's own changes: the mappings that it has added, and the removals that it
+%% could not share yet. Lookups read it in their own process; only epmdless_sharing writes to it.
+-module(epmdless_own).
+
+-export([create/0, put/2, delete/1, get/1, all/0, at/2]).
+
+-export_type([change/0, target/0]).
+
+-type target() :: #{
+    %% As given; undefined for the host in the node's name.
+    host := binary() | undefined,
+    %% What this node resolved the host to; undefined if only the peer could.
+    address := inet:ip_address() | undefined,
+    port := inet:port_number()
+}.
+
+-type change() :: #{
+    to := target() | removed,
+    %% Milliseconds since 1970.
+    made := integer(),
+    shared := boolean(),
+    %% The remedies that have been logged.
+    logged := [atom()],
+    %% Where the mesh led before the change.
+    before := epmesh_names:endpoint() | undefined
+}.
+
+%% The table belongs to the caller.
+-spec create() -> ok.
+create() ->
+    _ = ets:whereis(?MODULE) =/= undefined orelse ets:new(?MODULE, [named_table, public]),
+    ok.
+
+-spec put(Node :: binary(), change()) -> ok.
+put(Node, Change) ->
+    true = ets:insert(?MODULE, {Node, Change}),
+    ok.
+
+-spec delete(Node :: binary()) -> ok.
+delete(Node) ->
+    true = ets:delete(?MODULE, Node),
+    ok.
+
+-spec get(Node :: binary()) -> change() | undefined.
+get(Node) ->
+    try
+        ets:lookup_element(?MODULE, Node, 2)
+    catch
+        %% Not there, or no table before the first change.
+        error:badarg -> undefined
+    end.
+
+-spec all() -> [{Node :: binary(), change()}].
+all() ->
+    try
+        ets:tab2list(?MODULE)
+    catch
+        error:badarg -> []
+    end.
+
+%% The mappings of a short name at an address, the latest first. epmdless finds a node by these
+%% two, so it does not matter which name of the host was given.
+-spec at(Short :: binary(), inet:ip_address()) -> [{Node :: binary(), inet:port_number()}].
+at(Short, Address) ->
+    Found = [
+        {-Made, Node, Port}
+     || {Node, #{to := #{address := At, port := Port}, made := Made}} <- all(),
+        At =:= Address,
+        hd(binary:split(Node, <<"@">>)) =:= Short
+    ],
+    [{Node, Port} || {_, Node, Port} <- lists:sort(Found)].

@@ -1,0 +1,309 @@
+%% Makes this node's changes of mappings, and shares them with the mesh. It is the only writer of
+%% epmdless_own, and sends one write at a time, so a node's changes arrive in their order.
+%%
+%% A change that the peer does not take waits, and is sent later with the time when it was made. The
+%% peer then lets newer mappings stand. A change is shared only once. From then on the mesh decides:
+%% when its mapping is removed or replaced, the node drops its own.
+-module(epmdless_sharing).
+
+-behaviour(gen_server).
+
+-export([change/2, mappings/0, start_child/0, start_link/0]).
+-export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
+
+-define(ASK_MS, 5000).
+-define(RETRY_MS, 2000).
+
+-record(state, {
+    %% Whether the own mappings must be compared with those of the mesh.
+    in_doubt = true :: boolean(),
+    timer :: reference() | undefined
+}).
+
+%% Returns when the change holds on this node, and in the mesh too if the peer takes it. A mapping
+%% without an address fails unless the peer takes it.
+-spec change(Node :: binary(), epmdless_own:target() | removed) -> ok | {error, nxdomain}.
+change(Node, To) ->
+    _ = whereis(?MODULE) =/= undefined orelse start(),
+    gen_server:call(?MODULE, {change, Node, To}, infinity).
+
+start() ->
+    Child = #{id => ?MODULE, start => {?MODULE, start_child, []}},
+    case supervisor:start_child(epmesh_sup, Child) of
+        {ok, _} -> ok;
+        {error, {already_started, _}} -> ok
+    end.
+
+%% Runs in epmesh_sup, so the table outlives a crash of the server.
+-spec start_child() -> {ok, pid()} | {error, term()}.
+start_child() ->
+    ok = epmdless_own:create(),
+    epmesh_restarter:start_link(?MODULE, []).
+
+-spec start_link() -> {ok, pid()} | {error, term()}.
+start_link() ->
+    gen_server:start_link({local, ?MODULE}, ?MODULE, [], []).
+
+%% The mappings of the mesh. It does not wait for a peer that is known to be away.
+-spec mappings() -> {ok, [epmesh:mapping()]} | {error, term()}.
+mappings() ->
+    with_peer(fun() -> epmesh_session:request(mappings, ?ASK_MS) end).
+
+with_peer(Ask) ->
+    case epmesh_session:info() of
+        #{outage := undefined} -> Ask();
+        #{outage := {not_allowed, _} = Refusal} -> {error, Refusal};
+        _ -> {error, no_peer}
+    end.
+
+init([]) ->
+    {ok, _} = epmesh:subscribe(),
+    {ok, plan(#state{})}.
+
+handle_call({change, Node, To}, _From, State) ->
+    Reply = make(Node, To, epmdless_own:get(Node)),
+    {reply, Reply, plan(State)}.
+
+handle_cast(_, State) ->
+    {noreply, State}.
+
+handle_info({epmesh, _, {Event, #{node := Node} = Entry}}, State) ->
+    case confirms(Event, Entry, epmdless_own:get(Node)) of
+        true -> {noreply, State};
+        false -> {noreply, start_timer(0, State#state{in_doubt = true})}
+    end;
+handle_info({timeout, Timer, retry}, #state{timer = Timer, in_doubt = InDoubt} = State) ->
+    {Shared, Failures} = share(waiting(), 0, []),
+    IsNews = lists:any(fun({Node, Reason}) -> is_news(Node, Reason) end, Failures),
+    Doubts = (InDoubt orelse Shared > 0 orelse IsNews) andalso not compare(),
+    lists:foreach(fun({Node, Reason}) -> log(Node, Reason) end, Failures),
+    {noreply, plan(State#state{timer = undefined, in_doubt = Doubts orelse is_unwatched()})};
+handle_info(_, State) ->
+    %% From an earlier timer.
+    {noreply, State}.
+
+terminate(Reason, _State) ->
+    epmesh_restarter:exit_quietly(Reason).
+
+%% Whether an event leaves no doubt about the own change.
+confirms(_Event, _Entry, undefined) ->
+    true;
+confirms(Event, #{source := mapping, address := Address, port := Port}, Change) ->
+    case Change of
+        #{shared := true, to := #{address := Address, port := Port}} -> Event =/= down;
+        _ -> false
+    end;
+confirms(_Event, _Entry, _Change) ->
+    false.
+
+%% In a very large mesh there are no events for most names.
+is_unwatched() ->
+    maps:get(watch, epmesh_session:info(), none) =:= on_demand andalso epmdless_own:all() =/= [].
+
+plan(#state{timer = undefined, in_doubt = InDoubt} = State) ->
+    case InDoubt orelse waiting() =/= [] of
+        true -> start_timer(?RETRY_MS, State);
+        false -> State
+    end;
+plan(State) ->
+    State.
+
+start_timer(Ms, #state{timer = Timer} = State) ->
+    _ = is_reference(Timer) andalso erlang:cancel_timer(Timer),
+    State#state{timer = erlang:start_timer(Ms, self(), retry)}.
+
+waiting() ->
+    [Own || {_, #{shared := false}} = Own <- epmdless_own:all()].
+
+%% A new change.
+
+make(Node, To, Old) ->
+    Change = #{
+        to => To,
+        made => os:system_time(millisecond),
+        shared => false,
+        logged => logged(To, Old),
+        before => epmesh_names:endpoint(Node)
+    },
+    case {write(Node, To, now), To} of
+        {{ok, Written}, _} -> keep_shared(Node, Change#{to := Written});
+        {{error, _}, #{address := undefined}} -> {error, nxdomain};
+        {{error, Reason}, _} -> keep_unshared(Node, Change, Old, Reason)
+    end.
+
+logged(To, #{to := To, logged := Logged}) -> Logged;
+logged(_To, _Old) -> [].
+
+keep_shared(Node, #{to := removed}) -> epmdless_own:delete(Node);
+keep_shared(Node, Change) -> epmdless_own:put(Node, Change#{shared := true}).
+
+%% To repeat a shared mapping changes nothing. If it waited, it could undo a removal in the mesh.
+keep_unshared(_Node, #{to := To}, #{to := To, shared := true}, _Reason) ->
+    ok;
+keep_unshared(Node, #{to := To} = Change, Old, Reason) ->
+    case To =:= removed andalso remedy(Reason) =:= peer andalso not was_in_mesh(Node, Old) of
+        true ->
+            epmdless_own:delete(Node);
+        false ->
+            ok = epmdless_own:put(Node, Change),
+            %% The mesh may already be as the node wants it.
+            _ = remedy(Reason) =/= peer andalso is_news(Node, Reason) andalso compare(),
+            log(Node, Reason)
+    end.
+
+%% Without a peer, a node removes only what it knows of. That bounds the removals that wait.
+was_in_mesh(_Node, #{shared := true}) ->
+    true;
+was_in_mesh(_Node, #{to := removed}) ->
+    true;
+was_in_mesh(Node, _Old) ->
+    case epmesh_names:info(Node) of
+        #{source := mapping} -> true;
+        _ -> false
+    end.
+
+%% Writes.
+
+%% Returns how many changes were shared, and why the others were not.
+share([], Shared, Failures) ->
+    {Shared, Failures};
+share([{Node, #{to := To, made := Made} = Change} | Others] = Changes, Shared, Failures) ->
+    case write(Node, To, Made) of
+        {ok, Written} ->
+            ok = keep_shared(Node, Change#{to := Written}),
+            share(Others, Shared + 1, Failures);
+        {error, Reason} ->
+            case remedy(Reason) of
+                mapping -> share(Others, Shared, [{Node, Reason} | Failures]);
+                _OfAll -> {Shared, [{Other, Reason} || {Other, _} <- Changes] ++ Failures}
+            end
+    end.
+
+write(Node, To, Made) ->
+    case {with_peer(fun() -> epmesh_operator:write(request(Node, To, Made), ?ASK_MS) end), To} of
+        {{ok, ok}, _} ->
+            {ok, To};
+        {{error, {refused, <<"nxdomain", _/bits>>}} = Error, #{host := Host, address := Address}} ->
+            %% This node may know names that the peer does not.
+            case for_other_hosts(Address) of
+                {ok, Text} when Text =/= Host -> write(Node, To#{host := Text}, Made);
+                _ -> Error
+            end;
+        {{error, _} = Error, _} ->
+            Error
+    end.
+
+for_other_hosts(undefined) -> error;
+for_other_hosts({127, _, _, _}) -> error;
+for_other_hosts({0, 0, 0, 0, 0, 0, 0, 1}) -> error;
+for_other_hosts(Address) -> {ok, list_to_binary(inet:ntoa(Address))}.
+
+request(Node, removed, now) -> {remove_mapping, Node};
+request(Node, removed, Made) -> {remove_late, Node, Made};
+request(Node, #{host := Host, port := Port}, now) -> {add_mapping, Node, Host, Port};
+request(Node, #{host := Host, port := Port}, Made) -> {add_late, Node, Host, Port, Made}.
+
+%% Follows the mesh. Returns false if the peer does not answer.
+
+compare() ->
+    Own = epmdless_own:all(),
+    case Own =:= [] orelse mappings_here() of
+        true ->
+            true;
+        {ok, Mappings} ->
+            ByNode = maps:from_list([{Node, Mapping} || #{node := Node} = Mapping <- Mappings]),
+            lists:foreach(
+                fun({Node, Change}) -> follow(Node, Change, maps:get(Node, ByNode, none)) end, Own
+            ),
+            true;
+        {error, _} ->
+            false
+    end.
+
+%% Each host has its own mappings of names such as x@localhost.
+mappings_here() ->
+    case {mappings(), with_peer(fun() -> epmesh_session:request(peers, ?ASK_MS) end)} of
+        {{ok, Mappings}, {ok, Peers}} ->
+            Here = lists:append([Hosts || #{self := true, hosts := Hosts} <- Peers]),
+            {ok, [
+                Mapping
+             || #{node := Node, writer := Writer} = Mapping <- Mappings,
+                epmesh_lookup:loopback_host(Node) =:= error orelse lists:member(Writer, Here)
+            ]};
+        _ ->
+            {error, no_peer}
+    end.
+
+follow(Node, #{to := To, shared := Shared, made := Made} = Change, Mapping) ->
+    case {To, Mapping} of
+        {#{port := P, address := At}, #{port := P, address := At}} -> keep_shared(Node, Change);
+        {#{port := P, host := Host}, #{port := P, host := Host}} when Shared -> ok;
+        _ when Shared -> epmdless_own:delete(Node);
+        {removed, none} -> epmdless_own:delete(Node);
+        {_, #{since := Since}} when Since > Made -> epmdless_own:delete(Node);
+        _ -> ok
+    end.
+
+%% The log.
+
+%% Whether a change still waits, and its remedy has not been logged.
+is_news(Node, Reason) ->
+    case epmdless_own:get(Node) of
+        #{shared := false, logged := Logged} -> not lists:member(remedy(Reason), Logged);
+        _ -> false
+    end.
+
+log(Node, Reason) ->
+    case is_news(Node, Reason) of
+        true ->
+            #{to := To, logged := Logged} = Change = epmdless_own:get(Node),
+            logger:warning("epmesh: the ~s of ~ts holds only on this node: ~ts", [
+                noun(To), Node, advice(remedy(Reason), Reason, command(Node, To))
+            ]),
+            epmdless_own:put(Node, Change#{logged := [remedy(Reason) | Logged]});
+        false ->
+            ok
+    end.
+
+remedy({not_allowed, _}) -> token;
+remedy({operator_file, _, _}) -> file;
+remedy({unknown_type, _}) -> upgrade;
+remedy({Code, _}) when Code =:= refused; Code =:= bad_argument -> mapping;
+remedy(_) -> peer.
+
+noun(removed) -> "removal";
+noun(_) -> "mapping".
+
+advice(peer, _Reason, _Command) ->
+    [
+        ["no peer answers at ", epmesh_connector:describe()],
+        ". Start one with \"epmesh start\", and the node will share it."
+    ];
+advice(token, {_, Text}, Command) ->
+    [
+        ["the peer refuses it (", Text, "). Set EPMESH_OPERATOR_FILE to the operator token's file"],
+        [" for a node on the peer's host, or run \"", Command, "\" there."]
+    ];
+advice(file, {_, File, Reason}, _Command) ->
+    io_lib:format(
+        "the operator token cannot be read from ~tp (~p). Let the node's user read it, and the "
+        "node will share the change.",
+        [File, Reason]
+    );
+advice(upgrade, _Reason, Command) ->
+    ["the peer is too old to take it late. Upgrade the peer, or run \"", Command, "\"."];
+advice(mapping, {_, Text}, _Command) ->
+    ["the peer refuses it (", Text, "). The node keeps trying."].
+
+command(Node, removed) ->
+    ["epmesh remove-node ", Node];
+command(Node, #{host := Host, port := Port}) ->
+    ["epmesh add-node ", Node, " ", before_port(Host), integer_to_list(Port)].
+
+before_port(undefined) ->
+    "";
+before_port(Host) ->
+    case binary:match(Host, <<":">>) of
+        nomatch -> [Host, ":"];
+        _ -> ["[", Host, "]:"]
+    end.
