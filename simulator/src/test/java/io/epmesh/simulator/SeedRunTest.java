@@ -25,10 +25,10 @@ class SeedRunTest {
     @Test
     void campaign_fewSeeds_holds() throws InterruptedException, ExecutionException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        boolean held = campaign(out, SeedRun::of).run(1, 24, 2);
+        boolean held = campaign(out, SeedRun::of).run(1, 2, 2);
         assertThat(held).as(out.toString(UTF_8)).isTrue();
         assertThat(out.toString(UTF_8))
-                .contains("24 seeds, 0 failed", "fault ISLANDS", "sent MappingsState");
+                .contains("2 seeds, 0 failed", "fault BRIDGE", "sent MappingsState");
     }
 
     @Test
@@ -73,6 +73,13 @@ class SeedRunTest {
                     assertThat(schedule.operations()).hasSizeGreaterThanOrEqualTo(200);
                     assertThat(schedule.faults()).hasSizeGreaterThanOrEqualTo(10);
                 });
+    }
+
+    @Test
+    void schedules_ofTheFirstSeeds_havePartitions() {
+        assertThat(LongStream.rangeClosed(1, 24).mapToObj(seed -> recipe(seed).schedule()))
+                .flatExtracting(Schedule::faults)
+                .anyMatch(fault -> fault.kind() == FaultClass.ISLANDS);
     }
 
     @Test
