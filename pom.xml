@@ -45,6 +45,8 @@
     <doclint>all/protected,-missing</doclint>
     <!-- Two in modules whose tests spend much time waiting. -->
     <test.forks>1</test.forks>
+    <!-- What Surefire leaves out. -->
+    <test.excluded>integration | timing</test.excluded>
     <!-- What Failsafe runs. -Dtest.tags=timing selects the tests that a real clock decides. -->
     <test.tags>integration &amp; !timing</test.tags>
     <!-- Set by the profile "coverage". -->
@@ -342,7 +344,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <excludedGroups>integration | timing</excludedGroups>
+            <excludedGroups>${test.excluded}</excludedGroups>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.forks}</forkCount>

@@ -15,8 +15,6 @@
   <description>Several hosts under faults. Knows the peer by its command line, HTTP and bytes only.</description>
 
   <properties>
-    <!-- bin/verify builds this module with the others, and runs its tests later. -->
-    <epmesh.chaos.skip>false</epmesh.chaos.skip>
     <test.tags>!timing</test.tags>
   </properties>
 
@@ -94,7 +92,6 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <skipITs>${epmesh.chaos.skip}</skipITs>
           <!-- A class waits about half of its time, and each has its own hosts. -->
           <forkCount>3</forkCount>
           <runOrder>alphabetical</runOrder>

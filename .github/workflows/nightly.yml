@@ -20,7 +20,7 @@ jobs:
         bin/simulate --seeds "$first..$((first + 99999))" --seconds 1800
         bin/chaos --workload mixed --seed "$first" --time 30m
 
-  # Longer runs than those of bin/verify. One after another they exceed GitHub's six hours for a job.
+  # Longer runs than those of bin/verify --long. One after another they exceed GitHub's six hours for a job.
   chaos:
     strategy:
       fail-fast: false
@@ -32,6 +32,7 @@ jobs:
       name: chaos-${{ matrix.workload }}-${{ matrix.seed }}
       command: bin/chaos --workload ${{ matrix.workload }} --seed ${{ matrix.seed }} --time 30m
 
+  # The parts for a release: hours, as root.
   long:
     uses: ./.github/workflows/debian.yml
     with:

@@ -14,7 +14,8 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  unit:
+  # The README's command: about five minutes, with a JDK and Erlang, and without root.
+  quick:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
@@ -26,9 +27,10 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - run: mvn -B -ntp spotless:check test
+      - run: sudo apt-get update && sudo apt-get install -y erlang-base erlang-crypto erlang-eunit
+      - run: bin/verify
 
-  # As a user without root: bin/verify leaves out what the system cannot run.
+  # As a user without root: bin/verify --all leaves out what the system cannot run.
   other-systems:
     strategy:
       fail-fast: false
@@ -49,7 +51,7 @@ jobs:
         run: brew install elixir rebar3
       - if: runner.os == 'Linux'
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends elixir rebar3
-      - run: /bin/bash bin/verify --fast
+      - run: /bin/bash bin/verify --all
       - run: ./mvnw -B -ntp -Parchive -pl cli -am
       - run: tar -xzf target/archive/*.tar.gz -C "$RUNNER_TEMP" --strip-components=1
       - if: runner.os == 'macOS'
@@ -59,11 +61,12 @@ jobs:
       - run: |
           "$RUNNER_TEMP/bin/epmesh" demo --once
 
+  # All layers: about 20 minutes, as root.
   verify:
     uses: ./.github/workflows/debian.yml
     with:
       name: verify
       # A layer that did not run fails the job.
       command: |
-        bin/verify | tee /tmp/verify.out
+        .ci/run | tee /tmp/verify.out
         ! grep '^INCOMPLETE:' /tmp/verify.out

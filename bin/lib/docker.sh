@@ -72,7 +72,8 @@ docker_start() {
         return 1
     }
     export DOCKER_HOST=unix://$docker_dir/socket
-    nsenter --net="/run/netns/${docker_dir#/tmp/}" setsid dockerd --host "$DOCKER_HOST" \
+    # Without the mark of processes.sh, so that the engine can stop its containers in order.
+    VERIFY_RUN='' nsenter --net="/run/netns/${docker_dir#/tmp/}" setsid dockerd --host "$DOCKER_HOST" \
         --data-root "$docker_dir/data" --exec-root "$docker_dir/exec" \
         --pidfile "$docker_dir/pid" >"$docker_dir/log" 2>&1 </dev/null &
     for ((tries = 0; tries < 300; tries++)); do
@@ -102,12 +103,15 @@ docker_remove() {
     rm -rf "$1"
 }
 
-# Removes the engines of callers that were killed.
+# Removes the engines of callers that were killed, and any that this script has started.
 docker_sweep() {
-    local directory
+    local directory owner
     for directory in /tmp/epmesh-docker-*; do
-        [[ -d $directory ]] || continue
-        kill -0 "$(cat "$directory/owner" 2>/dev/null)" 2>/dev/null || docker_remove "$directory"
+        [[ -d $directory && -O $directory ]] || continue
+        owner=$(cat "$directory/owner" 2>/dev/null) || owner=
+        if [[ $owner == "$$" ]] || ! kill -0 "$owner" 2>/dev/null; then
+            docker_remove "$directory"
+        fi
     done
 }
 

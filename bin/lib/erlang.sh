@@ -1,64 +1,69 @@
 # shellcheck shell=bash
-# Runs the tests of erlang-client: EUnit, Common Test, dialyzer and xref. Sourced by bin/verify.
-# Expects $root, a peer that is built, and $otp_suites of otp.sh.
+# Runs the tests of erlang-client: EUnit, Common Test, dialyzer and xref. Sourced by bin/verify
+# after tools.sh. Expects $root, a peer that is built, and $otp_suites of otp.sh.
 
 : "${root:?}"
 
-# The oldest OTP that can run the tests: the module `peer` came with it.
+# The oldest OTP that can run Common Test's suites: the module `peer` came with it.
 erlang_least_otp=25
 
-# Prints lines "passed|failed|skipped <tab> test <tab> reason"; the output of the tools goes to
-# standard error. If $1 is fast, only EUnit runs, because the others take minutes. If it is long,
-# nodes of other releases are tested too.
-erlang_tests() {
+# The functions print lines "passed|failed|skipped <tab> test <tab> reason". The output of the tools
+# goes to standard error.
+
+# EUnit, with any Erlang and without rebar3.
+erlang_unit_tests() {
+    if tools_have_erlang; then
+        rm -rf "$root/erlang-client/_build/test/eunit"
+        erlang_run eunit "TEST-*.xml" ./eunit _build/test/eunit
+    else
+        erlang_line skipped eunit "needs Erlang"
+    fi
+}
+
+# Common Test. $1 is empty for the usual cases, which dialyzer and xref follow. If it is long, the
+# slow cases and nodes of other releases are tested too. If it is timing, only those cases run.
+erlang_suites() {
     local otp
     if ! type -P rebar3 >/dev/null; then
-        erlang_line skipped tests "rebar3 is missing (Debian: apt-get install rebar3)"
+        erlang_line skipped ct "rebar3 is missing (Debian: apt-get install rebar3)"
         return
     fi
     otp=$(erl -noshell -eval 'io:put_chars(erlang:system_info(otp_release)), halt().')
     if ((otp < erlang_least_otp)); then
-        erlang_line skipped tests "OTP $otp (expected: $erlang_least_otp or newer)"
+        erlang_line skipped ct "OTP $otp (expected: $erlang_least_otp or newer)"
         return
     fi
-    rm -rf "$root"/erlang-client/_build/test/{logs,eunit,otp-*}
-    mkdir -p "$root/erlang-client/_build/test/eunit"
-    erlang_run eunit
-    if [[ $1 != fast ]]; then
-        ERLANG_TESTS=$1 erlang_run ct
-        erlang_run dialyzer
-        erlang_run xref
-    fi
-    [[ $1 != long ]] || erlang_other_releases
+    rm -rf "$root"/erlang-client/_build/test/{ct,otp-*}
+    ERLANG_TESTS=$1 erlang_run ct junit_report.xml rebar3 ct --logdir _build/test/ct
+    case $1 in
+    '')
+        (cd "$root/erlang-client" && outcome_of erlang-client.dialyzer "rebar3 dialyzer" rebar3 dialyzer)
+        (cd "$root/erlang-client" && outcome_of erlang-client.xref "rebar3 xref" rebar3 xref)
+        ;;
+    long) erlang_other_releases ;;
+    esac
 }
 
-# Runs one of rebar3's commands and prints the outcomes in its reports, or a single one if there are
-# no reports.
+# erlang_run NAME REPORTS COMMAND...: runs a command, and prints the outcomes in its reports, which
+# are in the directory NAME of the tests.
 erlang_run() {
     local status=0 found
-    (cd "$root/erlang-client" && rebar3 "$1" </dev/null) >&2 || status=$?
-    case $1 in
-    eunit) found=$(erlang_outcomes "TEST-*.xml") ;;
-    ct) found=$(erlang_outcomes "junit_report.xml") ;;
-    *) found= ;;
-    esac
+    (cd "$root/erlang-client" && "${@:3}" </dev/null) >&2 || status=$?
+    found=$(erlang_outcomes "$2" "$1")
     [[ ! $found ]] || printf '%s\n' "$found"
     if ((status != 0)) && ! grep -q '^failed' <<<"$found"; then
-        erlang_line failed "$1" "rebar3 $1 exited with $status"
-    elif ((status == 0)) && [[ ! $found ]]; then
-        case $1 in
-        eunit | ct) erlang_line failed "$1" "no tests were found" ;;
-        *) erlang_line passed "$1" "" ;;
-        esac
+        erlang_line failed "$1" "${*:3} exited with $status"
+    elif [[ ! $found ]]; then
+        erlang_line failed "$1" "no tests were found"
     fi
 }
 
-# Prints the outcomes in the reports named $1, in the tests' directory or $2 below it. Leaves out
+# Prints the outcomes in the reports named $1, in the directory $2 of the tests. Leaves out
 # set-ups and tear-downs that passed.
 erlang_outcomes() {
-    find "$root/erlang-client/_build/test${2:+/$2}" -name "$1" -exec cat {} + 2>/dev/null |
+    find "$root/erlang-client/_build/test/$2" -name "$1" -exec cat {} + 2>/dev/null |
         awk -f "$root/bin/lib/outcomes.awk" |
-        awk -F '\t' -v who="erlang-client${2:+ ($2)}" \
+        awk -F '\t' -v who="erlang-client ($2)" \
             '!($1 == "passed" && $2 ~ /(init|end)_per_/) { print $1 "\t" who ":" $2 "\t" $3 }'
 }
 

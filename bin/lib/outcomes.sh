@@ -11,12 +11,17 @@ outcome_of() {
     fi
 }
 
-# Prints the outcomes in Maven's reports of the given modules.
-outcomes_of_maven() {
+# Prints Maven's reports of the given modules.
+outcomes_reports() {
     local module
     for module; do
         cat "$module"/target/{surefire,failsafe}-reports/TEST-*.xml 2>/dev/null
-    done | awk -f bin/lib/outcomes.awk
+    done
+}
+
+# Prints the outcomes in them.
+outcomes_of_maven() {
+    outcomes_reports "$@" | awk -f bin/lib/outcomes.awk
 }
 
 # Prints each reason for which the file $1 has skipped tests, and then each failed test.
@@ -32,12 +37,18 @@ outcomes_sum() {
         END { printf "%d passed, %d failed, %d skipped\n", n["passed"], n["failed"], n["skipped"] }' "$1"
 }
 
-# Prints the seconds of each test class and each suite of Common Test, the slowest first.
+# Prints the seconds of each test class in Maven's reports of the given modules.
+outcomes_seconds_of_maven() {
+    outcomes_reports "$@" | outcomes_seconds
+}
+
+# The same for each suite of Common Test.
+outcomes_seconds_of_erlang() {
+    find erlang-client/_build/test/ct -name junit_report.xml -exec cat {} + 2>/dev/null |
+        outcomes_seconds
+}
+
 outcomes_seconds() {
-    {
-        cat ./*/target/{surefire,failsafe}-reports/TEST-*.xml
-        find erlang-client/_build/test/logs -name junit_report.xml -exec cat {} +
-    } 2>/dev/null | grep -o '<testsuite [^>]*' |
-        sed -n 's/.* name="\([^"]*\)" time="\([0-9.]*\)".*/\2 \1/p' |
-        LC_ALL=C awk '{ printf "%7.1f s  %s\n", $1, $2 }' | LC_ALL=C sort -rn
+    grep -o '<testsuite [^>]*' | sed -n 's/.* name="\([^"]*\)" time="\([0-9.]*\)".*/\2 \1/p' |
+        LC_ALL=C awk '{ printf "%7.1f s  %s\n", $1, $2 }'
 }

@@ -23,7 +23,7 @@ scripts_check() {
 # The same for the workflows, with the actionlint that otp_fetch_conda has put into $1.
 scripts_check_workflows() {
     if [[ ! -f $1/fetched ]]; then
-        printf 'skipped\tscripts.actionlint\tneeds actionlint, which bin/verify fetches with micromamba\n'
+        printf 'skipped\tscripts.actionlint\tneeds actionlint, which bin/verify --all fetches with micromamba\n'
     else
         outcome_of scripts.actionlint "see target/scripts.log" "$1/bin/actionlint" \
             .github/workflows/*.yml examples/ci/*.yml

@@ -23,9 +23,9 @@ simulator_build_if_needed() {
     build_module simulator && mv "$began" "$simulator_app/stamp"
 }
 
-# Runs the seeds from 1 to $1, and prints the outcome like that of a test.
-simulator_first_seeds() {
-    outcome_of simulator.seeds "bin/simulate --seeds 1..$1" "$root/bin/simulate" --seeds "1..$1"
+# Runs the seeds $1, such as 1..10, and prints the outcome like that of a test.
+simulator_seeds() {
+    outcome_of "simulator.seeds.$1" "bin/simulate --seeds $1" "$root/bin/simulate" --seeds "$1"
 }
 
 # The same for $1 seconds, from the seed in the file $2 on. Writes the next seed to that file.

@@ -2,8 +2,8 @@
 # Installs what the tests need, if it may. A test whose tool is missing is skipped, and says why.
 # Sourced by bin/verify after debian.sh, jdk.sh and otp.sh, at the top of the source tree.
 
-# command=package, for everything that the tests use besides a JDK
-tools="erl=erlang-base rebar3=rebar3 ip=iproute2 iptables=iptables kill=procps unshare=util-linux chromium=chromium"
+# command=package, for what the tests of "--all" use besides a JDK and Erlang
+tools="rebar3=rebar3 ip=iproute2 iptables=iptables kill=procps unshare=util-linux chromium=chromium"
 tools+=" chromedriver=chromium-driver shellcheck=shellcheck zsh=zsh pandoc=pandoc"
 tools+=" dig=bind9-dnsutils dnsmasq=dnsmasq-base"
 
@@ -12,12 +12,37 @@ tools_install() {
     debian_install "$@"
 }
 
+tools_erlang="erlang-base erlang-crypto erlang-eunit"
+
+tools_have_erlang() {
+    type -P erlc >/dev/null &&
+        erl -noinput -eval 'halt(length([M || M <- [crypto, eunit], code:which(M) =:= non_existing])).'
+}
+
+# Installs Erlang, which is all that the quick tests need.
+tools_for_quick() {
+    # shellcheck disable=SC2086 # split on purpose
+    tools_have_erlang || ! debian_may_install || tools_install $tools_erlang
+}
+
+# Prints how to install Erlang.
+tools_erlang_command() {
+    if type -P brew >/dev/null; then
+        echo "brew install erlang"
+    elif type -P apt-get >/dev/null; then
+        echo "sudo apt-get install $tools_erlang"
+    elif type -P dnf >/dev/null; then
+        echo "sudo dnf install erlang"
+    else
+        echo "see https://www.erlang.org/downloads"
+    fi
+}
+
 tools_for_all() {
     local missing
     # shellcheck disable=SC2086 # split on purpose
     read -ra missing <<<"$(debian_missing $tools | xargs)"
     ((${#missing[@]})) && debian_may_install && tools_install "${missing[@]}"
-    tools_jdk
     otp_fetch_conda target/otp actionlint actionlint=1.7
 }
 
