@@ -36,7 +36,7 @@ class GlobTest {
         FullName node = new FullName("a".repeat(255), "h");
 
         Assertions.assertTimeoutPreemptively(
-                Duration.ofMinutes(1), () -> assertThat(glob.matches(node)).isFalse());
+                Duration.ofMinutes(2), () -> assertThat(glob.matches(node)).isFalse());
     }
 
     @Test

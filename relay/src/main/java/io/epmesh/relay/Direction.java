@@ -34,7 +34,7 @@ final class Direction {
     private static final int BUFFER_OVERHEAD_BYTES = 256;
 
     /// @param bytes empty for the end of the sender's data
-    /// @param due when it may be forwarded, by [System#nanoTime]
+    /// @param due when it may be forwarded, by the event loop's clock
     private record Item(Optional<ByteBuf> bytes, long due) {}
 
     /// Invariant: the stage only moves down this list. The queue holds the end of the data exactly
@@ -62,7 +62,7 @@ final class Direction {
     private final Queue<Item> queue = new ArrayDeque<>();
     private long queuedBytes;
     private long heldBytes;
-    private long lastDue = System.nanoTime();
+    private long lastDue;
     private @Nullable Future<?> timer;
     private Stage stage = Stage.WITHHELD;
     private Notice ending = Notice.CLOSED;
@@ -82,6 +82,7 @@ final class Direction {
         this.held = held;
         this.effect = effect;
         this.whenFinished = whenFinished;
+        this.lastDue = now();
     }
 
     /// Bytes forwarded so far.
@@ -149,7 +150,7 @@ final class Direction {
     /// Changes how data passes, including queued data.
     void effect(Effect fresh) {
         effect = fresh;
-        lastDue = System.nanoTime();
+        lastDue = now();
         updateEnd();
         pump();
     }
@@ -237,7 +238,7 @@ final class Direction {
     }
 
     private void enqueue(Optional<ByteBuf> bytes) {
-        long now = System.nanoTime();
+        long now = now();
         if (effect instanceof Effect.Slow(var latency, var jitter)) {
             long random = jitter.isZero() ? 0 : nextLong(jitter.toNanos());
             lastDue = Math.max(lastDue, now + latency.toNanos() + random);
@@ -246,6 +247,10 @@ final class Direction {
         }
         queue.add(new Item(bytes, lastDue));
         pump();
+    }
+
+    private long now() {
+        return from.eventLoop().ticker().nanoTime();
     }
 
     private static long nextLong(long bound) {
@@ -269,7 +274,7 @@ final class Direction {
     }
 
     private void pump(Channel receiver) {
-        long now = System.nanoTime();
+        long now = now();
         while (!queue.isEmpty() && takesMore(receiver)) {
             Item next = queue.element();
             long wait = next.due() - now;

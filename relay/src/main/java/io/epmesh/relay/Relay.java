@@ -1,5 +1,6 @@
 package io.epmesh.relay;
 
+import io.epmesh.base.threads.IoThread;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.util.concurrent.Future;
@@ -11,13 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /// Joins connections into cables, and treats them as a policy says. The event loop `relay` owns all
 /// state. Any other thread may call the methods; those that return a stage never block.
 public final class Relay implements AutoCloseable {
+    private static final String THREAD = "relay";
+
     private final RelayLoop loop;
     private final Cables cables;
     private final Connector connector;
@@ -58,7 +60,8 @@ public final class Relay implements AutoCloseable {
             SourceFinder sources,
             Gatekeeper keeper)
             throws IOException {
-        return start(tunnelSettings, TunnelVersions.OURS, limits, sources, keeper);
+        return start(
+                new IoThread(THREAD), tunnelSettings, TunnelVersions.OURS, limits, sources, keeper);
     }
 
     /// Starts a relay that has no tunnel port, but calls those of others.
@@ -71,10 +74,18 @@ public final class Relay implements AutoCloseable {
             SourceFinder sources,
             Gatekeeper keeper)
             throws IOException {
-        return start(Optional.empty(), tls, TunnelVersions.OURS, limits, sources, keeper);
+        return start(
+                new IoThread(THREAD),
+                Optional.empty(),
+                tls,
+                TunnelVersions.OURS,
+                limits,
+                sources,
+                keeper);
     }
 
     static Relay start(
+            IoThread thread,
             Optional<TunnelSettings> tunnelSettings,
             TunnelVersions versions,
             RelayLimits limits,
@@ -82,6 +93,7 @@ public final class Relay implements AutoCloseable {
             Gatekeeper keeper)
             throws IOException {
         return start(
+                thread,
                 tunnelSettings,
                 () -> tunnelSettings.flatMap(settings -> settings.tls().get()),
                 versions,
@@ -90,7 +102,9 @@ public final class Relay implements AutoCloseable {
                 keeper);
     }
 
-    private static Relay start(
+    /// @param thread has the clock for all deadlines and delays; the relay stops it
+    static Relay start(
+            IoThread thread,
             Optional<TunnelSettings> tunnelSettings,
             Supplier<Optional<TunnelSettings.Tls>> tls,
             TunnelVersions versions,
@@ -99,7 +113,7 @@ public final class Relay implements AutoCloseable {
             Gatekeeper keeper)
             throws IOException {
         HeldBytes held = new HeldBytes(limits.heldBytes());
-        RelayLoop loop = new RelayLoop(new ReadSizes(held));
+        RelayLoop loop = new RelayLoop(thread, new ReadSizes(held));
         ServerBootstrap accepting = loop.accepting();
         Bootstrap connecting = loop.connecting(limits.connect());
         TunnelClient tunnels = new TunnelClient(connecting, tls, versions, loop.computing());
@@ -127,7 +141,7 @@ public final class Relay implements AutoCloseable {
             }
             return new Relay(loop, cables, connector, listeners, tunnel, tunnels, limits);
         } catch (IOException e) {
-            loop.shutDown();
+            loop.shutDown(() -> {});
             throw e;
         }
     }
@@ -220,17 +234,9 @@ public final class Relay implements AutoCloseable {
     @Override
     public void close() {
         tunnel.ifPresent(TunnelListener::close);
-        try {
-            // Wait for this: a loop that shuts down closes its channels before it runs its tasks.
-            loop.loop()
-                    .submit(() -> {
-                        listeners.close();
-                        cables.close();
-                    })
-                    .awaitUninterruptibly(RelayLoop.CLOSE_SECONDS, TimeUnit.SECONDS);
-        } catch (RejectedExecutionException e) {
-            return; // closed already
-        }
-        loop.shutDown();
+        loop.shutDown(() -> {
+            listeners.close();
+            cables.close();
+        });
     }
 }

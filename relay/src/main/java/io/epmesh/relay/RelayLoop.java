@@ -20,20 +20,21 @@ import java.util.concurrent.TimeUnit;
 /// delay the cables. Both threads start with their first task. Thread-safe.
 final class RelayLoop {
     /// How long to wait for a loop to end.
-    static final long CLOSE_SECONDS = 2;
+    private static final Duration CLOSE = Duration.ofSeconds(2);
 
     private static final int COMPUTING_SECONDS = 30;
 
     private static final WriteBufferWaterMark WATER_MARK =
             new WriteBufferWaterMark(32 << 10, 64 << 10);
 
-    private final IoThread group = new IoThread("relay");
+    private final IoThread group;
 
     private final ExecutorService computing = computingThread();
 
     private final ReadSizes reads;
 
-    RelayLoop(ReadSizes reads) {
+    RelayLoop(IoThread group, ReadSizes reads) {
+        this.group = group;
         this.reads = reads;
     }
 
@@ -106,9 +107,14 @@ final class RelayLoop {
         }
     }
 
-    /// Stops the threads, within a few seconds. Must not be called on the loop.
-    void shutDown() {
+    /// Runs a last task on the loop and stops the threads, within a few seconds. Must not be called
+    /// on the loop.
+    void shutDown(Runnable last) {
+        try {
+            group.stop(last, CLOSE);
+        } catch (RejectedExecutionException e) {
+            return; // stopped already
+        }
         computing.shutdown();
-        group.stop(Duration.ofSeconds(CLOSE_SECONDS));
     }
 }

@@ -51,10 +51,10 @@ final class RouteListeners {
         this.keeper = keeper;
     }
 
-    private static final class Listener {
+    private final class Listener {
         final CompletableFuture<OpenResult> opened = new CompletableFuture<>();
         @Nullable Channel channel; // set when the first port is tried
-        long askedAt = System.nanoTime();
+        long askedAt = now();
 
         void close() {
             if (channel != null) {
@@ -67,7 +67,7 @@ final class RouteListeners {
     CompletableFuture<OpenResult> open(Route route) {
         Listener known = listeners.get(route);
         if (known != null) {
-            known.askedAt = System.nanoTime();
+            known.askedAt = now();
             return known.opened;
         }
         if (listeners.size() >= limits.listeners()) {
@@ -119,7 +119,7 @@ final class RouteListeners {
     /// Closes listeners that were not asked for recently.
     void sweep() {
         long idle = limits.listenerIdle().toNanos();
-        long now = System.nanoTime();
+        long now = now();
         listeners
                 .values()
                 .removeIf(listener -> {
@@ -129,6 +129,10 @@ final class RouteListeners {
                     }
                     return expired;
                 });
+    }
+
+    private long now() {
+        return bootstrap.config().group().next().ticker().nanoTime();
     }
 
     int size() {

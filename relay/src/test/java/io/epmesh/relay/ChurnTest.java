@@ -45,9 +45,7 @@ class ChurnTest {
     @BeforeEach
     void join() throws Exception {
         target = Nodes.listening();
-        relay =
-                Relay.start(
-                        Optional.empty(), RelayLimits.DEFAULTS, SourceFinder.NONE, Nodes.ANY_TLS);
+        relay = Relays.start(Optional.empty(), SourceFinder.NONE);
         Route route =
                 new Route(
                         LOOPBACK,
@@ -56,9 +54,9 @@ class ChurnTest {
                         Optional.empty(),
                         "unknown@h1",
                         PortRange.ANY);
+        int port = ((OpenResult.Opened) get(relay.open(route))).port();
         for (int i = 0; i < CABLES; i++) {
-            OpenResult opened = get(relay.open(route)); // again, which keeps the port open
-            Socket source = connect(((OpenResult.Opened) opened).port());
+            Socket source = connect(port);
             byte[] greeting = greeting(name(i));
             send(source, greeting);
             Socket reached = accept(target);

@@ -73,23 +73,28 @@ class EveryByteTest {
             // The senders write about one piece in each turn of the relay's loop.
             for (int turns = random.nextInt(200); turns > 0; turns--) {
                 get(relays.here.cables());
+                if (turns % 25 == 0) {
+                    relays.advance(Duration.ofMillis(5));
+                }
             }
         }
         govern(relays.here, new Treatment(effect(random, false), effect(random, false)));
         govern(relays.there, new Treatment(effect(random, false), effect(random, false)));
         mayEnd.complete(null);
 
-        boolean isWholeForth = forth.arrivedWhole();
-        boolean isWholeBack = back.arrivedWhole();
+        boolean isWholeForth = relays.advanceDuring(forth::arrivedWhole);
+        boolean isWholeBack = relays.advanceDuring(back::arrivedWhole);
         if (forth.wasReset() || back.wasReset()) {
             assertThat(mayReset).as("an order explains the reset").isTrue();
         } else {
             assertThat(isWholeForth && isWholeBack).as("all data arrives").isTrue();
         }
         await("no cable")
-                .until(() ->
-                        get(relays.here.cables()).isEmpty()
-                                && get(relays.there.cables()).isEmpty());
+                .until(() -> {
+                    relays.advance(Duration.ofMillis(100));
+                    return get(relays.here.cables()).isEmpty()
+                            && get(relays.there.cables()).isEmpty();
+                });
     }
 
     private static Effect effect(SplittableRandom random, boolean mayCut) {

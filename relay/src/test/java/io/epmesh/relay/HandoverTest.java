@@ -8,8 +8,8 @@ import static io.epmesh.relay.Nodes.get;
 import static io.epmesh.relay.Nodes.read;
 import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -42,7 +41,8 @@ class HandoverTest {
     /// Far more than the buffers of four sockets hold.
     private static final long FLOOD_BYTES = 256 << 20;
 
-    private final RelayLoop server = new RelayLoop(new ReadSizes(new HeldBytes(1 << 20)));
+    private final RelayLoop server =
+            new RelayLoop(new ManualIoThread(), new ReadSizes(new HeldBytes(1 << 20)));
     private ServerSocket target;
     private Relay relay;
     private int port;
@@ -51,8 +51,8 @@ class HandoverTest {
     void start() throws IOException {
         target = Nodes.listening();
         relay =
-                Relay.startWithoutTunnel(
-                        Optional::empty, ONE_CABLE, SourceFinder.NONE, Nodes.ANY_TLS);
+                Relays.startWithoutTunnel(
+                        new ManualIoThread(), Optional.empty(), ONE_CABLE, Nodes.ANY_TLS);
         Channel listener =
                 server.accepting()
                         .childOption(ChannelOption.AUTO_READ, false)
@@ -66,7 +66,7 @@ class HandoverTest {
     @AfterEach
     void close() throws IOException {
         relay.close();
-        server.shutDown();
+        server.shutDown(() -> {});
         target.close();
     }
 
@@ -111,13 +111,7 @@ class HandoverTest {
     void handover_beyondTheLimitOfCables_isReset() throws Exception {
         try (Socket first = Nodes.connect(port)) {
             assertThat(read(first, 6)).isEqualTo("JOINED");
-            assertThatThrownBy(
-                            () -> {
-                                try (Socket second = Nodes.connect(port)) {
-                                    var _ = read(second, 1);
-                                }
-                            })
-                    .isInstanceOf(SocketException.class);
+            Nodes.assertReset(() -> Nodes.connect(port));
         }
     }
 

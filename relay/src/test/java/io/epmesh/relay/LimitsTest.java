@@ -61,7 +61,7 @@ class LimitsTest {
     void connection_beyondTheLimitOfCables_isReported() throws Exception {
         try (Relays relays = relays(1 << 20)) {
             relays.join(Policy.Span.WHOLE);
-            assertReset(relays.connect(Policy.Span.WHOLE));
+            assertReset(() -> relays.connect(Policy.Span.WHOLE));
             assertThat(keeper.limits()).containsExactly(Gatekeeper.Limit.CABLES);
         }
     }

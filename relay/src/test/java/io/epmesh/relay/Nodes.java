@@ -3,6 +3,7 @@ package io.epmesh.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.Waits;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -14,17 +15,15 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /// Stand-ins for Erlang nodes: sockets, and the first message of a handshake.
 final class Nodes {
     static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private static final int SILENCE_MILLIS = 150;
 
@@ -38,7 +37,7 @@ final class Nodes {
     /// The listening socket of a node.
     static ServerSocket listening() throws IOException {
         ServerSocket server = new ServerSocket(0, 50, LOOPBACK);
-        server.setSoTimeout((int) PATIENCE.toMillis());
+        server.setSoTimeout(Waits.HANG_MILLIS);
         return server;
     }
 
@@ -49,14 +48,14 @@ final class Nodes {
     static Socket connect(int port) throws IOException {
         Socket socket = new Socket(LOOPBACK, port);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout(Waits.HANG_MILLIS);
         return socket;
     }
 
     static Socket accept(ServerSocket server) throws IOException {
         Socket socket = server.accept();
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout(Waits.HANG_MILLIS);
         return socket;
     }
 
@@ -114,6 +113,18 @@ final class Nodes {
                 .isInstanceOf(SocketException.class);
     }
 
+    /// Checks that a new connection is reset, which may happen before connecting has returned.
+    static void assertReset(Callable<Socket> connect) {
+        assertThatThrownBy(
+                        () -> {
+                            try (Socket socket = connect.call()) {
+                                socket.getInputStream().read();
+                            }
+                        })
+                .isInstanceOf(SocketException.class)
+                .hasMessageContaining("reset");
+    }
+
     private interface Writing {
         void to(DataOutputStream out) throws IOException;
     }
@@ -143,7 +154,7 @@ final class Nodes {
 
     /// Waits for the result.
     static <T> T get(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /// Checks that nothing arrives for a while: no byte, no end and no reset.
@@ -151,23 +162,18 @@ final class Nodes {
         socket.setSoTimeout(SILENCE_MILLIS);
         assertThatThrownBy(() -> socket.getInputStream().read())
                 .isInstanceOf(SocketTimeoutException.class);
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout(Waits.HANG_MILLIS);
     }
 
     /// Checks that nobody connects for a while.
     static void assertSilent(ServerSocket server) throws IOException {
         server.setSoTimeout(SILENCE_MILLIS);
         assertThatThrownBy(() -> server.accept()).isInstanceOf(SocketTimeoutException.class);
-        server.setSoTimeout((int) PATIENCE.toMillis());
+        server.setSoTimeout(Waits.HANG_MILLIS);
     }
 
-    /// Checks at once and then each millisecond, in the caller's thread.
+    /// Polls in the caller's thread.
     static ConditionFactory await(String what) {
-        return Awaitility.await(what)
-                .pollInSameThread()
-                .dontCatchUncaughtExceptions()
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(1))
-                .atMost(PATIENCE);
+        return Waits.await().alias(what).pollInSameThread().dontCatchUncaughtExceptions();
     }
 }

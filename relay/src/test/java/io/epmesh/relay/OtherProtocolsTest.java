@@ -13,6 +13,7 @@ import static io.epmesh.relay.Nodes.read;
 import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.ManualIoThread;
 import io.epmesh.relay.Gatekeeper.Refusal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -54,8 +55,10 @@ class OtherProtocolsTest {
                         new InetSocketAddress(LOOPBACK, 0),
                         Optional::empty,
                         _ -> Optional.of(near));
-        here = Relay.start(Optional.empty(), RelayLimits.DEFAULTS, SourceFinder.NONE, keeper);
-        there = Relay.start(Optional.of(tunnel), RelayLimits.DEFAULTS, SourceFinder.NONE, keeper);
+        here = Relays.start(new ManualIoThread(), Optional.empty(), RelayLimits.DEFAULTS, keeper);
+        there =
+                Relays.start(
+                        new ManualIoThread(), Optional.of(tunnel), RelayLimits.DEFAULTS, keeper);
         Place place = isFar ? new Place.Far(there.tunnelAddress().orElseThrow()) : near;
         Route route =
                 new Route(LOOPBACK, "b@h2", place, Optional.of("a@h1"), "?@h1", PortRange.ANY);

@@ -13,17 +13,20 @@ import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.ConnectException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +45,9 @@ class RelayTest {
                     Duration.ofSeconds(15),
                     Duration.ofSeconds(5));
 
+    private static final int BLOCK_BYTES = 64 << 10;
+
+    private final ManualIoThread loop = new ManualIoThread();
     private Relay relay;
 
     /// The sockets of all pairs: the garbage collector would close those that a test ignores.
@@ -51,7 +57,7 @@ class RelayTest {
 
     @BeforeEach
     void start() throws IOException {
-        relay = Relay.start(Optional.empty(), LIMITS, SourceFinder.NONE, Nodes.ANY_TLS);
+        relay = Relays.start(loop, Optional.empty(), LIMITS, Nodes.ANY_TLS);
         target = Nodes.listening();
     }
 
@@ -85,13 +91,13 @@ class RelayTest {
     void cable_ofMegabytesBothWays_arrivesWhole() throws Exception {
         Pair pair = join();
         int bytes = 16 << 20;
-        Thread there = Thread.startVirtualThread(() -> flood(pair.source(), bytes));
-        Thread back = Thread.startVirtualThread(() -> flood(pair.target(), bytes));
-        Thread reader = Thread.startVirtualThread(() -> checkFlood(pair.source(), bytes));
+        FutureTask<?> there = inThread(() -> flood(pair.source(), bytes));
+        FutureTask<?> back = inThread(() -> flood(pair.target(), bytes));
+        FutureTask<?> reader = inThread(() -> checkFlood(pair.source(), bytes));
         checkFlood(pair.target(), bytes);
-        reader.join();
-        there.join();
-        back.join();
+        reader.get();
+        there.get();
+        back.get();
         await("all counted")
                 .until(() ->
                         cables().getFirst().bytesToSource() == bytes + Nodes.STATUS_OK.length()
@@ -246,16 +252,18 @@ class RelayTest {
     void delay_ofOneWay_keepsOrderAndTakesItsTime() throws Exception {
         Pair pair = join();
         govern(new Treatment(new Effect.Slow(Duration.ofMillis(80), Duration.ofMillis(40)), OPEN));
-        long start = System.nanoTime();
         StringBuilder sent = new StringBuilder();
         for (int i = 0; i < 50; i++) {
             send(pair.source(), i + ",");
             sent.append(i).append(',');
         }
         pair.source().shutdownOutput();
-        assertThat(read(pair.target(), 1 << 20)).isEqualTo(sent.toString());
-        assertThat(Duration.ofNanos(System.nanoTime() - start))
-                .isGreaterThanOrEqualTo(Duration.ofMillis(80));
+        assertSilent(pair.target());
+        loop.advance(Duration.ofMillis(79));
+        assertSilent(pair.target());
+
+        assertThat(loop.advanceDuring(Duration.ofMillis(10), () -> read(pair.target(), 1 << 20)))
+                .isEqualTo(sent.toString());
     }
 
     @Test
@@ -285,10 +293,7 @@ class RelayTest {
         for (int i = 0; i < LIMITS.cables(); i++) {
             join("a" + i + "@h1", "b@h1");
         }
-        try (Socket source = connect(open("b@h1"))) {
-            assertThatThrownBy(() -> source.getInputStream().read())
-                    .isInstanceOf(SocketException.class);
-        }
+        Nodes.assertReset(() -> connect(open("b@h1")));
         assertThat(cables()).hasSize(LIMITS.cables());
     }
 
@@ -317,53 +322,29 @@ class RelayTest {
 
     @Test
     void open_notAskedForAgain_closesTheListenerAndKeepsCables() throws Exception {
-        relay.close();
-        relay =
-                Relay.start(
-                        Optional.empty(),
-                        new RelayLimits(
-                                4,
-                                RelayLimits.DEFAULTS.heldBytes(),
-                                2,
-                                Duration.ofSeconds(2), // time for a source to connect
-                                Duration.ofSeconds(15),
-                                Duration.ofSeconds(5)),
-                        SourceFinder.NONE,
-                        Nodes.ANY_TLS);
         Pair pair = join();
         int port = pair.source().getPort();
-        await("listener closed")
-                .until(() -> {
-                    try (Socket probe = new Socket()) {
-                        probe.connect(new InetSocketAddress(LOOPBACK, port), 1_000);
-                        return false;
-                    } catch (SocketTimeoutException busy) {
-                        return false;
-                    } catch (SocketException refused) {
-                        return true;
-                    }
-                });
+        loop.advance(LIMITS.listenerIdle().minusSeconds(1));
+        connect(port).close();
+
+        loop.advance(LIMITS.listenerIdle().dividedBy(2));
+
+        loop.advance(Duration.ZERO); // NIO frees a socket when it next polls
+        assertThatThrownBy(() -> connect(port)).isInstanceOf(ConnectException.class);
         send(pair.source(), "still");
         assertThat(read(pair.target(), 5)).isEqualTo("still");
     }
 
     @Test
     void source_thatSaysNothing_isClosed() throws Exception {
-        relay.close();
-        relay =
-                Relay.start(
-                        Optional.empty(),
-                        new RelayLimits(
-                                4,
-                                RelayLimits.DEFAULTS.heldBytes(),
-                                2,
-                                Duration.ofSeconds(30),
-                                Duration.ofSeconds(1), // time for its first message
-                                Duration.ofSeconds(5)),
-                        SourceFinder.NONE,
-                        Nodes.ANY_TLS);
         try (Socket source = connect(open("b@h1"))) {
             send(source, new byte[] {0});
+            loop.advance(Duration.ZERO); // accepts
+            loop.advance(LIMITS.firstMessage().minusMillis(1));
+            assertSilent(source);
+
+            loop.advance(Duration.ofMillis(1));
+
             assertThat(source.getInputStream().read()).isEqualTo(-1);
         }
     }
@@ -417,14 +398,16 @@ class RelayTest {
         return cables().stream().map(CableView::state).toList();
     }
 
+    private static FutureTask<?> inThread(Runnable work) {
+        FutureTask<?> task = new FutureTask<>(work, true);
+        Thread.startVirtualThread(task);
+        return task;
+    }
+
     private static void flood(Socket socket, int bytes) {
-        byte[] block = new byte[64 << 10];
         try {
-            for (int sent = 0; sent < bytes; sent += block.length) {
-                for (int i = 0; i < block.length; i++) {
-                    block[i] = (byte) (((sent + i) * 31) >> 3);
-                }
-                socket.getOutputStream().write(block);
+            for (int sent = 0; sent < bytes; sent += BLOCK_BYTES) {
+                send(socket, block(sent));
             }
         } catch (IOException e) {
             throw new AssertionError(e);
@@ -433,17 +416,21 @@ class RelayTest {
 
     private static void checkFlood(Socket socket, int bytes) {
         try {
-            byte[] block = new byte[64 << 10];
-            for (int read = 0; read < bytes; read += block.length) {
-                socket.getInputStream().readNBytes(block, 0, block.length);
-                for (int i = 0; i < block.length; i++) {
-                    if (block[i] != (byte) (((read + i) * 31) >> 3)) {
-                        throw new AssertionError("byte " + (read + i) + " is another");
-                    }
-                }
+            for (int read = 0; read < bytes; read += BLOCK_BYTES) {
+                byte[] arrived = socket.getInputStream().readNBytes(BLOCK_BYTES);
+                assertThat(Arrays.mismatch(arrived, block(read)))
+                        .as("the first wrong or missing byte after %d", read)
+                        .isEqualTo(-1);
             }
         } catch (IOException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /// Each block differs, so that a lost or repeated one is noticed.
+    private static byte[] block(int offset) {
+        byte[] block = new byte[BLOCK_BYTES];
+        new SplittableRandom(offset).nextBytes(block);
+        return block;
     }
 }

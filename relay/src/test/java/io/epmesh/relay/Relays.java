@@ -3,13 +3,16 @@ package io.epmesh.relay;
 import static io.epmesh.relay.Nodes.LOOPBACK;
 import static io.epmesh.relay.Nodes.get;
 
+import io.epmesh.base.ManualIoThread;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 
 /// Two relays, and a node that the first reaches directly or through the tunnel of the second.
 /// Owned by the test's thread.
@@ -19,6 +22,8 @@ final class Relays implements AutoCloseable {
 
     final Relay here;
     final Relay there;
+    private final ManualIoThread hereLoop = new ManualIoThread();
+    private final ManualIoThread thereLoop = new ManualIoThread();
     private final ServerSocket node = Nodes.listening();
     private final Place.Near near = new Place.Near(List.of(Nodes.address(node)));
     private final List<Socket> sockets = new ArrayList<>();
@@ -28,8 +33,57 @@ final class Relays implements AutoCloseable {
         TunnelSettings tunnel =
                 new TunnelSettings(
                         new InetSocketAddress(LOOPBACK, 0), () -> key, _ -> Optional.of(near));
-        here = Relay.startWithoutTunnel(() -> key, limits, SourceFinder.NONE, keeper);
-        there = Relay.start(Optional.of(tunnel), limits, SourceFinder.NONE, keeper);
+        here = startWithoutTunnel(hereLoop, key, limits, keeper);
+        there = start(thereLoop, Optional.of(tunnel), limits, keeper);
+    }
+
+    /// Starts a relay whose deadlines pass only when the test advances its loop.
+    static Relay start(
+            ManualIoThread loop,
+            Optional<TunnelSettings> tunnel,
+            RelayLimits limits,
+            Gatekeeper keeper)
+            throws IOException {
+        return Relay.start(loop, tunnel, TunnelVersions.OURS, limits, SourceFinder.NONE, keeper);
+    }
+
+    /// Starts a relay with the usual limits, none of whose deadlines passes.
+    static Relay start(Optional<TunnelSettings> tunnel, SourceFinder sources) throws IOException {
+        return Relay.start(
+                new ManualIoThread(),
+                tunnel,
+                TunnelVersions.OURS,
+                RelayLimits.DEFAULTS,
+                sources,
+                Nodes.ANY_TLS);
+    }
+
+    static Relay startWithoutTunnel(
+            ManualIoThread loop,
+            Optional<TunnelSettings.Tls> key,
+            RelayLimits limits,
+            Gatekeeper keeper)
+            throws IOException {
+        return Relay.start(
+                loop,
+                Optional.empty(),
+                () -> key,
+                TunnelVersions.OURS,
+                limits,
+                SourceFinder.NONE,
+                keeper);
+    }
+
+    /// Lets time pass at both relays.
+    void advance(Duration time) {
+        hereLoop.advance(time);
+        thereLoop.advance(time);
+    }
+
+    /// Lets time pass at both relays until a call has returned, so that delayed data arrives.
+    <T> T advanceDuring(Callable<T> call) throws Exception {
+        Duration step = Duration.ofMillis(100);
+        return hereLoop.advanceDuring(step, () -> thereLoop.advanceDuring(step, call));
     }
 
     Socket connect(Policy.Span span) throws Exception {
@@ -46,8 +100,12 @@ final class Relays implements AutoCloseable {
     Ends join(Policy.Span span) throws Exception {
         Ends ends = new Ends(connect(span), Nodes.accept(node));
         sockets.add(ends.target());
-        Nodes.shakeHands(ends.source(), ends.target());
-        return ends;
+        Nodes.await("joined")
+                .until(() -> get(here.cables()).getLast().state() == CableView.State.JOINED);
+        return advanceDuring(() -> {
+            Nodes.shakeHands(ends.source(), ends.target());
+            return ends;
+        });
     }
 
     @Override

@@ -8,6 +8,7 @@ import static io.epmesh.relay.Nodes.read;
 import static io.epmesh.relay.Nodes.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -42,10 +43,12 @@ class StreamTest {
     private static final String ACCEPTED = "epmesh-stream!\1";
     private static final Treatment CUT = new Treatment(Effect.stall(), Effect.stall());
 
-    private final RelayLoop server = new RelayLoop(new ReadSizes(new HeldBytes(1 << 20)));
+    private final RelayLoop server =
+            new RelayLoop(new ManualIoThread(), new ReadSizes(new HeldBytes(1 << 20)));
     private final ServerSocket distribution = Nodes.listening();
     private final ServerSocket streams = Nodes.listening();
     private final List<Socket> sockets = new ArrayList<>();
+    private final ManualIoThread lastLoop = new ManualIoThread();
     private final Relay first;
     private final Relay last;
     private Place place;
@@ -60,20 +63,11 @@ class StreamTest {
                         new InetSocketAddress(Nodes.LOOPBACK, 0),
                         Optional::empty,
                         _ -> Optional.of(node));
-        last =
-                Relay.start(
-                        Optional.of(tunnel),
-                        RelayLimits.DEFAULTS,
-                        SourceFinder.NONE,
-                        Nodes.ANY_TLS);
+        last = Relays.start(lastLoop, Optional.of(tunnel), RelayLimits.DEFAULTS, Nodes.ANY_TLS);
         first =
                 span == Policy.Span.WHOLE
                         ? last
-                        : Relay.start(
-                                Optional.empty(),
-                                RelayLimits.DEFAULTS,
-                                SourceFinder.NONE,
-                                Nodes.ANY_TLS);
+                        : Relays.start(Optional.empty(), SourceFinder.NONE);
         place =
                 span == Policy.Span.WHOLE
                         ? node
@@ -84,7 +78,7 @@ class StreamTest {
     void close() throws IOException {
         first.close();
         last.close();
-        server.shutDown();
+        server.shutDown(() -> {});
         distribution.close();
         streams.close();
         for (Socket socket : sockets) {
@@ -138,9 +132,11 @@ class StreamTest {
     void connectionBreaks_andTheNodeIsSilent_isLost() throws Exception {
         Relays.Ends ends = stream();
         abort(ends.target());
+        answer(0, "");
+
+        lastLoop.advance(Duration.ofMillis(500));
 
         assertThat(rest(ends.source())).isEqualTo(" LOST");
-        answer(0, "");
     }
 
     @Test
@@ -195,9 +191,7 @@ class StreamTest {
     @Test
     void resume_followsTheRulesOfTheOtherRelay() throws Exception {
         place = new Place.Far(last.tunnelAddress().orElseThrow());
-        try (Relay other =
-                Relay.start(
-                        Optional.empty(), RelayLimits.DEFAULTS, SourceFinder.NONE, Nodes.ANY_TLS)) {
+        try (Relay other = Relays.start(Optional.empty(), SourceFinder.NONE)) {
             govern(last, new Treatment(Effect.open(), Effect.stall()));
             assertThat(read(connect(other, Purpose.RESUME_STREAM), 100)).isEqualTo("NOT_REACHED");
             assertSilent(streams);
@@ -212,8 +206,8 @@ class StreamTest {
         Optional<TunnelSettings.Tls> tls = Optional.of(TunnelKeys.make(keys, "mesh"));
         place = new Place.Far(Nodes.address(distribution));
         try (Relay other =
-                Relay.startWithoutTunnel(
-                        () -> tls, RelayLimits.DEFAULTS, SourceFinder.NONE, Nodes.ANY_TLS)) {
+                Relays.startWithoutTunnel(
+                        new ManualIoThread(), tls, RelayLimits.DEFAULTS, Nodes.ANY_TLS)) {
             for (int i = 0; i < 20; i++) {
                 connect(other, Purpose.RESUME_STREAM);
             }

@@ -1,12 +1,12 @@
 package io.epmesh.relay;
 
+import io.epmesh.base.Waits;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.time.Duration;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -22,6 +22,8 @@ final class TunnelKeys {
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "keytool")
                                         .toString(),
+                                "-J-XX:TieredStopAtLevel=1",
+                                "-J-XX:+UseSerialGC",
                                 "-genkeypair",
                                 "-alias",
                                 name,
@@ -40,7 +42,7 @@ final class TunnelKeys {
                         .redirectErrorStream(true)
                         .start();
         keytool.getInputStream().readAllBytes();
-        if (!keytool.waitFor(Duration.ofMinutes(2)) || keytool.exitValue() != 0) {
+        if (!keytool.waitFor(Waits.HANG) || keytool.exitValue() != 0) {
             throw new AssertionError("keytool failed");
         }
         KeyStore keys = KeyStore.getInstance("PKCS12");

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.epmesh.base.ManualIoThread;
 import io.epmesh.base.network.Effect;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,6 +23,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -48,6 +50,7 @@ class TunnelTest {
     /// The sockets of all pairs: the garbage collector would close those that a test ignores.
     private final List<Socket> sockets = new ArrayList<>();
 
+    private final ManualIoThread hereLoop = new ManualIoThread();
     private ServerSocket target;
     private Relay here;
     private Relay there;
@@ -62,19 +65,9 @@ class TunnelTest {
     void start() throws Exception {
         target = Nodes.listening();
         here =
-                Relay.start(
-                        Optional.of(settings(key)),
-                        RelayLimits.DEFAULTS,
-                        SourceFinder.NONE,
-                        Nodes.ANY_TLS);
-        there =
-                Relay.start(
-                        Optional.of(settings(key)),
-                        RelayLimits.DEFAULTS,
-                        SourceFinder.NONE,
-                        Nodes.ANY_TLS);
-        // Does the first handshake, which is the slowest: a cable waits for only 5 s.
-        assertThat(listing(here, there).total()).isZero();
+                Relays.start(
+                        hereLoop, Optional.of(settings(key)), RelayLimits.DEFAULTS, Nodes.ANY_TLS);
+        there = Relays.start(Optional.of(settings(key)), SourceFinder.NONE);
     }
 
     @AfterEach
@@ -163,12 +156,7 @@ class TunnelTest {
 
     @Test
     void relay_withAnotherKey_isNotLetIn() throws Exception {
-        try (Relay foreign =
-                Relay.start(
-                        Optional.of(settings(foreignKey)),
-                        RelayLimits.DEFAULTS,
-                        SourceFinder.NONE,
-                        Nodes.ANY_TLS)) {
+        try (Relay foreign = Relays.start(Optional.of(settings(foreignKey)), SourceFinder.NONE)) {
             Route route = route(there, "b@h2");
             int port = ((OpenResult.Opened) get(foreign.open(route))).port();
             try (Socket source = connect(port)) {
@@ -182,12 +170,7 @@ class TunnelTest {
 
     @Test
     void garbage_atAPortWithoutKey_isAnsweredAsMalformed() throws Exception {
-        try (Relay plain =
-                        Relay.start(
-                                Optional.of(plainSettings()),
-                                RelayLimits.DEFAULTS,
-                                SourceFinder.NONE,
-                                Nodes.ANY_TLS);
+        try (Relay plain = Relays.start(Optional.of(plainSettings()), SourceFinder.NONE);
                 Socket stranger = connect(plain.tunnelAddress().orElseThrow().getPort())) {
             send(stranger, "GET / HTTP/1.1\r\n");
             assertThat(stranger.getInputStream().read()).isEqualTo(TunnelAnswer.MALFORMED.code());
@@ -263,14 +246,17 @@ class TunnelTest {
 
     @Test
     void strangers_beyondTheLimit_giveWayToTheNewest() throws Exception {
+        ManualIoThread loop = new ManualIoThread();
         try (Relay plain =
-                        Relay.start(
+                        Relays.start(
+                                loop,
                                 Optional.of(plainSettings()),
                                 RelayLimits.DEFAULTS,
-                                SourceFinder.NONE,
                                 Nodes.ANY_TLS);
                 Socket oldest = connect(plain.tunnelAddress().orElseThrow().getPort())) {
             send(oldest, new byte[] {0x65});
+            loop.advance(Duration.ZERO); // accepts
+            loop.advance(Duration.ZERO); // reads the byte, which would turn the end into a reset
             List<Socket> others = new ArrayList<>();
             for (int i = 0; i < TunnelPort.MAX_STRANGERS; i++) {
                 others.add(connect(plain.tunnelAddress().orElseThrow().getPort()));
@@ -291,19 +277,9 @@ class TunnelTest {
                     asked.addAll(List.of(client, server));
                     return CompletableFuture.completedFuture(Optional.of("tls@h2"));
                 };
-        try (Relay other =
-                        Relay.start(
-                                Optional.of(settings(key)),
-                                RelayLimits.DEFAULTS,
-                                knows,
-                                Nodes.ANY_TLS);
+        try (Relay other = Relays.start(Optional.of(settings(key)), knows);
                 Relay asking =
-                        Relay.start(
-                                Optional.of(settings(key)),
-                                RelayLimits.DEFAULTS,
-                                new AskingOther(tunnel(other)),
-                                Nodes.ANY_TLS)) {
-            assertThat(listing(asking, other).total()).isZero(); // the first handshake is slow
+                        Relays.start(Optional.of(settings(key)), new AskingOther(tunnel(other)))) {
             int port =
                     ((OpenResult.Opened)
                                     get(
@@ -356,12 +332,7 @@ class TunnelTest {
     @Test
     void relay_ofAnotherMesh_isNotToldTheCables() throws Exception {
         join();
-        try (Relay foreign =
-                Relay.start(
-                        Optional.of(settings(foreignKey)),
-                        RelayLimits.DEFAULTS,
-                        SourceFinder.NONE,
-                        Nodes.ANY_TLS)) {
+        try (Relay foreign = Relays.start(Optional.of(settings(foreignKey)), SourceFinder.NONE)) {
             assertThat(cablesOf(foreign, there)).isEmpty();
         }
     }
@@ -376,10 +347,12 @@ class TunnelTest {
         }
         Outdated policy = new Outdated(new CompletableFuture<>());
         get(there.govern(policy));
-        assertThat(cablesOf(here, there)).isEmpty();
+        var listing = here.cablesOf(tunnel(there)).toCompletableFuture();
+        await("asked").until(() -> policy.changesApplied().getNumberOfDependents() > 0);
+        assertThat(listing).isNotDone();
 
         policy.changesApplied().complete(null);
-        assertThat(listing(here, there).cables()).isEmpty();
+        assertThat(get(listing).orElseThrow().cables()).isEmpty();
     }
 
     @Test
@@ -390,8 +363,15 @@ class TunnelTest {
     }
 
     @Test
-    void relay_thatSaysNothing_hasNoListing_beforeLong() throws Exception {
-        assertThat(get(here.cablesOf(address(target)))).isEmpty();
+    void relay_thatSaysNothing_hasNoListing_afterASecond() throws Exception {
+        var listing = here.cablesOf(address(target)).toCompletableFuture();
+        sockets.add(accept(target));
+        hereLoop.advance(Duration.ofMillis(999));
+        assertThat(listing).isNotDone();
+
+        hereLoop.advance(Duration.ofMillis(1));
+
+        assertThat(get(listing)).isEmpty();
     }
 
     private record Pair(Socket source, Socket target) {}
@@ -434,15 +414,8 @@ class TunnelTest {
         return get(asking.cablesOf(tunnel(asked)));
     }
 
-    /// Repeats the question until the other relay answers in time.
     private static CableListing listing(Relay asking, Relay asked) throws Exception {
-        List<CableListing> listings = new ArrayList<>();
-        await("a listing")
-                .until(() -> {
-                    cablesOf(asking, asked).ifPresent(listings::add);
-                    return !listings.isEmpty();
-                });
-        return listings.getFirst();
+        return cablesOf(asking, asked).orElseThrow();
     }
 
     private static void govern(Relay relay, Treatment treatment) throws Exception {
@@ -455,6 +428,7 @@ class TunnelTest {
 
     private Relay relay(TunnelVersions versions) throws IOException {
         return Relay.start(
+                new ManualIoThread(),
                 Optional.of(settings(key)),
                 versions,
                 RelayLimits.DEFAULTS,
@@ -464,6 +438,7 @@ class TunnelTest {
 
     private Relay plain(TunnelVersions versions) throws IOException {
         return Relay.start(
+                new ManualIoThread(),
                 Optional.of(plainSettings()),
                 versions,
                 RelayLimits.DEFAULTS,

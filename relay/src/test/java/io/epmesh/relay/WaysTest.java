@@ -36,7 +36,7 @@ class WaysTest {
     @BeforeEach
     void start() throws IOException {
         target = Nodes.listening();
-        relay = Relay.start(Optional.empty(), RelayLimits.DEFAULTS, this::find, Nodes.ANY_TLS);
+        relay = Relays.start(Optional.empty(), this::find);
     }
 
     @AfterEach

@@ -18,8 +18,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /// One event loop of Netty, and the kinds of sockets that fit it. The thread starts with the first
-/// task. Thread-safe.
-public final class IoThread extends MultiThreadIoEventLoopGroup {
+/// task. Thread-safe. Tests extend it with another clock, so code on the loop reads the time from
+/// the loop's `ticker()`.
+public class IoThread extends MultiThreadIoEventLoopGroup {
     /// What waits for the sockets.
     public enum Poller {
         /// Needs Linux, and loads a native library.
@@ -84,5 +85,17 @@ public final class IoThread extends MultiThreadIoEventLoopGroup {
     public void stop(Duration timeout) {
         shutdownGracefully(0, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(timeout.toMillis());
+    }
+
+    /// Runs a last task and then ends the thread, in this order however late the loop is. Waits for
+    /// that at most `timeout`.
+    ///
+    /// @throws java.util.concurrent.RejectedExecutionException if the thread has ended before
+    public void stop(Runnable last, Duration timeout) {
+        submit(last)
+                .addListener(_ -> {
+                    var _ = shutdownGracefully(0, timeout.toMillis(), TimeUnit.MILLISECONDS);
+                });
+        terminationFuture().awaitUninterruptibly(timeout.toMillis());
     }
 }

@@ -3,6 +3,7 @@ package io.epmesh.base.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.base.Waits;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -61,9 +62,9 @@ class HalfCloseSafeEpollTest {
                             .sync()
                             .channel();
             try (Socket reader = server.accept()) {
-                reader.setSoTimeout(60_000);
+                reader.setSoTimeout(Waits.HANG_MILLIS);
                 reader.shutdownOutput();
-                assertThat(end.seen.await(1, TimeUnit.MINUTES)).isTrue();
+                assertThat(end.seen.await(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
                 loop.submit(
                                 () -> {
                                     writer.config().setAutoRead(false);

@@ -2,6 +2,7 @@ package io.epmesh.base.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.Waits;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -24,7 +25,7 @@ class TaskThreadTest {
     }
 
     private @Nullable Throwable next() throws InterruptedException {
-        return reported.poll(60, TimeUnit.SECONDS);
+        return reported.poll(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Test
@@ -41,7 +42,7 @@ class TaskThreadTest {
     void task_thatRepeatsWithoutThrowing_isNotReported() throws Exception {
         CountDownLatch rounds = new CountDownLatch(3);
         var _ = thread.scheduleAtFixedRate(rounds::countDown, 0, 1, TimeUnit.MILLISECONDS);
-        assertThat(rounds.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(rounds.await(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         assertThat(reported).isEmpty();
     }
 
@@ -55,9 +56,9 @@ class TaskThreadTest {
             }
             fail();
         });
-        assertThat(ending.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(ending.await(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         thread.shutdown();
-        assertThat(thread.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(thread.awaitTermination(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         assertThat(reported).isEmpty();
     }
 }
