@@ -1,7 +1,6 @@
 package io.epmesh.gossip.runtime;
 
 import io.epmesh.base.bytes.Bytes;
-import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.Beat;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Finding;
@@ -17,8 +16,6 @@ import io.epmesh.gossip.entries.Owners;
 import io.epmesh.gossip.entries.Publication;
 import io.epmesh.gossip.journal.Identity;
 import io.epmesh.gossip.journal.Journal;
-import io.epmesh.gossip.mappings.JournalCodec;
-import io.epmesh.gossip.mappings.Mappings;
 import io.epmesh.gossip.mappings.Writes;
 import io.epmesh.gossip.replica.Ready;
 import io.epmesh.gossip.replica.Replica;
@@ -46,9 +43,6 @@ import org.pcollections.PMap;
 /// bounded queue, and does what the core wants done. Any thread may call any method; only [#close]
 /// and [#awaitJournal] wait for network or disk.
 public final class Gossip implements AutoCloseable {
-
-    private static final long CLOSE_MILLIS = 2_000;
-
     /// Receives events, usually on the gossip thread. Must return quickly and never block.
     public interface Listener {
         /// The state has changed.
@@ -79,7 +73,8 @@ public final class Gossip implements AutoCloseable {
     private final Self own;
     private final Listener listener;
     private final Optional<JournalWriter> journal;
-    private final Inbox inbox = new Inbox();
+    private final Timing timing;
+    private final Inbox inbox;
     private final Traffic sent = new Traffic();
     private final Traffic received = new Traffic();
     private final Progress progress = new Progress();
@@ -116,46 +111,34 @@ public final class Gossip implements AutoCloseable {
             RandomGenerator random,
             Listener listener)
             throws IOException {
-        Mappings restored = Mappings.EMPTY;
-        for (byte[] record : journal.map(Journal.Opened::records).orElse(List.of())) {
-            try {
-                restored = JournalCodec.replay(restored, record);
-            } catch (MalformedException e) {
-                throw new IOException(
-                        "the journal contains a record that this version cannot read: "
-                                + e.getMessage(),
-                        e);
-            }
-        }
-        return new Gossip(
-                identity,
-                restored,
-                journal.map(Journal.Opened::journal),
-                network,
-                own,
-                random,
-                listener);
+        return new Gossip(identity, journal, network, own, random, listener, Timing.DEFAULTS);
     }
 
-    private Gossip(
+    Gossip(
             Identity identity,
-            Mappings restored,
-            Optional<Journal> journal,
+            Optional<Journal.Opened> journal,
             Network network,
             Self own,
             RandomGenerator random,
-            Listener listener) {
+            Listener listener,
+            Timing timing)
+            throws IOException {
+        this.timing = timing;
+        this.inbox = new Inbox(timing.nanoTime());
         this.replica =
                 new Replica(
                         new Owners(identity.peer(), identity.incarnation()),
-                        restored,
+                        JournalWriter.replay(
+                                journal.map(Journal.Opened::records).orElse(List.of())),
                         random,
-                        System.nanoTime(),
+                        timing.now(),
                         own::vitals);
         this.network = network;
         this.own = own;
         this.listener = listener;
-        this.journal = journal.map(open -> new JournalWriter(open, System::nanoTime, new Disk()));
+        this.journal =
+                journal.map(
+                        open -> new JournalWriter(open.journal(), timing.nanoTime(), new Disk()));
         this.thread = new Thread(this::run, "gossip");
         watchdog.watch(thread, progress);
         this.journal.ifPresent(disk -> watchdog.watch(disk.thread(), disk.progress()));
@@ -221,7 +204,7 @@ public final class Gossip implements AutoCloseable {
     ///
     /// @return empty until it is heard of
     public Optional<Duration> silence(PeerId peer) {
-        return heardAt.apply(peer).map(at -> Duration.ofNanos(Math.max(0, System.nanoTime() - at)));
+        return heardAt.apply(peer).map(at -> Duration.ofNanos(Math.max(0, timing.now() - at)));
     }
 
     /// This peer's own entries have changed. Never lost: the gossip thread reads them.
@@ -333,10 +316,10 @@ public final class Gossip implements AutoCloseable {
         inbox.wake();
         watchdog.stop();
         try {
-            thread.join(CLOSE_MILLIS);
+            thread.join(timing.closeMillis());
             network.close();
             if (journal.isPresent()) {
-                journal.get().stop(CLOSE_MILLIS);
+                journal.get().stop(timing.closeMillis());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -363,11 +346,11 @@ public final class Gossip implements AutoCloseable {
 
     private void run() {
         try {
-            long tickAt = System.nanoTime();
+            long tickAt = timing.now();
 
             while (!stopped) {
-                inbox.take(replica, tickAt - System.nanoTime(), progress);
-                long now = System.nanoTime();
+                inbox.take(replica, tickAt - timing.now(), progress);
+                long now = timing.now();
                 if (ownDirty.getAndSet(false)) {
                     replica.own(own.entries());
                 }

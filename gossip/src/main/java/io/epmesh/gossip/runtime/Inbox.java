@@ -8,6 +8,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// The queue of events for the gossip thread. Any thread may add events; only the gossip thread
 /// takes them, and closes the queue.
@@ -32,6 +33,7 @@ final class Inbox {
     private final BlockingQueue<Event> queue = new ArrayBlockingQueue<>(SIZE);
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
+    private final LongSupplier nanoTime;
     private volatile boolean closed;
 
     interface Event {
@@ -61,6 +63,10 @@ final class Inbox {
             bytes.addAndGet(-message.length);
             replica.received(message, now);
         }
+    }
+
+    Inbox(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
     }
 
     /// Wakes the gossip thread. If the queue is full, it is awake already.
@@ -130,7 +136,7 @@ final class Inbox {
         Event event = queue.poll(nanos, TimeUnit.NANOSECONDS);
         progress.working();
         for (int more = Math.min(queue.size(), MAX_EVENTS_PER_STEP - 1); event != null; more--) {
-            event.happen(replica, System.nanoTime());
+            event.happen(replica, nanoTime.getAsLong());
             progress.working();
             event = more > 0 ? queue.poll() : null;
         }

@@ -1,6 +1,7 @@
 package io.epmesh.gossip.runtime;
 
 import io.epmesh.base.bytes.Bytes;
+import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.gossip.journal.Journal;
 import io.epmesh.gossip.mappings.JournalCodec;
 import io.epmesh.gossip.mappings.Mappings;
@@ -100,6 +101,22 @@ final class JournalWriter {
         this.rewrittenSize = journal.size();
         this.thread = new Thread(this::run, "journal");
         thread.setDaemon(true);
+    }
+
+    /// The state that the records of a journal add up to.
+    static Mappings replay(List<byte[]> records) throws IOException {
+        Mappings restored = Mappings.EMPTY;
+        for (byte[] record : records) {
+            try {
+                restored = JournalCodec.replay(restored, record);
+            } catch (MalformedException e) {
+                throw new IOException(
+                        "the journal contains a record that this version cannot read: "
+                                + e.getMessage(),
+                        e);
+            }
+        }
+        return restored;
     }
 
     void start() {

@@ -16,6 +16,7 @@ public final class FaultyDisk {
     private volatile Optional<CountDownLatch> stuck = Optional.empty();
     private volatile boolean broken;
     private volatile boolean full;
+    private volatile boolean hasHung;
 
     /// Creates a healthy disk.
     public FaultyDisk() {}
@@ -32,6 +33,11 @@ public final class FaultyDisk {
     /// Makes syncs hang from now on.
     public void hang() {
         stuck = Optional.of(new CountDownLatch(1));
+    }
+
+    /// {@return whether a sync has begun to hang}
+    public boolean hasHung() {
+        return hasHung;
     }
 
     /// Ends all faults. Syncs that hang return.
@@ -55,6 +61,7 @@ public final class FaultyDisk {
     private void force() throws IOException {
         Optional<CountDownLatch> latch = stuck;
         if (latch.isPresent()) {
+            hasHung = true;
             try {
                 latch.get().await();
             } catch (InterruptedException e) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.base.Waits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real processes that are killed while they write, and a real disk that is full.
-@Timeout(300)
+@Timeout(value = 8 * 2, unit = TimeUnit.MINUTES) // Waits.HANG for each of 8 processes
 @Tag("integration")
 class JournalCrashTest {
     private static final int KILLS = Integer.getInteger("epmesh.journalKills", 8);
@@ -110,7 +111,7 @@ class JournalCrashTest {
                 }
             }
         }
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(Waits.HANG)).isTrue();
         return acknowledged;
     }
 

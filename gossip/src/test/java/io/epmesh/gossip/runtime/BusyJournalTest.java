@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,7 +47,7 @@ class BusyJournalTest {
                 write(peer.gossip, i, 0, clients.getLast());
             }
             for (CompletableFuture<Void> client : clients) {
-                client.get(120, TimeUnit.SECONDS);
+                MeshPeer.await(client);
             }
         }
         assertThat(largest).isPositive().isLessThan(WRITTEN / 2);

@@ -28,12 +28,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pcollections.HashTreePMap;
 
-/// Whole peers, with threads and disks, over a network in memory.
+/// Whole peers, with threads and disks, over a network in memory and in virtual time.
 class GossipTest {
     private static final Key A = new Key(3, Bytes.utf8("a@h"));
     private static final Key X = new Key(1, Bytes.utf8("x"));
@@ -84,14 +85,24 @@ class GossipTest {
         MeshPeer two = peer(2, 1).start();
         met(one, two);
         Semaphore mayShow = new Semaphore(0);
-        two.beforeShowing = _ -> mayShow.acquireUninterruptibly();
+        AtomicInteger held = new AtomicInteger();
+        two.beforeShowing =
+                shown -> {
+                    if (held.get() > 0 || shown.mappings().containsKey(A)) {
+                        held.incrementAndGet();
+                        mayShow.acquireUninterruptibly();
+                    }
+                };
+        networks.time.remove(two.gossip);
         try {
             await(one.gossip.put(A, V));
-            Polling.await("the second peer is busy").until(mayShow::hasQueuedThreads);
+            Polling.await("the second peer is busy").until(() -> held.get() == 1);
             await(one.gossip.remove(A));
-            var standings = one.gossip.standings(Reach.MESH);
+            var standings = one.gossip.standings(Reach.MESH).toCompletableFuture();
             await(one.gossip.remove(A)); // changes nothing, but returns after the question is sent
             mayShow.release();
+            Polling.await("it is about to show the removal").until(() -> held.get() == 2);
+            networks.time.advanceUntil("the survey has ended", standings::isDone);
 
             assertThat(
                             await(standings)
@@ -229,7 +240,7 @@ class GossipTest {
         met(one, two);
         await(one.gossip.put(A, V));
         two.await(shown -> shown.mappings().containsKey(A));
-        Map<PeerId, Optional<Standing>> standings = one.standingsWith(two);
+        Map<PeerId, Optional<Standing>> standings = one.standings();
         assertThat(standings).containsOnlyKeys(one.id, two.id);
         Standing own = standings.getOrDefault(one.id, Optional.empty()).orElseThrow();
         Standing other = standings.getOrDefault(two.id, Optional.empty()).orElseThrow();
@@ -250,7 +261,7 @@ class GossipTest {
         MeshPeer two = peer(2, 1).start();
         met(one, two);
         networks.cut(two.id);
-        Map<PeerId, Optional<Standing>> standings = await(one.gossip.standings(Reach.MESH));
+        Map<PeerId, Optional<Standing>> standings = one.standings();
         assertThat(standings.get(one.id)).isPresent();
         assertThat(standings.getOrDefault(two.id, Optional.empty())).isEmpty();
     }
@@ -305,7 +316,7 @@ class GossipTest {
         return peer;
     }
 
-    private static void met(MeshPeer... all) throws InterruptedException {
+    private static void met(MeshPeer... all) {
         for (MeshPeer peer : all) {
             for (MeshPeer other : all) {
                 peer.await(shown -> phase(shown, other) == Phase.LIVING);

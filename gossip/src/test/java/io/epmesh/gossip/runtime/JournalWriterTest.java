@@ -3,6 +3,7 @@ package io.epmesh.gossip.runtime;
 import static io.epmesh.gossip.runtime.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.Waits;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Key;
@@ -36,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JournalWriterTest {
     private static final WriterId LOCAL = new WriterId(1, 1);
     private static final WriterId REMOTE = new WriterId(2, 2);
-    private static final long PATIENCE_MILLIS = 60_000;
 
     /// Reporting this batch throws, as a bug would.
     private static final long BUG = -1;
@@ -88,7 +88,7 @@ class JournalWriterTest {
 
     @AfterEach
     void stop() throws InterruptedException {
-        writer.stop(PATIENCE_MILLIS);
+        writer.stop(Waits.HANG_MILLIS);
     }
 
     @Test
@@ -133,7 +133,7 @@ class JournalWriterTest {
     void remote_queued_isWrittenBeforeTheEnd() throws Exception {
         writer.start();
         writer.remote(JournalCodec.writes(List.of(put(REMOTE, 1, "r"))));
-        writer.stop(PATIENCE_MILLIS);
+        writer.stop(Waits.HANG_MILLIS);
         assertThat(replayed()).isEqualTo(mappings(put(REMOTE, 1, "r")).byKey());
         assertThat(reports).isEmpty();
     }
@@ -144,7 +144,7 @@ class JournalWriterTest {
         local(1, "a");
         Mappings all = mappings(put(LOCAL, 1, "a"), put(REMOTE, 1, "b"));
         writer.queueRewrite(all);
-        writer.stop(PATIENCE_MILLIS);
+        writer.stop(Waits.HANG_MILLIS);
         assertThat(replayed()).isEqualTo(all.byKey());
         assertThat(records()).hasSize(1);
     }
@@ -153,7 +153,7 @@ class JournalWriterTest {
     void rewrite_emptyState_leavesNoRecord() throws Exception {
         writer.start();
         writer.queueRewrite(Mappings.EMPTY);
-        writer.stop(PATIENCE_MILLIS);
+        writer.stop(Waits.HANG_MILLIS);
         assertThat(records()).isEmpty();
     }
 
@@ -191,7 +191,7 @@ class JournalWriterTest {
                     JournalCodec.states(
                             List.of(new Message.WriterState(REMOTE, 1, List.of(), List.of()))));
         }
-        writer.stop(PATIENCE_MILLIS);
+        writer.stop(Waits.HANG_MILLIS);
         for (byte[] record : records()) {
             assertThat(JournalCodec.replay(Mappings.EMPTY, record).counters())
                     .doesNotContainKey(REMOTE);
@@ -263,7 +263,7 @@ class JournalWriterTest {
                             new HashSet<>());
         }
         writer.queueRewrite(all);
-        writer.stop(PATIENCE_MILLIS);
+        writer.stop(Waits.HANG_MILLIS);
         assertThat(records().size()).isGreaterThan(1);
         assertThat(replayed()).isEqualTo(all.byKey());
     }
@@ -274,7 +274,7 @@ class JournalWriterTest {
         writer.start();
         local(BUG, "a");
         assertThat(report()).isEqualTo("broken");
-        writer.thread().join(PATIENCE_MILLIS);
+        writer.thread().join(Waits.HANG_MILLIS);
         assertThat(writer.progress().currentTask()).as("the watchdog has nothing to say").isZero();
     }
 
@@ -291,7 +291,7 @@ class JournalWriterTest {
         }
         local(1, "a");
         assertThat(report()).isEqualTo("durable 1");
-        writer.stop(PATIENCE_MILLIS);
+        writer.stop(Waits.HANG_MILLIS);
         assertThat(writer.needsRewrite()).isTrue();
     }
 
@@ -300,7 +300,7 @@ class JournalWriterTest {
     }
 
     private String report() throws InterruptedException {
-        return String.valueOf(reports.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
+        return String.valueOf(reports.poll(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     /// What a start after kill -9 would find now.

@@ -19,21 +19,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /// The entries of the largest owner allowed reach a newcomer over sockets, in a single copy.
-@Tag("integration")
 class LargeStateTest {
     private static final int ENTRIES = 16_000;
     private static final PeerId FULL = new PeerId(1, 1);
     private static final PeerId NEW = new PeerId(2, 2);
 
+    @Tag("integration")
     @Test
     void newcomer_getsThemAll() throws Exception {
+        assertThat(transfer()).isGreaterThan(1_000L * ENTRIES);
+    }
+
+    /// A transfer that takes too long is repeated. `LargeAnswersTest` shows when, in virtual time.
+    @Tag("timing")
+    @Test
+    void newcomer_getsASingleCopy() throws Exception {
+        assertThat(transfer()).isLessThan(2 * 1_100L * ENTRIES);
+    }
+
+    /// Returns the bytes that were sent in parts until the newcomer had all entries.
+    private static long transfer() throws Exception {
         PMap<Key, Bytes> many = HashTreePMap.empty();
         for (int i = 0; i < ENTRIES; i++) {
             many = many.plus(new Key(1, Bytes.utf8("n" + i)), Bytes.wrap(new byte[1_000]));
@@ -42,20 +53,18 @@ class LargeStateTest {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         try (Gossip full = peer(FULL, many, List.of(), bound, new CompletableFuture<>())) {
             full.start();
-            InetSocketAddress seed = bound.get(60, TimeUnit.SECONDS);
+            InetSocketAddress seed = MeshPeer.await(bound);
             List<JoinTarget> seeds =
                     List.of(new JoinTarget.Peer(seed.getHostString(), seed.getPort()));
             try (Gossip newcomer =
                     peer(NEW, HashTreePMap.empty(), seeds, new CompletableFuture<>(), shown)) {
                 newcomer.start();
-                shown.get(120, TimeUnit.SECONDS);
+                MeshPeer.await(shown);
             }
-            long parts =
-                    full.statistics().sent().stream()
-                            .filter(count -> count.type().equals("part"))
-                            .mapToLong(GossipStatistics.Count::bytes)
-                            .sum();
-            assertThat(parts).isLessThan(2 * 1_100L * ENTRIES);
+            return full.statistics().sent().stream()
+                    .filter(count -> count.type().equals("part"))
+                    .mapToLong(GossipStatistics.Count::bytes)
+                    .sum();
         }
     }
 

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// cut off, and every peer is a seed of every other. Guarded by itself; listeners only enqueue, so
 /// they may be called under the lock.
 final class MemoryNetworks {
+    /// The clock of the peers on these networks.
+    final Lockstep time = new Lockstep();
+
     private final List<Wire> wires = new ArrayList<>();
 
     /// A new network for `peer`. If two have the same id, each hears what is sent to either.

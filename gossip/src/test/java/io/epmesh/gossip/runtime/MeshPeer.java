@@ -1,5 +1,6 @@
 package io.epmesh.gossip.runtime;
 
+import io.epmesh.base.Waits;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
@@ -12,45 +13,58 @@ import io.epmesh.gossip.survey.Standing;
 import io.epmesh.gossip.survey.Vitals;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.awaitility.core.ConditionTimeoutException;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
-/// A running [Gossip] in a test, with what it has reported. Fields are guarded by this object.
+/// A running [Gossip] in a test, with what it has reported. Thread-safe.
 final class MeshPeer implements Gossip.Listener, AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     static final long UPTIME_MILLIS = 12_345;
 
     final PeerId id;
     final Gossip gossip;
+    private final Lockstep time;
 
     /// Runs on the gossip thread, which it may hold up.
     volatile Consumer<Snapshot> beforeShowing = _ -> {};
 
     private volatile PMap<Key, Bytes> own = HashTreePMap.empty();
-    private Optional<Snapshot> shown = Optional.empty();
-    private Optional<Throwable> bug = Optional.empty();
-    private boolean identityTaken;
+    private volatile Optional<Snapshot> shown = Optional.empty();
+    private volatile Optional<Throwable> bug = Optional.empty();
+    private volatile boolean identityTaken;
 
     private MeshPeer(Identity identity, Optional<Journal.Opened> journal, MemoryNetworks networks)
             throws IOException {
+        this(identity, journal, networks, Waits.HANG_MILLIS);
+    }
+
+    private MeshPeer(
+            Identity identity,
+            Optional<Journal.Opened> journal,
+            MemoryNetworks networks,
+            long closeMillis)
+            throws IOException {
+        this.time = networks.time;
         this.id = identity.peer();
         this.gossip =
-                Gossip.of(
+                new Gossip(
                         identity,
                         journal,
                         networks.of(identity.peer()),
                         new Self(),
                         new SplittableRandom(identity.incarnation() * 31 + id.low()),
-                        this);
+                        this,
+                        new Timing(time::nanoTime, closeMillis));
     }
 
     private final class Self implements Gossip.Self {
@@ -61,23 +75,25 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
 
         @Override
         public Vitals vitals() {
-            return new Vitals(UPTIME_MILLIS, id.low(), System.currentTimeMillis());
+            return new Vitals(
+                    UPTIME_MILLIS, id.low(), TimeUnit.NANOSECONDS.toMillis(time.nanoTime()));
         }
     }
 
     /// Creates a peer that is not started yet.
     static MeshPeer of(int number, long incarnation, Path file, MemoryNetworks networks)
             throws IOException {
-        return of(number, incarnation, Journal.open(file), networks);
-    }
-
-    static MeshPeer of(
-            int number, long incarnation, Journal.Opened journal, MemoryNetworks networks)
-            throws IOException {
         return new MeshPeer(
                 new Identity(new PeerId(0, number), incarnation, true),
-                Optional.of(journal),
+                Optional.of(Journal.open(file)),
                 networks);
+    }
+
+    /// Creates a peer that hardly waits for its disk when it is closed.
+    static MeshPeer impatient(int number, Journal.Opened journal, MemoryNetworks networks)
+            throws IOException {
+        return new MeshPeer(
+                new Identity(new PeerId(0, number), 1, true), Optional.of(journal), networks, 1);
     }
 
     /// Creates a peer as a start with this data directory would, whichever peer used it before.
@@ -95,6 +111,7 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
 
     MeshPeer start() {
         gossip.start();
+        time.add(gossip);
         return this;
     }
 
@@ -103,69 +120,57 @@ final class MeshPeer implements Gossip.Listener, AutoCloseable {
         gossip.ownChanged();
     }
 
-    /// Waits for a snapshot that satisfies `wanted`.
-    synchronized Snapshot await(Predicate<Snapshot> wanted) throws InterruptedException {
-        awaitUntil(() -> shown.filter(wanted).isPresent());
-        return shown.orElseThrow();
+    /// Lets time pass until a snapshot satisfies `wanted`.
+    Snapshot await(Predicate<Snapshot> wanted) {
+        AtomicReference<Optional<Snapshot>> found = new AtomicReference<>();
+        advanceUntil(() -> {
+            found.set(shown.filter(wanted));
+            return found.get().isPresent();
+        });
+        return found.get().orElseThrow();
     }
 
-    synchronized void awaitIdentityTaken() throws InterruptedException {
-        awaitUntil(() -> identityTaken);
+    void awaitIdentityTaken() {
+        advanceUntil(() -> identityTaken);
     }
 
-    private interface Condition {
-        boolean holds();
+    /// Asks all peers, and lets time pass until they have answered or the survey has timed out.
+    Map<PeerId, Optional<Standing>> standings() throws Exception {
+        var standings = gossip.standings(Reach.MESH).toCompletableFuture();
+        advanceUntil(standings::isDone);
+        return standings.get();
     }
 
-    private synchronized void awaitUntil(Condition condition) throws InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.holds()) {
-            long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-            if (bug.isPresent() || left <= 0) {
-                throw new AssertionError("shown at last: " + shown, bug.orElse(null));
-            }
-            wait(left);
+    private void advanceUntil(BooleanSupplier condition) {
+        try {
+            time.advanceUntil("peer " + id, () -> bug.isPresent() || condition.getAsBoolean());
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError("shown at last: " + shown, e);
+        }
+        if (bug.isPresent()) {
+            throw new AssertionError("a bug has stopped the peer", bug.get());
         }
     }
 
-    /// Standings that include an answer of `other`. Asks again if an answer took longer than a
-    /// survey waits.
-    Map<PeerId, Optional<Standing>> standingsWith(MeshPeer other) {
-        return Polling.await("an answer of " + other.id)
-                .atMost(PATIENCE)
-                .until(
-                        () -> await(gossip.standings(Reach.MESH)),
-                        all ->
-                                all.getOrDefault(other.id, Optional.empty())
-                                        .flatMap(Standing::measurement)
-                                        .isPresent());
-    }
-
+    /// Waits without letting time pass.
     static <T> T await(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        return stage.toCompletableFuture().get(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void published(Snapshot snapshot, Changes changes) {
         beforeShowing.accept(snapshot);
-        show(snapshot);
-    }
-
-    private synchronized void show(Snapshot snapshot) {
         shown = Optional.of(snapshot);
-        notifyAll();
     }
 
     @Override
-    public synchronized void identityTaken() {
+    public void identityTaken() {
         identityTaken = true;
-        notifyAll();
     }
 
     @Override
-    public synchronized void failed(Throwable thrown) {
+    public void failed(Throwable thrown) {
         bug = Optional.of(thrown);
-        notifyAll();
     }
 
     @Override

@@ -1,21 +1,20 @@
 package io.epmesh.gossip.runtime;
 
+import io.epmesh.base.Waits;
 import java.time.Duration;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /// Our settings of Awaitility.
 final class Polling {
     private Polling() {}
 
-    /// Checks at once, then each millisecond for a minute. It stays in the caller's thread, and
-    /// leaves the handler of uncaught exceptions to the code under test.
+    /// Checks each millisecond. It stays in the caller's thread, and leaves the handler of uncaught
+    /// exceptions to the code under test.
     static ConditionFactory await(String what) {
-        return Awaitility.await(what)
+        return Waits.await()
+                .alias(what)
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(1))
-                .atMost(Duration.ofMinutes(1));
+                .pollInterval(Duration.ofMillis(1));
     }
 }

@@ -11,9 +11,11 @@ import io.epmesh.gossip.WriteOutcome.Done;
 import io.epmesh.gossip.WriteOutcome.Refused;
 import io.epmesh.gossip.WriteOutcome.Unknown;
 import io.epmesh.gossip.journal.FaultyDisk;
+import io.epmesh.gossip.survey.Standing;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +39,7 @@ class SlowDiskTest {
 
     @BeforeEach
     void start() throws Exception {
-        slow = add(MeshPeer.of(1, 1, disk.open(directory.resolve("slow")), networks));
+        slow = add(MeshPeer.impatient(1, disk.open(directory.resolve("slow")), networks));
         other = add(MeshPeer.of(2, 1, directory.resolve("other"), networks));
         slow.start();
         other.start();
@@ -46,9 +48,10 @@ class SlowDiskTest {
     }
 
     @AfterEach
-    void close() {
+    void close() throws InterruptedException {
         disk.recover();
         peers.forEach(MeshPeer::close);
+        slow.gossip.awaitJournal();
     }
 
     @Test
@@ -59,7 +62,11 @@ class SlowDiskTest {
         other.await(shown -> shows(shown, X));
         assertThat(await(other.gossip.put(B, V))).isEqualTo(new Done());
         slow.await(shown -> shown.mappings().containsKey(B));
-        assertThat(other.standingsWith(slow)).containsKey(slow.id);
+        assertThat(
+                        other.standings()
+                                .getOrDefault(slow.id, Optional.empty())
+                                .flatMap(Standing::measurement))
+                .isPresent();
         assertThat(put).as("nobody knows that it is durable").isNotDone();
         assertThat(slow.gossip.snapshot().mappings()).doesNotContainKey(A);
         disk.recover();
@@ -83,7 +90,7 @@ class SlowDiskTest {
     void close_diskHangs_journalIsNotFreeBeforeItIsBack() throws Exception {
         disk.hang();
         CompletableFuture<WriteOutcome> put = slow.gossip.put(A, V).toCompletableFuture();
-        await(other.gossip.put(B, V));
+        Polling.await("the write is on its way to the disk").until(disk::hasHung);
         slow.gossip.close();
         assertThat(await(put)).isInstanceOf(Unknown.class);
         CompletableFuture<Void> free =
