@@ -18,23 +18,26 @@ public final class Poller implements AutoCloseable {
     /// Hosts that start together appear in a source one by one, so the first intervals are short.
     private static final long FIRST_INTERVAL_MILLIS = 500;
 
-    private static final long TIMEOUT_SECONDS = 8;
-
     private final String name;
     private final Source source;
+    private final Duration timeout;
     private final Consumer<List<InetSocketAddress>> found;
     private final JoinProblems problems;
     private final CountDownLatch polled = new CountDownLatch(1);
     private final CountDownLatch closing = new CountDownLatch(1);
 
     /// Starts polling at once.
+    ///
+    /// @param timeout after which a source is reported as hanging
     Poller(
             String name,
             Source source,
+            Duration timeout,
             Consumer<List<InetSocketAddress>> found,
             JoinProblems problems) {
         this.name = name;
         this.source = source;
+        this.timeout = timeout;
         this.found = found;
         this.problems = problems;
         Thread.ofVirtual().name("join-timer").start(this::run);
@@ -73,8 +76,8 @@ public final class Poller implements AutoCloseable {
         FutureTask<Source.Found> task = new FutureTask<>(source::find);
         // A resolver or a network file system would block the carrier of a virtual thread.
         Thread thread = Thread.ofPlatform().daemon().name("join-source").start(task);
-        if (!thread.join(Duration.ofSeconds(TIMEOUT_SECONDS))) {
-            fails(Fault.HANGS, "no answer within %d s".formatted(TIMEOUT_SECONDS));
+        if (!thread.join(timeout)) {
+            fails(Fault.HANGS, "no answer within %d s".formatted(timeout.toSeconds()));
         }
         try {
             Source.Found answer = task.get();

@@ -3,6 +3,7 @@ package io.epmesh.gossip.discovery;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.OwnAddresses;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,12 +23,18 @@ public final class Seeds implements AutoCloseable {
 
     private final AddressBook book;
     private final JoinProblems problems;
+    private final Duration timeout;
     private final Map<JoinTarget, List<InetSocketAddress>> found = new LinkedHashMap<>();
     private Map<InetSocketAddress, InetSocketAddress> alternatives = Map.of();
     private final Set<JoinTarget> answered = new HashSet<>();
     private final List<Poller> resolvers = new ArrayList<>(); // owned by the thread gossip-join
 
-    public Seeds(List<JoinTarget> targets, AddressBook book, JoinProblems problems) {
+    /// Seeds that are not resolved yet.
+    ///
+    /// @param timeout after which a source is reported as hanging
+    public Seeds(
+            List<JoinTarget> targets, AddressBook book, JoinProblems problems, Duration timeout) {
+        this.timeout = timeout;
         this.book = book;
         this.problems = problems;
         targets.forEach(target -> found.put(target, List.of()));
@@ -57,7 +64,8 @@ public final class Seeds implements AutoCloseable {
 
     /// Keeps the addresses of a target current, until the result is closed.
     public Poller poll(JoinTarget target, Source source) {
-        return new Poller(target.label(), source, addresses -> offer(target, addresses), problems);
+        return new Poller(
+                target.label(), source, timeout, addresses -> offer(target, addresses), problems);
     }
 
     /// Replaces the addresses of a target. All single hosts count as one source, so that they share

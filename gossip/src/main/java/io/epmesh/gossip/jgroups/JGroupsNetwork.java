@@ -1,5 +1,6 @@
 package io.epmesh.gossip.jgroups;
 
+import io.epmesh.base.threads.IoThread;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.AddressBook;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +34,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.stack.IpAddress;
@@ -47,18 +50,40 @@ public final class JGroupsNetwork implements Network {
 
     private static final System.Logger LOG = System.getLogger(JGroupsNetwork.class.getName());
 
-    private static final long CLOSE_MILLIS = 2_000;
-    private static final long RETRY_MILLIS = 1_000;
-    private static final long POLL_MILLIS = 3_000;
-
     /// How often a peer checks its address at first, while names are being resolved.
     private static final long FIRST_POLL_MILLIS = 250;
 
     private static final int FIRST_POLLS = 4;
 
-    /// A peer that is alone for this long logs why. Hosts that start together need a moment.
-    private static final long ALONE_WARNING_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /// The clock and the waiting times of a network.
+    ///
+    /// @param loops makes the event loop for each attempt to join
+    /// @param unacknowledged see [GossipPort#UNACKNOWLEDGED]
+    /// @param poll between two checks of the key file and of this peer's address
+    /// @param retry the least pause after a failed attempt to join
+    /// @param alone a peer that is alone for this long logs why; hosts start a moment apart
+    /// @param source a source that takes longer is reported as hanging
+    /// @param close the longest that [#close] waits
+    record Timing(
+            Supplier<IoThread> loops,
+            Duration unacknowledged,
+            Duration poll,
+            Duration retry,
+            Duration alone,
+            Duration source,
+            Duration close) {
+        static final Timing DEFAULTS =
+                new Timing(
+                        () -> new IoThread("gossip-io"),
+                        GossipPort.UNACKNOWLEDGED,
+                        Duration.ofSeconds(3),
+                        Duration.ofSeconds(1),
+                        Duration.ofSeconds(5),
+                        Duration.ofSeconds(8),
+                        Duration.ofSeconds(2));
+    }
 
+    private final Timing timing;
     private final NetworkSettings settings;
     private final Consumer<InetSocketAddress> onBound;
     private final Consumer<MeshKey> onKey;
@@ -98,11 +123,20 @@ public final class JGroupsNetwork implements Network {
             NetworkSettings settings,
             Consumer<InetSocketAddress> onBound,
             Consumer<MeshKey> onKey) {
+        this(settings, onBound, onKey, Timing.DEFAULTS);
+    }
+
+    JGroupsNetwork(
+            NetworkSettings settings,
+            Consumer<InetSocketAddress> onBound,
+            Consumer<MeshKey> onKey,
+            Timing timing) {
+        this.timing = timing;
         this.settings = settings;
         this.onBound = onBound;
         this.onKey = onKey;
         this.book = new AddressBook(settings.self(), System::nanoTime, new SplittableRandom());
-        this.seeds = new Seeds(settings.join().targets(), book, problems);
+        this.seeds = new Seeds(settings.join().targets(), book, problems, timing.source());
         this.search =
                 new InitialDiscovery(settings.join().targets(), seeds::answers, System::nanoTime);
         this.memory = settings.join().remembered().map(RememberedPeers::new);
@@ -278,8 +312,11 @@ public final class JGroupsNetwork implements Network {
     public synchronized void close() {
         closing.countDown();
         try {
-            if (join != null && !join.join(java.time.Duration.ofMillis(CLOSE_MILLIS))) {
-                LOG.log(Level.WARNING, "gossip: still closing after {0} ms", CLOSE_MILLIS);
+            if (join != null && !join.join(timing.close())) {
+                LOG.log(
+                        Level.WARNING,
+                        "gossip: still closing after {0} ms",
+                        timing.close().toMillis());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -298,8 +335,9 @@ public final class JGroupsNetwork implements Network {
                 if (attempt(listener)) {
                     continue;
                 }
-                long jitter = ThreadLocalRandom.current().nextLong(RETRY_MILLIS);
-                if (closing.await(RETRY_MILLIS + jitter, TimeUnit.MILLISECONDS)) {
+                long retry = timing.retry().toMillis();
+                long jitter = ThreadLocalRandom.current().nextLong(retry);
+                if (closing.await(retry + jitter, TimeUnit.MILLISECONDS)) {
                     return;
                 }
             }
@@ -350,7 +388,8 @@ public final class JGroupsNetwork implements Network {
                 Optional.ofNullable(keyFile).map(KeyFile::key),
                 counters,
                 listener,
-                problems);
+                problems,
+                timing);
     }
 
     /// Without multicast, only the seeds are left.
@@ -399,6 +438,7 @@ public final class JGroupsNetwork implements Network {
             @Nullable Beacons beacons)
             throws InterruptedException, IOException {
         int round = 0;
+        long poll = timing.poll().toMillis();
         long lastPeerSeenAt = System.nanoTime();
         do {
             if (keyFile != null && keyFile.isChanged()) {
@@ -414,7 +454,7 @@ public final class JGroupsNetwork implements Network {
             if (!book.living().isEmpty()) {
                 lastPeerSeenAt = System.nanoTime();
                 problems.joined();
-            } else if (System.nanoTime() - lastPeerSeenAt > ALONE_WARNING_NANOS) {
+            } else if (System.nanoTime() - lastPeerSeenAt > timing.alone().toNanos()) {
                 seeds.all()
                         .forEach((target, found) ->
                                 problems.logDials(target.label(), toReport(found)));
@@ -422,7 +462,7 @@ public final class JGroupsNetwork implements Network {
             memory.ifPresent(it -> it.store(book.met()));
             round++;
         } while (!closing.await(
-                        round < FIRST_POLLS ? FIRST_POLL_MILLIS : POLL_MILLIS,
+                        round < FIRST_POLLS ? Math.min(FIRST_POLL_MILLIS, poll) : poll,
                         TimeUnit.MILLISECONDS)
                 && settings.place().get().equals(place));
         memory.ifPresent(it -> it.store(book.met()));

@@ -57,7 +57,8 @@ final class NettyTransport extends TP implements AutoCloseable {
             Optional<MeshKey> key,
             PortCounters counters,
             Network.Listener listener,
-            JoinProblems problems)
+            JoinProblems problems,
+            JGroupsNetwork.Timing timing)
             throws IOException {
         port =
                 new GossipPort(
@@ -65,7 +66,9 @@ final class NettyTransport extends TP implements AutoCloseable {
                         new InetSocketAddress(place.address(), place.port()),
                         key,
                         counters,
-                        new Incoming(hello.peer(), listener, problems));
+                        new Incoming(hello.peer(), listener, problems),
+                        timing.loops().get(),
+                        timing.unacknowledged());
         listens = place.listens(port.address());
         setBindAddress(port.address().getAddress());
         setBindPort(port.address().getPort());

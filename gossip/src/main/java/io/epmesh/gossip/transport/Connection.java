@@ -20,6 +20,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -123,6 +124,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             Channel connected,
             Optional<Tls> tls,
             AnswerTimeout answerTimeout,
+            Duration unacknowledged,
             GossipPort.Listener listener) {
         channel = connected;
         state = State.SECURING;
@@ -133,7 +135,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                         new WriteBufferWaterMark(MAX_FRAME_BYTES / 2, MAX_FRAME_BYTES));
         if (connected instanceof EpollSocketChannel socket && socket.isActive()) {
             socket.config().setTcpNotSentLowAt(UNSENT_BYTES);
-            connected.pipeline().addLast(new TcpWatch(socket, listener));
+            connected.pipeline().addLast(new TcpWatch(socket, unacknowledged, listener));
         }
         connected
                 .pipeline()

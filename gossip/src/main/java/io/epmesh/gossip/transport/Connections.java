@@ -17,6 +17,7 @@ import java.lang.System.Logger.Level;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,7 @@ final class Connections implements Connection.Owner {
     private final Backlog backlog;
     private final PortCounters counters;
     private final GossipPort.Listener listener;
+    private final Duration unacknowledged;
     private final LongSupplier nanoTime;
     private final PendingHellos pendingHellos;
     private final PeerWarnings warnings = new PeerWarnings();
@@ -74,7 +76,7 @@ final class Connections implements Connection.Owner {
             Bootstrap connector,
             PortCounters counters,
             Backlog backlog,
-            LongSupplier nanoTime,
+            Duration unacknowledged,
             GossipPort.Listener listener) {
         this.counters = counters;
         this.hello = hello;
@@ -82,7 +84,8 @@ final class Connections implements Connection.Owner {
         this.connector = connector;
         this.backlog = backlog;
         this.listener = listener;
-        this.nanoTime = nanoTime;
+        this.unacknowledged = unacknowledged;
+        this.nanoTime = connector.config().group().next().ticker()::nanoTime;
         this.pendingHellos = new PendingHellos(nanoTime);
         this.budget = new DialBudget(random, nanoTime.getAsLong());
         this.channels = new DefaultChannelGroup(connector.config().group().next());
@@ -187,7 +190,12 @@ final class Connections implements Connection.Owner {
                                 pendingHellos.receivedOn(channel);
                                 channel.pipeline().remove(this);
                                 new Connection(hello, null, backlog, nanoTime, Connections.this)
-                                        .connected(channel, tls, answerTimeout, listener);
+                                        .connected(
+                                                channel,
+                                                tls,
+                                                answerTimeout,
+                                                unacknowledged,
+                                                listener);
                                 channel.pipeline().fireChannelRead(first);
                             }
 
@@ -252,7 +260,8 @@ final class Connections implements Connection.Owner {
         var _ =
                 attempt.addListener(_ -> {
                     if (attempt.isSuccess()) {
-                        connection.connected(attempt.channel(), tls, answerTimeout, listener);
+                        connection.connected(
+                                attempt.channel(), tls, answerTimeout, unacknowledged, listener);
                     } else {
                         connection.end(attempt.cause());
                     }

@@ -24,7 +24,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /// Frames between peers over TCP, best effort. A [Connection] serves both ways, so a peer that can
 /// only dial out is reached as well. Independent of JGroups.
@@ -32,6 +31,11 @@ import java.util.function.LongSupplier;
 /// One event loop, `gossip-io`, owns all connections; any thread may send. Handshakes are computed
 /// on a separate thread, `gossip-tls`.
 public final class GossipPort implements AutoCloseable {
+    /// A connection ends if the other host acknowledges nothing for this time and four round trips.
+    /// One that outlives a partition carries nothing until TCP tries again, which may take a
+    /// minute.
+    public static final Duration UNACKNOWLEDGED = Duration.ofSeconds(3);
+
     /// Enough for a round trip of 1 s after a lost packet. Nothing is measured before the first
     /// one.
     private static final int CONNECT_MILLIS = 2_500;
@@ -87,7 +91,7 @@ public final class GossipPort implements AutoCloseable {
         void rejected();
     }
 
-    private final IoThread loop = new IoThread("gossip-io");
+    private final IoThread loop;
 
     /// Its thread only exists while there are handshakes.
     private final ExecutorService handshakeExecutor =
@@ -112,26 +116,19 @@ public final class GossipPort implements AutoCloseable {
     /// @param address to listen on and to dial from
     /// @param key without one nothing is encrypted or authenticated
     /// @param listener receives all frames and events
+    /// @param loop has the clock for all waiting that the kernel does not time; the port stops it
+    /// @param unacknowledged the kernel's timeout, usually [#UNACKNOWLEDGED]
     /// @throws IOException if binding failed
     public GossipPort(
             Hello hello,
             InetSocketAddress address,
             Optional<MeshKey> key,
             PortCounters counters,
-            Listener listener)
+            Listener listener,
+            IoThread loop,
+            Duration unacknowledged)
             throws IOException {
-        this(hello, address, key, counters, System::nanoTime, listener);
-    }
-
-    /// The same with another clock for all waiting that Netty and the kernel do not time.
-    GossipPort(
-            Hello hello,
-            InetSocketAddress address,
-            Optional<MeshKey> key,
-            PortCounters counters,
-            LongSupplier nanoTime,
-            Listener listener)
-            throws IOException {
+        this.loop = loop;
         backlog = new Backlog(counters);
         try {
             Optional<Tls> tls =
@@ -145,7 +142,7 @@ public final class GossipPort implements AutoCloseable {
                             connector(address.getAddress()),
                             counters,
                             backlog,
-                            nanoTime,
+                            unacknowledged,
                             listener);
             server = acceptor().bind(address).syncUninterruptibly().channel();
         } catch (IOException | RuntimeException e) {

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.epoll.EpollTcpInfo;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /// Lets the kernel end a connection whose packets are not acknowledged, and notices when large ones
@@ -17,11 +18,6 @@ import java.util.concurrent.TimeUnit;
 /// the timeout is off while the window is closed. Linux has no event for that, so this class polls,
 /// but only after a large write: a peer at rest never wakes up for it.
 final class TcpWatch extends ChannelDuplexHandler {
-    /// A connection ends if the other host acknowledges nothing for this time and four round trips.
-    /// One that outlives a partition carries nothing until TCP tries again, which may take a
-    /// minute.
-    private static final int UNACKNOWLEDGED_MILLIS = 3_000;
-
     private static final int NO_TIMEOUT = 0;
     private static final long POLL_MILLIS = 1_000;
 
@@ -45,11 +41,13 @@ final class TcpWatch extends ChannelDuplexHandler {
     private boolean isPolling;
     private boolean hasReportedLoss;
 
-    TcpWatch(EpollSocketChannel socket, GossipPort.Listener listener) {
+    /// @param unacknowledged see [GossipPort#UNACKNOWLEDGED]
+    TcpWatch(EpollSocketChannel socket, Duration unacknowledged, GossipPort.Listener listener) {
         this.socket = socket;
         this.host = socket.remoteAddress().getAddress();
         this.listener = listener;
-        this.timeoutMillis = UNACKNOWLEDGED_MILLIS + 4 * (int) (socket.tcpInfo().rtt() / 1_000);
+        this.timeoutMillis =
+                (int) (unacknowledged.toMillis() + 4 * (socket.tcpInfo().rtt() / 1_000));
         socket.config().setTcpUserTimeout(timeoutMillis);
     }
 

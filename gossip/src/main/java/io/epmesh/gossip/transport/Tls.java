@@ -3,6 +3,7 @@ package io.epmesh.gossip.transport;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Ticker;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.Executor;
@@ -32,12 +33,13 @@ record Tls(MeshKey key, SslContext server, SslContext client, Executor handshake
     SslHandler opening(Channel channel, AnswerTimeout timeout) {
         SslHandler handler = client.newHandler(channel.alloc(), handshakeExecutor);
         handler.setHandshakeTimeoutMillis(PendingHellos.DEADLINE_MILLIS);
-        long startedAt = System.nanoTime();
+        Ticker clock = channel.eventLoop().ticker();
+        long startedAt = clock.nanoTime();
         var _ =
                 handler.handshakeFuture()
                         .addListener(done -> {
                             if (done.isSuccess()) {
-                                timeout.measured(System.nanoTime() - startedAt);
+                                timeout.measured(clock.nanoTime() - startedAt);
                             }
                         });
         return handler;

@@ -2,16 +2,19 @@ package io.epmesh.gossip.jgroups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.Waits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinProblems;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.jgroups.JGroupsNetwork.Timing;
 import io.epmesh.gossip.transport.Warnings;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -48,21 +51,32 @@ class FailingSourcesTest {
                                     1,
                                     () -> new NetworkSettings.Place(LOOPBACK, 0, Optional.empty()),
                                     new NetworkSettings.Join(join, Optional.empty()),
-                                    Optional.empty()))) {
+                                    Optional.empty()),
+                            TestPeer.timing(
+                                    Timing.DEFAULTS.loops(), Waits.HANG, Duration.ofSeconds(1)))) {
                 two.awaitMembers(2);
                 two.awaitProblem("no such directory");
                 two.awaitProblem("other users can read it");
-                two.awaitProblem("no answer within 8 s");
+                Waits.await().until(() -> count(log, url + "a", "no answer within 1 s") > 0);
                 Files.createDirectory(volume);
-                log.await(4);
+                Waits.await().until(() -> count(log, "join file:" + volume, ": works again") > 0);
+                two.await("two problems", _ -> two.network.problems().size() == 2);
+                assertThat(count(log, url + "a", "")).isOne();
+                assertThat(count(log, url + "b", "other users can read it")).isOne();
+                assertThat(count(log, "join file:" + volume, "no such directory")).isOne();
+                // On a busy machine, any source may be late.
                 assertThat(log.lines())
-                        .hasSize(4)
-                        .endsWith("join file:" + volume + ": works again");
-                assertThat(two.network.problems()).hasSize(2);
+                        .filteredOn(it -> !it.matches(".*(no answer within|works again).*"))
+                        .hasSize(2);
                 mute.accept().close();
-                log.await(5);
-                assertThat(log.lines().getLast()).as("the reason after a hang").contains(url + "a");
+                Waits.await()
+                        .alias("the reason after a hang")
+                        .until(() -> count(log, url + "a", "") == 2);
             }
         }
+    }
+
+    private static long count(Warnings log, String target, String text) {
+        return log.lines().stream().filter(it -> it.contains(target) && it.contains(text)).count();
     }
 }

@@ -4,10 +4,10 @@ import static io.epmesh.gossip.jgroups.TestPeer.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.ManualIoThread;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinWarnings;
 import io.epmesh.gossip.discovery.NetworkSettings;
-import io.epmesh.gossip.transport.Moment;
 import io.epmesh.gossip.transport.Warnings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -67,8 +67,13 @@ class JGroupsNetworkTest {
 
     @Test
     void close_ofOne_isSeenByTheOther() throws Exception {
-        Duration enough = Duration.ofSeconds(2);
-        assertThat(Moment.shortest(enough, JGroupsNetworkTest::closeOneOfTwo)).isLessThan(enough);
+        var _ = closeOneOfTwo();
+    }
+
+    @Tag("timing")
+    @Test
+    void close_ofOne_takesLessThanTwoSeconds() throws Exception {
+        assertThat(closeOneOfTwo()).isLessThan(Duration.ofSeconds(2));
     }
 
     private static Duration closeOneOfTwo() throws Exception {
@@ -78,7 +83,7 @@ class JGroupsNetworkTest {
             two.awaitMembers(2);
             long before = System.nanoTime();
             two.network.close();
-            Duration took = Moment.since(before);
+            Duration took = Duration.ofNanos(System.nanoTime() - before);
             one.awaitMembers(1);
             return took;
         }
@@ -123,7 +128,7 @@ class JGroupsNetworkTest {
     @Tag("integration")
     @Test
     void kill_ofAProcess_isSuspected() throws Exception {
-        try (TestPeer one = TestPeer.start(1);
+        try (TestPeer one = TestPeer.start(1).awaitMembers(1);
                 ChildPeer child = ChildPeer.start(2, one.address())) {
             one.awaitMembers(2);
             child.kill();
@@ -209,16 +214,27 @@ class JGroupsNetworkTest {
         }
     }
 
+    /// No time passes at the seed, so the peer cannot have waited for a stranger's deadline.
     @Test
     void join_strangersAtTheSeed_isNotDelayed() throws Exception {
-        Duration enough = Duration.ofSeconds(1);
-        assertThat(Moment.shortest(enough, JGroupsNetworkTest::joinBesideStrangers))
-                .isLessThan(enough);
+        var _ =
+                joinBesideStrangers(
+                        TestPeer.start(
+                                settings("test", 1, InetAddress.getLoopbackAddress(), 0),
+                                new ManualIoThread()));
     }
 
-    private static Duration joinBesideStrangers() throws Exception {
+    @Tag("timing")
+    @Test
+    void join_strangersAtTheSeed_takesLessThanASecond() throws Exception {
+        var _ = closeOneOfTwo(); // loads the classes
+        assertThat(joinBesideStrangers(TestPeer.start(1))).isLessThan(Duration.ofSeconds(1));
+    }
+
+    private static Duration joinBesideStrangers(TestPeer one) throws Exception {
         List<Socket> strangers = new ArrayList<>();
-        try (TestPeer one = TestPeer.start(1).awaitMembers(1)) {
+        try (one) {
+            one.awaitMembers(1);
             for (int i = 0; i < 50; i++) {
                 Socket stranger = new Socket(one.address().getAddress(), one.address().getPort());
                 strangers.add(stranger);
@@ -229,7 +245,7 @@ class JGroupsNetworkTest {
             long before = System.nanoTime();
             try (TestPeer two = TestPeer.start(2, one.address())) {
                 two.awaitMembers(2);
-                return Moment.since(before);
+                return Duration.ofNanos(System.nanoTime() - before);
             }
         } finally {
             for (Socket stranger : strangers) {

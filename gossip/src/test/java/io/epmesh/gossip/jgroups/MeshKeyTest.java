@@ -188,7 +188,8 @@ class MeshKeyTest {
             assertThat(fresh.members()).doesNotContain(one.id);
             Files.writeString(file, Files.readString(second));
             fresh.awaitReceived("hello", () -> one.send(fresh.id, "hello"));
-            old.awaitMembers(1);
+            // It dials again only after losing its connection.
+            old.await("refusal of the new key", _ -> old.network.refused() > 0);
         }
     }
 

@@ -2,6 +2,7 @@ package io.epmesh.gossip.jgroups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.ManualIoThread;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.transport.Destination;
 import io.epmesh.gossip.transport.Hello;
@@ -75,7 +76,10 @@ class NettyTransportTest {
     /// form.
     @Test
     void packet_ofANeighbouringMinorRelease_isAccepted() throws Exception {
-        try (TestPeer peer = TestPeer.start(1);
+        try (TestPeer peer =
+                        TestPeer.start(
+                                TestPeer.settings("test", 1, InetAddress.getLoopbackAddress(), 0),
+                                new ManualIoThread());
                 Socket socket = new Socket(peer.address().getAddress(), peer.address().getPort())) {
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             out.write(HexFormat.of().parseHex("45504d4701010000"));

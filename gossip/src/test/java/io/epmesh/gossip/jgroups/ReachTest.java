@@ -2,14 +2,18 @@ package io.epmesh.gossip.jgroups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.Waits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinProblems;
+import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.gossip.transport.Warnings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -27,9 +31,9 @@ class ReachTest {
         return Optional.of(directory.resolve(name));
     }
 
-    private static TestPeer keyed(
+    private static NetworkSettings keyed(
             String mesh, int number, Optional<Path> key, InetSocketAddress... seeds) {
-        return TestPeer.start(TestPeer.settings(mesh, number, LOOPBACK, 0, List.of(seeds), key));
+        return TestPeer.settings(mesh, number, LOOPBACK, 0, List.of(seeds), key);
     }
 
     @Test
@@ -98,25 +102,31 @@ class ReachTest {
     @Test
     void join_thatFails_namesTheStep() throws Exception {
         Optional<Path> key = key("ours");
+        ManualIoThread loop = new ManualIoThread();
         try (Warnings log = Warnings.of(JoinProblems.class);
                 BlackHole filtered = new BlackHole();
-                TestPeer otherKey = keyed("test", 1, key("theirs"));
-                TestPeer otherName = keyed("other", 2, key);
+                TestPeer otherKey =
+                        TestPeer.start(keyed("test", 1, key("theirs")), new ManualIoThread());
+                TestPeer otherName = TestPeer.start(keyed("other", 2, key), new ManualIoThread());
                 TestPeer peer =
-                        keyed(
-                                "test",
-                                3,
-                                key,
-                                filtered.address(),
-                                otherKey.address(),
-                                otherName.address())) {
-            peer.awaitProblem(
-                    "cannot connect to 127.0.0.1:%d (timed out)"
-                            .formatted(filtered.address().getPort()));
+                        TestPeer.start(
+                                keyed(
+                                        "test",
+                                        3,
+                                        key,
+                                        filtered.address(),
+                                        otherKey.address(),
+                                        otherName.address()),
+                                TestPeer.timing(() -> loop, Duration.ZERO, Waits.HANG))) {
+
             peer.awaitProblem(
                     "TLS fails with 127.0.0.1:%d (it presents another mesh's key)"
                             .formatted(otherKey.address().getPort()));
             peer.awaitProblem("no answer from 127.0.0.1:" + otherName.address().getPort());
+            loop.advance(Duration.ofMillis(2_500));
+            peer.awaitProblem(
+                    "cannot connect to 127.0.0.1:%d (timed out)"
+                            .formatted(filtered.address().getPort()));
             log.await(3);
             assertThat(log.lines()).hasSize(3).allMatch(it -> it.startsWith("join 127.0.0.1: "));
         }

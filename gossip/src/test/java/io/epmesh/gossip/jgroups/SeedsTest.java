@@ -3,23 +3,29 @@ package io.epmesh.gossip.jgroups;
 import static io.epmesh.gossip.jgroups.TestPeer.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.Waits;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.Beacon;
 import io.epmesh.gossip.discovery.Beacons;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.transport.Hello;
+import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +34,7 @@ class SeedsTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     @TempDir Path directory;
+    private final List<Socket> held = new ArrayList<>();
 
     private static final int MAX_PLACES = Beacons.MAX_HEARD;
 
@@ -35,6 +42,20 @@ class SeedsTest {
         try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
             return free.getLocalPort();
         }
+    }
+
+    @AfterEach
+    void freePorts() throws IOException {
+        for (Socket each : held) {
+            each.close();
+        }
+    }
+
+    /// A port that refuses connections, and that no other program can take during the test.
+    private int refusingPort() throws IOException {
+        held.add(new Socket());
+        held.getLast().bind(loopback(0));
+        return held.getLast().getLocalPort();
     }
 
     private static InetSocketAddress loopback(int port) {
@@ -92,11 +113,15 @@ class SeedsTest {
             one.awaitMembers(1);
             InetSocketAddress target =
                     new InetSocketAddress(LOOPBACK, port.getAsInt()); // as if sent to the group
+            List<Integer> ports = new ArrayList<>();
+            for (int i = 0; i < 4 * MAX_PLACES; i++) {
+                ports.add(refusingPort());
+            }
             for (int i = 0; i < 2_000; i++) {
                 Beacon lie =
                         new Beacon(
                                 true,
-                                1 + random.nextInt(65_535),
+                                ports.get(random.nextInt(ports.size())),
                                 Hello.mesh("test"),
                                 new PeerId(random.nextLong(), i));
                 byte[] bytes = lie.encode(LOOPBACK, Optional.empty());
@@ -146,10 +171,21 @@ class SeedsTest {
             for (int i = 1; i <= 100; i++) {
                 holes.add(new BlackHole());
                 seeds.add(holes.getLast().address());
-                seeds.add(loopback(freePort())); // refused
+                seeds.add(loopback(refusingPort()));
             }
             seeds.add(one.address());
-            TestPeer.start(2, seeds.toArray(InetSocketAddress[]::new)).awaitMembers(2).close();
+            ManualIoThread loop = new ManualIoThread();
+            try (TestPeer two =
+                    TestPeer.start(
+                            settings("test", 2, LOOPBACK, 0, seeds, Optional.empty()), loop)) {
+                Waits.await()
+                        .pollInterval(Duration.ofMillis(1))
+                        .until(() -> {
+                            loop.advance(Duration.ofMillis(100)); // pays for a dial
+                            two.talk(); // tries the next seed
+                            return two.members().size() == 2;
+                        });
+            }
         } finally {
             for (BlackHole each : holes) {
                 each.close();

@@ -1,9 +1,13 @@
 package io.epmesh.gossip.jgroups;
 
+import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.Waits;
+import io.epmesh.base.threads.IoThread;
 import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.jgroups.JGroupsNetwork.Timing;
 import io.epmesh.gossip.transport.KeySource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,17 +25,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
-/// A peer that records what its network reports, and waits for it for two minutes at most. It makes
-/// itself known as gossip does, but more simply: its members are the peers that it has heard from
-/// recently. Guarded by itself.
+/// A peer that records what its network reports, and waits for it. It makes itself known as gossip
+/// does, but more simply: a peer is a member from its first message until its host refuses a
+/// connection. Silence ends no membership, since the machine may be busy. Guarded by itself.
 final class TestPeer implements Network.Listener, AutoCloseable {
-    private static final long AWAIT_SECONDS = 120;
     private static final long HELLO_MILLIS = 20;
 
-    /// A peer that is silent for this long is no longer a member.
-    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /// The pause before a network repeats something. No verdict depends on it.
+    private static final Duration PAUSE = Duration.ofMillis(50);
 
     private static final String HELLO = "hello ";
 
@@ -42,29 +47,29 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     private final List<PeerId> missed = new ArrayList<>();
     private final List<String> events = new ArrayList<>();
     private final Map<PeerId, Met> met = new HashMap<>();
+    private final AtomicInteger keys = new AtomicInteger();
     private final Set<PeerId> known = new HashSet<>();
     private final NetworkSettings settings;
     private final ScheduledExecutorService talker =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("test-peer").factory());
     private Set<PeerId> members = Set.of();
-    private int watchedFrom;
-    private long lastReceived = System.nanoTime();
+
     private long longestGap;
 
     /// Another peer, as passed on to others: `ID INCARNATION ADDRESS PORT`.
     private record Met(String line, long at) {}
 
-    private TestPeer(NetworkSettings settings) {
+    private TestPeer(NetworkSettings settings, Timing timing) {
         this.settings = settings;
         id = settings.self();
-        network = new JGroupsNetwork(settings, _ -> {}, _ -> {});
+        network = new JGroupsNetwork(settings, _ -> {}, _ -> keys.incrementAndGet(), timing);
         network.start(this);
         var _ = talker.scheduleWithFixedDelay(this::talk, 0, HELLO_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /// Sends the list of members to all known peers, and to any peer at a seed.
-    private synchronized void talk() {
+    synchronized void talk() {
         if (network.localAddress().isEmpty()) {
             return;
         }
@@ -76,7 +81,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
                                 settings.incarnation(),
                                 place.getAddress().getHostAddress(),
                                 place.getPort());
-        met.values().removeIf(it -> System.nanoTime() - it.at() > SILENT_NANOS);
+
         StringBuilder text = new StringBuilder(HELLO).append(own);
         met.values().forEach(it -> text.append(',').append(it.line()));
         byte[] hello = text.toString().getBytes(StandardCharsets.UTF_8);
@@ -110,12 +115,29 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         }
         PeerId sender = PeerId.parse(lines.getFirst().substring(0, 32));
         if (!sender.equals(id)) {
-            met.put(sender, new Met(lines.getFirst(), System.nanoTime()));
+            Met now = new Met(lines.getFirst(), System.nanoTime());
+            Met before = met.put(sender, now);
+            longestGap = Math.max(longestGap, before == null ? 0 : now.at() - before.at());
         }
     }
 
     static TestPeer start(NetworkSettings settings) {
-        return new TestPeer(settings);
+        return start(settings, timing(Timing.DEFAULTS.loops(), Waits.HANG, Waits.HANG));
+    }
+
+    static TestPeer start(NetworkSettings settings, Timing timing) {
+        return new TestPeer(settings, timing);
+    }
+
+    /// Starts a peer whose port has no deadline, and no second dial, until the test advances
+    /// `loop`.
+    static TestPeer start(NetworkSettings settings, ManualIoThread loop) {
+        return start(settings, timing(() -> loop, Waits.HANG, Waits.HANG));
+    }
+
+    /// Short pauses, and no deadline that could pass unless it is named here.
+    static Timing timing(Supplier<IoThread> loops, Duration alone, Duration source) {
+        return new Timing(loops, Waits.HANG, PAUSE, PAUSE, alone, source, Waits.HANG);
     }
 
     static TestPeer start(int number, InetSocketAddress... seeds) {
@@ -181,19 +203,24 @@ final class TestPeer implements Network.Listener, AutoCloseable {
         await(text, _ -> network.problems().stream().anyMatch(it -> it.text().contains(text)));
     }
 
-    /// Restarts [#eventsSinceWatch] and [#longestGap].
+    /// Waits until it has used this many keys, the first one included.
+    void awaitKeys(int count) throws InterruptedException, TimeoutException {
+        await(count + " keys", _ -> keys.get() >= count);
+    }
+
+    /// Forgets the events so far.
     synchronized void beginToWatch() {
-        watchedFrom = events.size();
-        lastReceived = System.nanoTime();
+        events.clear();
+        missed.clear();
         longestGap = 0;
     }
 
-    /// Member counts and suspicions since then.
-    synchronized List<String> eventsSinceWatch() {
-        return List.copyOf(events.subList(watchedFrom, events.size()));
+    /// The peers whose last connection ended without a goodbye.
+    synchronized List<PeerId> missed() {
+        return List.copyOf(missed);
     }
 
-    /// The longest time without a message since then.
+    /// The longest time between two hellos of a member.
     synchronized Duration longestGap() {
         return Duration.ofNanos(longestGap);
     }
@@ -203,9 +230,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
 
     @Override
     public synchronized void received(byte[] message) {
-        long now = System.nanoTime();
-        longestGap = Math.max(longestGap, now - lastReceived);
-        lastReceived = now;
+
         String text = new String(message, StandardCharsets.UTF_8);
         if (text.startsWith(HELLO)) {
             hear(text);
@@ -315,7 +340,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
 
     synchronized void await(String what, Predicate<TestPeer> condition)
             throws InterruptedException, TimeoutException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(AWAIT_SECONDS);
+        long deadline = System.nanoTime() + Waits.HANG.toNanos();
         while (!condition.test(this)) {
             if (System.nanoTime() - deadline >= 0) {
                 throw new TimeoutException(
@@ -323,7 +348,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
                                 .formatted(
                                         id,
                                         what,
-                                        AWAIT_SECONDS,
+                                        Waits.HANG.toSeconds(),
                                         members,
                                         suspected,
                                         network.problems()));

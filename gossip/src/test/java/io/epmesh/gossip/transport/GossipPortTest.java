@@ -1,8 +1,9 @@
 package io.epmesh.gossip.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.Waits;
 import io.epmesh.gossip.Limits;
 import io.epmesh.gossip.PeerId;
 import io.netty.buffer.ByteBuf;
@@ -14,7 +15,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,25 +23,23 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What peers and strangers do to a port, over real sockets on loopback.
+/// What peers and strangers do to a port, over real sockets on loopback and in manual time.
 class GossipPortTest {
     private static final long MESH = Hello.mesh("test");
     private static final Hello CALLER = new Hello(MESH, new PeerId(2, 2), 7);
     private static final Hello OLDER = new Hello(new Hello.Versions(1, 1), MESH, CALLER.peer(), 7);
     private static final PeerId CALLED = new PeerId(1, 1);
 
-    private static final int PATIENCE_MILLIS = 60_000;
-
     private final PortEvents events = new PortEvents();
+    private final ManualIoThread loop = new ManualIoThread();
     private GossipPort port;
 
     @BeforeEach
     void bind() throws Exception {
-        port = open(new Hello(MESH, new PeerId(1, 1), 1), Optional.empty(), events);
+        port = open(new Hello(MESH, new PeerId(1, 1), 1), Optional.empty(), events, loop);
     }
 
     @AfterEach
@@ -64,16 +62,17 @@ class GossipPortTest {
     void message_ofManyParts_arrivesWhole_andLetsBeatsPass() throws Exception {
         byte[] part = new byte[Backlog.BULK_BYTES];
         int parts = 512;
-        try (ServerSocket slow = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket slow = server()) {
             var to = at((InetSocketAddress) slow.getLocalSocketAddress());
             for (int i = 0; i < parts; i++) {
                 port.send(to, part);
             }
-            try (Socket accepted = slow.accept()) {
+            try (Socket accepted = accept(slow)) {
                 DataInputStream in = new DataInputStream(accepted.getInputStream());
                 in.skipNBytes(Hello.LENGTH);
                 in.skipNBytes(in.readInt()); // the first one is under way
                 port.send(to, new byte[] {'b'});
+                loop.advance(Duration.ZERO); // the port has taken it
                 int before = 0;
                 int arrived = 1;
                 for (int i = 0; i < parts; i++) {
@@ -104,7 +103,7 @@ class GossipPortTest {
     @Test
     void caller_ofVersionOne_getsNothingAndIsDialled() throws Exception {
         PortEvents heard = new PortEvents();
-        try (GossipPort its = open(CALLER, Optional.empty(), heard);
+        try (GossipPort its = open(CALLER, Optional.empty(), heard, new ManualIoThread());
                 Socket socket = connect()) {
             socket.getOutputStream().write(hello(OLDER));
             socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'q'});
@@ -122,9 +121,9 @@ class GossipPortTest {
         byte[] part = new byte[Connection.MAX_FRAME_BYTES];
         int each = Limits.MESSAGE_BYTES / part.length;
         PortEvents heard = new PortEvents();
-        try (ServerSocket one = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-                ServerSocket two = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-                GossipPort quick = open(CALLER, Optional.empty(), heard)) {
+        try (ServerSocket one = server();
+                ServerSocket two = server();
+                GossipPort quick = open(CALLER, Optional.empty(), heard, new ManualIoThread())) {
             for (int i = 0; i < each; i++) {
                 port.send(at((InetSocketAddress) one.getLocalSocketAddress()), part);
                 port.send(at((InetSocketAddress) two.getLocalSocketAddress()), part);
@@ -155,10 +154,15 @@ class GossipPortTest {
     void close_endsWhatOthersHaveOpened() throws Exception {
         for (int i = 0; i < 300; i++) {
             PortEvents heard = new PortEvents();
-            GossipPort other = open(new Hello(MESH, new PeerId(4, 4), 1), Optional.empty(), heard);
+            GossipPort other =
+                    open(
+                            new Hello(MESH, new PeerId(4, 4), 1),
+                            Optional.empty(),
+                            heard,
+                            new ManualIoThread());
             try (Socket socket =
                     new Socket(other.address().getAddress(), other.address().getPort())) {
-                socket.setSoTimeout(10_000);
+                socket.setSoTimeout(Waits.HANG_MILLIS);
                 socket.getOutputStream().write(hello(OLDER));
                 socket.getOutputStream().write(new byte[] {0, 0, 0, 1, 'b'});
                 assertThat(heard.next()).isEqualTo("received b");
@@ -190,22 +194,22 @@ class GossipPortTest {
     /// Peers that drop each other close their connections and live on.
     @Test
     void connection_closedByOneThatListens_isNoSignOfItsEnd() throws Exception {
-        try (ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket other = server()) {
             InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
             port.send(at(address), new byte[] {'c'});
-            closeOnceOld(other.accept());
+            closeOnceOld(accept(other));
             assertThat(events.next()).isEqualTo("missed " + CALLED);
-            other.accept().close(); // reopened without a frame to send
+            accept(other).close(); // reopened without a frame to send
             assertThat(events.next()).isEqualTo("missed " + CALLED);
         }
     }
 
     @Test
     void connection_closedByOneThatEnds_isPortEventsToBeGoneAtOnce() throws Exception {
-        ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        ServerSocket other = server();
         InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
         port.send(at(address), new byte[] {'c'});
-        Socket accepted = other.accept();
+        Socket accepted = accept(other);
         other.close();
         closeOnceOld(accepted);
         assertThat(events.next()).isEqualTo("missed " + CALLED);
@@ -214,46 +218,45 @@ class GossipPortTest {
 
     @Test
     void connection_closedJustBeforeThePort_isPortEventsToBeGone() throws Exception {
-        ServerSocket other = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        ServerSocket other = server();
         InetSocketAddress address = (InetSocketAddress) other.getLocalSocketAddress();
         port.send(at(address), new byte[] {'c'});
-        closeOnceOld(other.accept());
-        Socket reopened = other.accept();
+        closeOnceOld(accept(other));
+        Socket reopened = accept(other);
         other.close();
         reopened.close();
         assertThat(events.next()).isEqualTo("missed " + CALLED);
         assertThat(events.next()).isEqualTo("missed " + CALLED);
+        loop.advance(Duration.ofMillis(50));
         assertThat(events.next()).isEqualTo("gone " + CALLED);
     }
 
     /// On a busy host handshakes take too long. To begin another one at once makes it busier.
-    @Tag("integration")
     @Test
     void connection_endedBeforeItsHandshake_isNotReopenedAtOnce(@TempDir Path directory)
             throws Exception {
         Path key = directory.resolve("mesh.key");
         MeshKey.create(key);
-        try (GossipPort keyed = open(CALLER, Optional.of(MeshKey.read(key)), events);
-                ServerSocket busy = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        ManualIoThread its = new ManualIoThread();
+        try (GossipPort keyed = open(CALLER, Optional.of(MeshKey.read(key)), events, its);
+                ServerSocket busy = server()) {
             InetSocketAddress address = (InetSocketAddress) busy.getLocalSocketAddress();
             keyed.send(at(address), new byte[] {'c'});
-            closeOnceOld(busy.accept());
+            try (Socket socket = accept(busy)) {
+                socket.getInputStream().skipNBytes(1);
+                its.advance(Duration.ofNanos(2 * Backoff.FIRST_NANOS));
+            }
             assertThat(events.next()).isEqualTo("missed " + CALLED);
-            busy.setSoTimeout(200);
-            assertThatThrownBy(busy::accept).isInstanceOf(SocketTimeoutException.class);
+            its.advance(Duration.ofMillis(200));
+            assertThat(events.counters.dials()).isOne();
         }
     }
 
-    /// Closes a connection once it is old enough to count as useful.
-    private static void closeOnceOld(Socket socket) throws IOException {
-        socket.setSoTimeout(2 * 250);
-        byte[] all = new byte[1_024];
-        try {
-            while (socket.getInputStream().read(all) >= 0) {
-                // the hello and the frame, then nothing until the timeout
-            }
-        } catch (SocketTimeoutException old) {
-            socket.close();
+    /// Reads the hello and a frame of one byte, and closes once the connection counts as useful.
+    private void closeOnceOld(Socket socket) throws IOException {
+        try (socket) {
+            socket.getInputStream().skipNBytes(Hello.LENGTH + Integer.BYTES + 1);
+            loop.advance(Duration.ofNanos(2 * Backoff.FIRST_NANOS));
         }
     }
 
@@ -308,29 +311,23 @@ class GossipPortTest {
         assertThat(events.next()).isEqualTo("refused");
     }
 
-    @Tag("integration")
+    /// No time passes, so the peer cannot have waited for a stranger's deadline.
     @Test
     void silentStrangers_anyNumber_doNotDelayAPeer() throws Exception {
-        Duration enough = Duration.ofSeconds(1);
-        assertThat(Moment.shortest(enough, this::sendBesideStrangers)).isLessThan(enough);
-    }
-
-    private Duration sendBesideStrangers() throws Exception {
         List<Socket> silent = new ArrayList<>();
         try (GossipPort other = open(CALLER)) {
             for (int i = 0; i < 4 * PendingHellos.MAX_PER_SOURCE; i++) {
                 Socket socket = connect();
                 silent.add(socket);
                 socket.getOutputStream().write('E'); // as if a hello came byte by byte
+                loop.advance(Duration.ZERO); // accepts
+                loop.advance(Duration.ZERO); // reads
             }
-            long before = System.nanoTime();
+
             other.send(at(port.address()), new byte[] {'d'});
-            while (!events.next().equals("received d")) { // the end of an earlier round
-                assertThat(Moment.since(before).toMillis()).isLessThan(PATIENCE_MILLIS);
-            }
-            Duration took = Moment.since(before);
+
+            assertThat(events.next()).isEqualTo("received d");
             assertEnds(silent.getFirst()); // gave way to a later one
-            return took;
         } finally {
             for (Socket socket : silent) {
                 socket.close();
@@ -346,13 +343,15 @@ class GossipPortTest {
     }
 
     private static GossipPort open(Hello hello) throws Exception {
-        return open(hello, Optional.empty(), new PortEvents());
+        return open(hello, Optional.empty(), new PortEvents(), new ManualIoThread());
     }
 
-    private static GossipPort open(Hello hello, Optional<MeshKey> key, PortEvents listener)
+    private static GossipPort open(
+            Hello hello, Optional<MeshKey> key, PortEvents listener, ManualIoThread loop)
             throws Exception {
         var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        GossipPort opened = new GossipPort(hello, any, key, listener.counters, listener);
+        GossipPort opened =
+                new GossipPort(hello, any, key, listener.counters, listener, loop, Waits.HANG);
         opened.accept();
         return opened;
     }
@@ -361,9 +360,21 @@ class GossipPortTest {
         return new Destination(CALLED, 1, address);
     }
 
+    private static ServerSocket server() throws IOException {
+        ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        server.setSoTimeout(Waits.HANG_MILLIS);
+        return server;
+    }
+
+    private static Socket accept(ServerSocket server) throws IOException {
+        Socket socket = server.accept();
+        socket.setSoTimeout(Waits.HANG_MILLIS);
+        return socket;
+    }
+
     private Socket connect() throws IOException {
         Socket socket = new Socket(port.address().getAddress(), port.address().getPort());
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(Waits.HANG_MILLIS);
         return socket;
     }
 

@@ -1,5 +1,6 @@
 package io.epmesh.gossip.transport;
 
+import io.epmesh.base.Waits;
 import io.epmesh.gossip.PeerId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,7 +30,7 @@ final class PortEvents implements GossipPort.Listener {
     }
 
     private static String next(BlockingQueue<String> queue) throws InterruptedException {
-        String event = queue.poll(1, TimeUnit.MINUTES);
+        String event = queue.poll(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS);
         return event == null ? "nothing" : event;
     }
 

@@ -1,9 +1,11 @@
 package io.epmesh.gossip.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.base.ManualIoThread;
+import io.epmesh.base.Waits;
+import io.epmesh.base.threads.IoThread;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.jgroups.BlackHole;
 import io.netty.buffer.ByteBuf;
@@ -15,13 +17,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ class SlowPeerTest {
     private static final byte[] FRAME = {'p'};
 
     private final PortEvents events = new PortEvents();
-    private final AtomicLong clock = new AtomicLong();
+    private final ManualIoThread loop = new ManualIoThread();
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     @AfterEach
@@ -42,6 +43,7 @@ class SlowPeerTest {
         for (AutoCloseable each : opened) {
             each.close();
         }
+        loop.stop(Waits.HANG);
     }
 
     @Test
@@ -64,12 +66,21 @@ class SlowPeerTest {
         assertThat(events.counters.dials()).isOne();
     }
 
-    /// The kernel times this, so the test must outlast its timeout of 3 s.
-    @Tag("integration")
     @Test
-    void peer_whoseWindowIsClosed_isNotUnreachableAndKeepsItsConnection() throws Exception {
+    void peer_whoseWindowIsClosed_isNotUnreachable() throws Exception {
+        assertClosedWindowIsNoObstacle(port(Optional.empty()), 6);
+    }
+
+    /// The port must switch off the kernel's timeout of 3 s in time, and the test must outlast it.
+    @Tag("timing")
+    @Test
+    void peer_whoseWindowIsClosed_keepsItsConnection() throws Exception {
+        assertClosedWindowIsNoObstacle(
+                port(Optional.empty(), new IoThread("gossip-io"), GossipPort.UNACKNOWLEDGED), 45);
+    }
+
+    private void assertClosedWindowIsNoObstacle(GossipPort port, int rounds) throws Exception {
         assumeTrue(Epoll.isAvailable(), "needs the TCP figures of Linux");
-        GossipPort port = port(Optional.empty());
         ServerSocket frozen = server();
         port.send(at(frozen), FRAME);
         Socket socket = accept(frozen, OTHER);
@@ -81,8 +92,8 @@ class SlowPeerTest {
             port.send(at(frozen), bulk);
         }
 
-        for (int i = 0; i < 45; i++) {
-            advanceMillis(100);
+        for (int i = 0; i < rounds; i++) {
+            advanceMillis(500);
             port.send(at(frozen), FRAME);
             assertThat(events.obstacles.poll(100, TimeUnit.MILLISECONDS)).isNull();
         }
@@ -107,7 +118,6 @@ class SlowPeerTest {
     }
 
     /// Hosts that started together used to give up most handshakes after 5 s, and begin them again.
-    @Tag("integration")
     @Test
     void seed_inAVerySlowHandshake_isReportedButNotGivenUp(@TempDir Path directory)
             throws Exception {
@@ -115,17 +125,15 @@ class SlowPeerTest {
         GossipPort port = port(Optional.of(MeshKey.read(directory.resolve("key"))));
         ServerSocket busy = server();
         port.explore(at(busy).listens(), FRAME);
-        try (Socket socket = busy.accept()) {
-            socket.setSoTimeout(6_000);
-            assertThatThrownBy(socket.getInputStream()::readAllBytes)
-                    .isInstanceOf(SocketTimeoutException.class);
-            advanceMillis(6_000);
+        awaitHandshake(busy);
+        advanceMillis(6_000);
+        assertThat(events.failures).isEmpty();
 
-            port.explore(at(busy).listens(), FRAME);
+        port.explore(at(busy).listens(), FRAME);
 
-            assertThat(events.failures.poll(1, TimeUnit.MINUTES)).isEqualTo(DialFailure.SILENCE);
-            assertThat(events.counters.dials()).isOne();
-        }
+        advanceMillis(0);
+        assertThat(events.failures).containsExactly(DialFailure.SILENCE);
+        assertThat(events.counters.dials()).isOne();
     }
 
     @Test
@@ -166,7 +174,7 @@ class SlowPeerTest {
         ServerSocket seed = server();
         port.explore(at(seed).listens(), FRAME);
         Socket socket = accept(seed, OTHER);
-        assertThat(events.answers.poll(1, TimeUnit.MINUTES)).isNotNull();
+        assertThat(events.answers.poll(Waits.HANG_MILLIS, TimeUnit.MILLISECONDS)).isNotNull();
         advanceMillis(2_200);
 
         port.explore(at(seed).listens(), FRAME);
@@ -194,15 +202,22 @@ class SlowPeerTest {
     }
 
     private GossipPort port(Optional<MeshKey> key) throws IOException {
+        return port(key, loop, Waits.HANG);
+    }
+
+    private GossipPort port(Optional<MeshKey> key, IoThread thread, Duration unacknowledged)
+            throws IOException {
         var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         Hello hello = new Hello(MESH, new PeerId(1, 1), 1);
-        GossipPort port = new GossipPort(hello, any, key, events.counters, clock::get, events);
+        GossipPort port =
+                new GossipPort(hello, any, key, events.counters, events, thread, unacknowledged);
         opened.add(port);
         return port;
     }
 
     private ServerSocket server() throws IOException {
         ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        server.setSoTimeout(Waits.HANG_MILLIS);
         opened.add(server);
         return server;
     }
@@ -211,7 +226,7 @@ class SlowPeerTest {
     private Socket accept(ServerSocket server, PeerId peer) throws IOException {
         Socket socket = server.accept();
         opened.add(socket);
-        socket.setSoTimeout(60_000);
+        socket.setSoTimeout(Waits.HANG_MILLIS);
         ByteBuf hello = Unpooled.buffer();
         new Hello(MESH, peer, 1).encode(hello);
         socket.getOutputStream().write(ByteBufUtil.getBytes(hello));
@@ -222,6 +237,7 @@ class SlowPeerTest {
     private void awaitHandshake(ServerSocket server) throws IOException {
         Socket socket = server.accept();
         opened.add(socket);
+        socket.setSoTimeout(Waits.HANG_MILLIS);
         socket.getInputStream().skipNBytes(1);
     }
 
@@ -236,7 +252,7 @@ class SlowPeerTest {
     }
 
     private void advanceMillis(long millis) {
-        clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
+        loop.advance(Duration.ofMillis(millis));
     }
 
     private static Destination at(ServerSocket server) {

@@ -1,8 +1,8 @@
 package io.epmesh.gossip.transport;
 
+import io.epmesh.base.Waits;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -28,18 +28,14 @@ public final class Warnings extends Handler implements AutoCloseable {
         return lines;
     }
 
-    /// Waits until there are this many, for a minute at most.
-    public synchronized void await(int count) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (lines.size() < count && System.nanoTime() - end < 0) {
-            TimeUnit.SECONDS.timedWait(this, 1);
-        }
+    /// Waits until there are this many.
+    public void await(int count) {
+        Waits.await().until(this::lines, all -> all.size() >= count);
     }
 
     @Override
-    public synchronized void publish(LogRecord line) {
+    public void publish(LogRecord line) {
         lines.add(new SimpleFormatter().formatMessage(line));
-        notifyAll();
     }
 
     @Override
