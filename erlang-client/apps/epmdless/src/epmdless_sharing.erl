@@ -279,10 +279,10 @@ advice(peer, _Reason, _Command) ->
         ["no peer answers at ", epmesh_connector:describe()],
         ". Start one with \"epmesh start\", and the node will share it."
     ];
-advice(token, {_, Text}, Command) ->
+advice(token, _Reason, Command) ->
     [
-        ["the peer refuses it (", Text, "). Set EPMESH_OPERATOR_FILE to the operator token's file"],
-        [" for a node on the peer's host, or run \"", Command, "\" there."]
+        "the peer takes changes only from its operator. On the peer's host, give the node the ",
+        ["token's file in EPMESH_OPERATOR_FILE, or run \"", Command, "\"."]
     ];
 advice(file, {_, File, Reason}, _Command) ->
     io_lib:format(

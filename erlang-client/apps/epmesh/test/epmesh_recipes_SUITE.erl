@@ -56,15 +56,30 @@ rebar3(Dir) ->
     ?assertMatch({0, _}, run(Script, ["stop"], App, [{"USE_NODETOOL", "1"} | Env])),
     ended(Release).
 
-%% The release names only epmdless, as it did before the move.
+%% The release names only epmdless, as it did before the move. The lock file still has the original.
 epmdless_oneLineForRebar3_bringsTheClient(Config) ->
     Dir = ?config(dir, Config),
+    lock_original(Dir),
     write(Dir, "rebar.config", [
         block("```erlang\n{deps, [{epmdless", Dir),
         "{relx, [{release, {my_app, \"1\"}, [epmdless]}, {mode, minimal}]}.\n"
     ]),
+    {0, _} = run("rebar3", ["upgrade", "epmdless"], Dir, []),
     {0, _} = run("rebar3", ["release"], Dir, []),
     has_client(Dir).
+
+%% An empty application stands for the original.
+lock_original(Dir) ->
+    Original = filename:join(Dir, "original"),
+    write(Original, "src/epmdless.app.src", "{application, epmdless, [{vsn, \"0.3.0\"}]}.\n"),
+    Git = fun(Args) -> {0, _} = run("git", Args, Original, []) end,
+    Git(["init", "-q", "-b", "main"]),
+    Git(["add", "."]),
+    Git(["-c", "user.name=t", "-c", "user.email=t@localhost", "commit", "-q", "-m", "all"]),
+    Deps = {deps, [{epmdless, {git, "file://" ++ Original, {branch, "main"}}}]},
+    write(Dir, "rebar.config", io_lib:format("~tp.~n", [Deps])),
+    {0, _} = run("rebar3", ["get-deps"], Dir, []),
+    ?assert(filelib:is_file(filename:join(Dir, "rebar.lock"))).
 
 epmdless_oneLineForMix_bringsTheClient(Config) ->
     epmesh_project:with_mix(fun(Bin) ->
