@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.relay.RelayLimits;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.survey.Reach;
 import io.epmesh.node.cables.ConfirmedRules;
@@ -32,7 +33,12 @@ record CableParts(
                         replication::table);
         PeerRelay relay =
                 new PeerRelay(
-                        configuration, registry.tunnelKey(), resolver, replication::table, sources);
+                        configuration,
+                        registry.tunnelKey(),
+                        resolver,
+                        replication::table,
+                        sources,
+                        RelayLimits.of(deadlines));
         MeshRules rules =
                 new MeshRules(
                         replication::table,

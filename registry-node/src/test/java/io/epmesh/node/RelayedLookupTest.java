@@ -1,5 +1,6 @@
 package io.epmesh.node;
 
+import io.epmesh.relay.RelayLimits;
 import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.base.Waits.HANG;
 import static io.epmesh.node.local.Nodes.LOOPBACK;
@@ -238,7 +239,8 @@ class RelayedLookupTest {
                         TunnelKey.of(Optional.empty()),
                         resolver,
                         () -> mesh.table(1),
-                        SourceFinder.NONE);
+                        SourceFinder.NONE,
+                        RelayLimits.of(_ -> HANG));
         relay.start();
         directory =
                 new EpmdDirectory(

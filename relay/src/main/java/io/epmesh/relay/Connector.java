@@ -1,5 +1,6 @@
 package io.epmesh.relay;
 
+import io.epmesh.base.threads.Deadlines;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -28,7 +29,7 @@ final class Connector {
     }
 
     /// Long enough for a busy node, and shorter than another relay waits for this one.
-    static final Duration CALL_PATIENCE = Duration.ofMillis(3_500);
+    private static final Duration CALL_PATIENCE = Duration.ofMillis(3_500);
 
     /// The news of a node's end waits for this at most.
     private static final Duration PROBE_PATIENCE = Duration.ofMillis(500);
@@ -37,15 +38,22 @@ final class Connector {
     private final TunnelClient tunnels;
     private final Gatekeeper keeper;
     private final long deadlineNanos;
+    private final Deadlines deadlines;
     private final ResumeQueue resumptions = new ResumeQueue();
 
     /// @param bootstrap with group, channel and options
-    /// @param deadlineNanos how long another relay may take to answer
-    Connector(Bootstrap bootstrap, TunnelClient tunnels, Gatekeeper keeper, long deadlineNanos) {
+    /// @param limits their `connect` is also how long another relay may take to answer
+    Connector(Bootstrap bootstrap, TunnelClient tunnels, Gatekeeper keeper, RelayLimits limits) {
         this.bootstrap = bootstrap;
         this.tunnels = tunnels;
         this.keeper = keeper;
-        this.deadlineNanos = deadlineNanos;
+        this.deadlineNanos = limits.connect().toNanos();
+        this.deadlines = limits.deadlines();
+    }
+
+    /// How long a stream port may take to answer.
+    Duration callPatience() {
+        return deadlines.of(CALL_PATIENCE);
     }
 
     void connect(Cable cable, Place place, Purpose purpose, Listener listener) {
@@ -86,7 +94,7 @@ final class Connector {
                 purpose == Purpose.OPEN_STREAM
                         ? StreamCall.Question.OPEN
                         : StreamCall.Question.RESUME,
-                CALL_PATIENCE,
+                callPatience(),
                 (result, channel) -> {
                     if (result == StreamCall.Result.ACCEPTED) {
                         cable.carryStream();

@@ -116,10 +116,10 @@ public final class Relay implements AutoCloseable {
         RelayLoop loop = new RelayLoop(thread, new ReadSizes(held));
         ServerBootstrap accepting = loop.accepting();
         Bootstrap connecting = loop.connecting(limits.connect());
-        TunnelClient tunnels = new TunnelClient(connecting, tls, versions, loop.computing());
+        TunnelClient tunnels =
+                new TunnelClient(connecting, tls, versions, loop.computing(), limits.deadlines());
         Cables cables = new Cables(limits.cables(), held, keeper);
-        Connector connector =
-                new Connector(connecting, tunnels, keeper, limits.connect().toNanos());
+        Connector connector = new Connector(connecting, tunnels, keeper, limits);
         RouteListeners listeners =
                 new RouteListeners(accepting, limits, cables, connector, sources, tunnels, keeper);
         try {
@@ -132,7 +132,8 @@ public final class Relay implements AutoCloseable {
                                 cables,
                                 connector,
                                 sources,
-                                loop.computing());
+                                loop.computing(),
+                                limits.deadlines());
                 tunnel =
                         Optional.of(
                                 new TunnelListener(
@@ -184,7 +185,7 @@ public final class Relay implements AutoCloseable {
     public CompletionStage<Boolean> answers(StreamPort port) {
         CompletableFuture<StreamCall.Result> result = new CompletableFuture<>();
         loop.run(
-                () -> connector.probe(port, Connector.CALL_PATIENCE).ask(result::complete),
+                () -> connector.probe(port, connector.callPatience()).ask(result::complete),
                 () -> result.complete(StreamCall.Result.SILENT));
         return result.thenApply(
                 it -> it == StreamCall.Result.ACCEPTED || it == StreamCall.Result.DECLINED);

@@ -1,5 +1,7 @@
 package io.epmesh.relay;
 
+import java.time.Duration;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.network.Addresses;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -22,11 +24,11 @@ import java.util.function.Supplier;
 /// the event loop.
 final class TunnelClient {
     private static final Logger LOG = System.getLogger(TunnelClient.class.getName());
-    private static final long QUERY_NANOS = 1_000_000_000L;
+    private static final Duration QUERY = Duration.ofSeconds(1);
 
     /// The other peer searches its host's processes, and a late answer leaves the cable without a
     /// source for good. Erlang allows seven seconds for setting up a connection.
-    private static final long SOURCE_NANOS = 3_000_000_000L;
+    private static final Duration SOURCE = Duration.ofSeconds(3);
 
     /// Most relays to remember after a warning about them.
     private static final int MAX_WARNED = 256;
@@ -35,6 +37,7 @@ final class TunnelClient {
     private final Supplier<Optional<TunnelSettings.Tls>> tls;
     private final TunnelVersions versions;
     private final Executor computing;
+    private final Deadlines deadlines;
     private final Set<InetSocketAddress> warned = new HashSet<>();
 
     /// @param bootstrap with group, channel and options
@@ -44,11 +47,13 @@ final class TunnelClient {
             Bootstrap bootstrap,
             Supplier<Optional<TunnelSettings.Tls>> tls,
             TunnelVersions versions,
-            Executor computing) {
+            Executor computing,
+            Deadlines deadlines) {
         this.bootstrap = bootstrap;
         this.tls = tls;
         this.versions = versions;
         this.computing = computing;
+        this.deadlines = deadlines;
     }
 
     /// Sends a request.
@@ -76,7 +81,7 @@ final class TunnelClient {
         call(
                 tunnel,
                 new TunnelRequest.ListCables(),
-                QUERY_NANOS,
+                deadlines.of(QUERY).toNanos(),
                 () -> new AnswerReader<>(ListingCodec::decode, answer),
                 () -> answer.complete(Optional.empty()));
     }
@@ -91,7 +96,7 @@ final class TunnelClient {
         call(
                 tunnel,
                 request,
-                SOURCE_NANOS,
+                deadlines.of(SOURCE).toNanos(),
                 () -> new AnswerReader<>(TunnelCodec::decodeSource, answer),
                 () -> answer.complete(Optional.empty()));
     }

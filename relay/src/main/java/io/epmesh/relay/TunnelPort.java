@@ -1,5 +1,7 @@
 package io.epmesh.relay;
 
+import java.time.Duration;
+import io.epmesh.base.threads.Deadlines;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -22,7 +24,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
     /// Most connections without a complete request. Beyond that, a new one replaces the oldest.
     static final int MAX_STRANGERS = 256;
 
-    private static final long REQUEST_NANOS = 5_000_000_000L;
+    private static final Duration REQUEST = Duration.ofSeconds(5);
 
     private final TunnelSettings settings;
     private final TunnelVersions versions;
@@ -30,6 +32,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
     private final Connector connector;
     private final SourceFinder sources;
     private final Executor computing;
+    private final long requestNanos;
     private final SequencedSet<Channel> strangers = new LinkedHashSet<>();
 
     TunnelPort(
@@ -38,13 +41,15 @@ final class TunnelPort extends ChannelInitializer<Channel> {
             Cables cables,
             Connector connector,
             SourceFinder sources,
-            Executor computing) {
+            Executor computing,
+            Deadlines deadlines) {
         this.settings = settings;
         this.versions = versions;
         this.cables = cables;
         this.connector = connector;
         this.sources = sources;
         this.computing = computing;
+        this.requestNanos = deadlines.of(REQUEST).toNanos();
     }
 
     @Override
@@ -58,7 +63,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
                 .ifPresent(tls ->
                         channel.pipeline()
                                 .addLast(tls.server().newHandler(channel.alloc(), computing)));
-        channel.pipeline().addLast(new Deadline(REQUEST_NANOS), new RequestReader());
+        channel.pipeline().addLast(new Deadline(requestNanos), new RequestReader());
     }
 
     private void join(Channel channel, TunnelRequest.Join request) {
@@ -92,7 +97,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
 
     /// The asker takes the listing as proof that its rule is in force here, also for new cables.
     private void list(Channel channel) {
-        channel.pipeline().addLast(new Deadline(REQUEST_NANOS));
+        channel.pipeline().addLast(new Deadline(requestNanos));
         cables.policy()
                 .changesApplied()
                 .thenRun(() -> channel.eventLoop().execute(() -> sendListing(channel)));
@@ -106,7 +111,7 @@ final class TunnelPort extends ChannelInitializer<Channel> {
 
     /// Says which node of this host opened a connection to the relay that asks.
     private void tellSource(Channel channel, TunnelRequest.FindSource request) {
-        channel.pipeline().addLast(new Deadline(REQUEST_NANOS));
+        channel.pipeline().addLast(new Deadline(requestNanos));
         sources.find(request.client(), request.server())
                 .exceptionally(RouteListeners::bug)
                 .thenAccept(found -> {

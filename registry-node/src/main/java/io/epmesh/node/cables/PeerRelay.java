@@ -57,6 +57,7 @@ public final class PeerRelay implements AutoCloseable {
     private final Resolver resolver;
     private final Supplier<NameTable> table;
     private final SourceFinder sources;
+    private final RelayLimits limits;
     private final CableGatekeeper keeper;
     private final StreamPorts streamPorts = new StreamPorts();
     private final LimitedLog refusedPorts = new LimitedLog(LOG, Level.WARNING);
@@ -73,12 +74,14 @@ public final class PeerRelay implements AutoCloseable {
             TunnelKey key,
             Resolver resolver,
             Supplier<NameTable> table,
-            SourceFinder sources) {
+            SourceFinder sources,
+            RelayLimits limits) {
         this.configuration = configuration;
         this.key = key;
         this.resolver = resolver;
         this.table = table;
         this.sources = sources;
+        this.limits = limits;
         boolean isLocalOnly =
                 configuration.epmd().lookups().equals(Allowed.LOCAL)
                         && configuration.epmd().registrations().equals(Allowed.LOCAL);
@@ -100,9 +103,7 @@ public final class PeerRelay implements AutoCloseable {
                                 configuration.relay().port()),
                         key,
                         target -> FullName.read(target).flatMap(this::placeHere));
-        started =
-                Optional.of(
-                        Relay.start(Optional.of(tunnel), RelayLimits.DEFAULTS, sources, keeper));
+        started = Optional.of(Relay.start(Optional.of(tunnel), limits, sources, keeper));
         LOG.log(
                 Level.INFO,
                 "the relay is on: connections through it end when this peer stops, unless both"
@@ -342,9 +343,7 @@ public final class PeerRelay implements AutoCloseable {
             throw new IOException("the peer is stopping");
         }
         if (started.isEmpty()) {
-            started =
-                    Optional.of(
-                            Relay.startWithoutTunnel(key, RelayLimits.DEFAULTS, sources, keeper));
+            started = Optional.of(Relay.startWithoutTunnel(key, limits, sources, keeper));
             var _ = govern(policy);
         }
         return started.orElseThrow();

@@ -1,7 +1,8 @@
 package io.epmesh.node.cables;
 
+import static io.epmesh.base.Waits.HANG;
+import io.epmesh.relay.RelayLimits;
 import static io.epmesh.base.Waits.HANG_MILLIS;
-import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -131,7 +132,6 @@ class PeerRelayTest {
         start(2, Map.of(ConfigurationKey.MESH_HOST, "mesh"), TunnelKey.of(Optional.of(theirs)));
         ViaRelay target = (ViaRelay) atMeshAddress("x");
         int port = port(h1.open(target, MESH));
-        cablesOfAll(h1.control()); // the first handshake, which may take longer than a cable waits
         assertReached(port, MESH);
 
         key.use(newKey("other"));
@@ -156,7 +156,6 @@ class PeerRelayTest {
                         TunnelKey.of(Optional.of(theirs)));
         start(2, Map.of(ConfigurationKey.MESH_HOST, "mesh"), TunnelKey.of(Optional.of(theirs)));
         ViaRelay target = (ViaRelay) atMeshAddress("x");
-        cablesOfAll(h1.control()); // the first handshake, which may take longer than a cable waits
         assertReached(port(h1.open(target, MESH)), MESH);
         mesh.describe(3, "127.0.0.1", "h3");
 
@@ -279,7 +278,12 @@ class PeerRelayTest {
         resolvers.put(number, resolver);
         PeerRelay relay =
                 new PeerRelay(
-                        configuration, key, resolver, () -> mesh.table(number), SourceFinder.NONE);
+                        configuration,
+                        key,
+                        resolver,
+                        () -> mesh.table(number),
+                        SourceFinder.NONE,
+                        RelayLimits.of(_ -> HANG));
         relay.start();
         running.add(relay);
         mesh.describe(
@@ -361,18 +365,10 @@ class PeerRelayTest {
                 .array();
     }
 
-    /// Repeats the question until all relays answer in time.
     private static MeshCables cablesOfAll(CableControl control) throws Exception {
-        List<MeshCables> whole = new ArrayList<>();
-        await("nobody is silent")
-                .until(() -> {
-                    MeshCables cables = control.meshCables().toCompletableFuture().join();
-                    if (cables.silent().isEmpty()) {
-                        whole.add(cables);
-                    }
-                    return !whole.isEmpty();
-                });
-        return whole.getFirst();
+        MeshCables cables = get(control.meshCables());
+        assertThat(cables.silent()).isEmpty();
+        return cables;
     }
 
     private static int port(CompletionStage<Optional<Integer>> opened) throws Exception {
