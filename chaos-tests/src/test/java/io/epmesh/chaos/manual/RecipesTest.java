@@ -28,12 +28,17 @@ final class RecipesTest {
     void start() throws Exception {
         hosts = Hosts.start(3);
         run = new RecipeRun(hosts);
+    }
+
+    /// Starts the peers only now, so that a skipped test needs none.
+    private void follow(String section) throws Exception {
         run.follow(Recipe.read(PAGE, "Three hosts to try it on"));
         for (Host host : hosts.all()) {
             eventually()
                     .untilAsserted(
                             () -> assertThat(host.api("peers").findParents("id")).hasSize(3));
         }
+        run.follow(Recipe.read(PAGE, section));
     }
 
     @AfterEach
@@ -51,13 +56,13 @@ final class RecipesTest {
         assumeTrue(
                 Commands.run("erl", "-noshell", "-eval", lib).exit() == 0,
                 "Mnesia is not installed (Debian: erlang-mnesia)");
-        run.follow(Recipe.read(PAGE, "Mnesia"));
+        follow("Mnesia");
     }
 
     @Test
     @Timed
     void globalsGuard() throws Exception {
-        run.follow(Recipe.read(PAGE, "Erlang's own guard"));
+        follow("Erlang's own guard");
     }
 
     @Test
@@ -65,6 +70,6 @@ final class RecipesTest {
         for (Host host : hosts.all()) {
             RabbitMq.installVersion4(host);
         }
-        run.follow(Recipe.read(PAGE, "RabbitMQ"));
+        follow("RabbitMQ");
     }
 }
