@@ -141,8 +141,9 @@ public final class ErlangNode implements AutoCloseable {
                 {_, Ping} = spawn_monitor(fun() -> exit(net_adm:ping('%s')) end), \
                 receive {'DOWN', Ping, _, _, Answer} -> Answer \
                 after 3000 -> demonitor(Ping, [flush]), pang end.\
-                """;
-        String answer = eval(ping.formatted(node));
+                """
+                        .formatted(node);
+        String answer = eval(ping);
         assertThat(answer).isIn("pong", "pang");
         return answer.equals("pong");
     }
