@@ -93,7 +93,8 @@ final class AddNodeCommand implements Command {
 
     private static String loopbackNote(MappingRequest request) {
         return request.sharesLoopback()
-                ? "\nnote: %s is a loopback address, so each host that uses the mapping needs its own tunnel there"
+                ? ("\nnote: %s is a loopback address, so each host that uses the mapping"
+                                + " needs its own tunnel there")
                         .formatted(request.hostName())
                 : "";
     }

@@ -74,7 +74,8 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, Surroundings 
         return surroundings.hasEpmd(List.of(mapping))
                         && surroundings.hasEpmd(surroundings.mappedOn(host))
                 ? "ordinary nodes need 'epmesh env' to resolve " + host
-                : "ordinary nodes need 'epmesh env'. They connect through their peer, and lose the connection if it stops";
+                : "ordinary nodes need 'epmesh env'. They connect through their peer,"
+                        + " and lose the connection if it stops";
     }
 
     private Optional<PeerEntry> peerOf(String host) {

@@ -218,7 +218,8 @@ public final class NameEvents {
         Set<Key> changed = changes.entries().getOrDefault(owner, Set.of());
         boolean affectsAll =
                 changes.owners().contains(owner) || changed.contains(PeerDescription.KEY);
-        EntryDecoder decoder = new EntryDecoder(self, table.snapshot(), table.descriptions(), table.peerHosts());
+        EntryDecoder decoder =
+                new EntryDecoder(self, table.snapshot(), table.descriptions(), table.peerHosts());
         String peer = owner.toString();
         for (Key key : affectsAll ? view.entries().keySet() : changed) {
             byId.computeIfAbsent(
