@@ -1,5 +1,8 @@
 package io.epmesh.node.dashboard;
 
+import static io.epmesh.base.Waits.HANG;
+import java.time.Duration;
+import io.epmesh.node.handshake.DistributionHandshake;
 import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.node.Polling.await;
 
@@ -79,7 +82,13 @@ final class MeshOfThree implements AutoCloseable {
         all.put(ConfigurationKey.GOSSIP_ADDRESS, "127.0.0.1");
         all.put(ConfigurationKey.JOIN, peers.isEmpty() ? "none" : gossipAddress(peers.getFirst()));
         all.putAll(settings);
-        return RunningPeer.start(Files.createDirectories(directory.resolve(host)), all);
+        return RunningPeer.start(
+                Files.createDirectories(directory.resolve(host)), all, MeshOfThree::deadline);
+    }
+
+    /// The nodes never give their names, and a lookup waits until the handshake gives up.
+    private static Duration deadline(Duration usual) {
+        return usual.equals(DistributionHandshake.DEFAULT_DEADLINE) ? usual : HANG;
     }
 
     private static String gossipAddress(RunningPeer peer) {
