@@ -68,7 +68,7 @@ final class WhoReachesWhatTest {
     private static Path ebin;
     private static final Map<String, ErlangNode> callers = new HashMap<>();
 
-    private enum Kind {
+    enum Kind {
         REGISTERED,
         MAPPED,
         BOTH,
@@ -83,7 +83,7 @@ final class WhoReachesWhatTest {
 
     /// @param row how its row of a table begins
     /// @param host the number of the host on which it runs
-    private record Target(String row, String node, int host, Kind kind) {
+    record Target(String row, String node, int host, Kind kind) {
         int port() {
             return 9100 + node.charAt(0) - 'a';
         }
