@@ -1,6 +1,5 @@
 package io.epmesh.chaos.scenarios;
 
-import static io.epmesh.chaos.hosts.Polling.HANG;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,7 +42,7 @@ final class GivingWayTest {
             moved.restart();
             Peer.joining(h2, h1).awaitEpmd();
 
-            h2.epmesh("wait", "--timeout", HANG.toSeconds() + "s").orFail();
+            eventually().until(() -> h2.api("status").path("joined").asBoolean());
             assertThat(h2.api("peers").findParents("id"))
                     .extracting(peer -> peer.path("gossipAddress").asText())
                     .containsExactlyInAnyOrder(h1.address() + ":14370", h2.address() + ":4370");
