@@ -24,6 +24,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,6 +105,8 @@ class SystemInspectorTest {
         Path other = directory.resolve("other.pem");
         MeshKey.create(key);
         MeshKey.create(other);
+        // Loads TLS now, and not while the peer waits for the first byte.
+        var _ = SSLSocketFactory.getDefault();
         try (RunningPeer peer =
                 RunningPeer.start(
                         directory.resolve("data"),

@@ -28,21 +28,6 @@ import org.openqa.selenium.logging.LogType;
 /// The dashboard in a headless Chromium, which Selenium drives. The page replaces its elements
 /// whenever the mesh changes, so one script both finds and uses them.
 final class Browser implements AutoCloseable {
-    /// Looks at a value once a frame, until it passes a test or half a second is over. Then it has
-    /// the page poll its peer, which is what the value may be waiting for.
-    private static final String WATCH =
-            """
-            const [$value, $isReady, $end] = [() => (%s), (it) => %s, performance.now() + 500];
-            return (async () => {
-              let it = $value();
-              for (; !$isReady(it) && performance.now() < $end; it = $value()) {
-                await new Promise((done) => setTimeout(done, 16));
-              }
-              if (!$isReady(it)) window.clock?.poll();
-              return it;
-            })();
-            """;
-
     private final ChromeDriver driver;
 
     /// Starts a browser. Skips the test if none is installed.
@@ -171,9 +156,24 @@ final class Browser implements AutoCloseable {
                 .untilAsserted(() -> assertThat(watch(textsOf(selector), test)).contains(expected));
     }
 
-    /// Waits in the page, which costs far less than a call of the driver for each frame.
+    /// Looks at a value once a frame, until it passes a test or half a second is over. Then it has
+    /// the page poll its peer, which is what the value may be waiting for. The loop runs in the
+    /// page, because that costs far less than a call of the driver for each frame.
     private String watch(String value, String test) {
-        return String.valueOf(driver.executeScript(WATCH.formatted(value, test)));
+        String script =
+                """
+                const [$value, $isReady, $end] = [() => (%s), (it) => %s, performance.now() + 500];
+                return (async () => {
+                  let it = $value();
+                  for (; !$isReady(it) && performance.now() < $end; it = $value()) {
+                    await new Promise((done) => setTimeout(done, 16));
+                  }
+                  if (!$isReady(it)) window.clock?.poll();
+                  return it;
+                })();
+                """
+                        .formatted(value, test);
+        return String.valueOf(driver.executeScript(script));
     }
 
     void click(String selector) {
