@@ -20,8 +20,8 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,20 +39,21 @@ final class ShellCommandTest {
     /// The length and the tag of the message that has the digest.
     private static final String CHALLENGE_REPLY = "\0\25r";
 
-    @TempDir private static Path directory;
-    private static RunningPeer peer;
+    @TempDir private Path directory;
+    private RunningPeer peer;
 
     private final ByteArrayOutputStream said = new ByteArrayOutputStream();
     private final AtomicInteger digests = new AtomicInteger();
     private final Map<String, String> environment = new HashMap<>();
 
-    @BeforeAll
-    static void start() throws Exception {
+    /// A new one for each test: after five requests, a peer gives its status only every 2 s.
+    @BeforeEach
+    void start() throws Exception {
         peer = RunningPeer.start(directory, Map.of());
     }
 
-    @AfterAll
-    static void stop() {
+    @AfterEach
+    void stop() {
         peer.close();
     }
 
