@@ -11,7 +11,7 @@
 
 %% For an answer that may never come, since a firewall for epmdless opens no other ports. Leaves
 %% most of the 7 s that distribution allows for a connection.
--define(PROBE_MS, 1000).
+-define(PROBE_MS, epmesh_deadline:ms(probe, 1000)).
 
 %% The port of unknown nodes. guess: unless an epmd on the node's host knows better.
 -type fallback() :: {guess | fixed, inet:port_number()} | none.

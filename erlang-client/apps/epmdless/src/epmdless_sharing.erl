@@ -11,7 +11,7 @@
 -export([change/2, mappings/0, start_child/0, start_link/0]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
--define(ASK_MS, 5000).
+-define(ASK_MS, epmesh_deadline:ms(ask, 5000)).
 -define(RETRY_MS, 2000).
 
 -record(state, {
