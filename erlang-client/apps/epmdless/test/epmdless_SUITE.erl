@@ -129,7 +129,8 @@ remoteShell_takesThePortFromTheEnvironment(Config) ->
     ?assertEqual({0, <<"pong">>}, Ask("EPMDLESS_REMSH_PORT", APort, [])),
     ?assertEqual({0, <<"pang">>}, Ask("ERL_DIST_PORT", epmesh_world:free_port(), Deaf)),
     %% A node that listens finds itself at that port, and logs that, as with the original.
-    {0, Said} = Ask("ERL_DIST_PORT", epmesh_world:free_port(), []),
+    %% Only net_setuptime ends that attempt.
+    {0, Said} = Ask("ERL_DIST_PORT", epmesh_world:free_port(), ["-kernel", "net_setuptime", "1"]),
     ?assertNotEqual(nomatch, string:find(Said, "pang")).
 
 staticPort_isThatOfEveryNode(Config) ->
