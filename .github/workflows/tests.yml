@@ -27,7 +27,7 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - run: sudo apt-get update && sudo apt-get install -y erlang-base erlang-crypto erlang-eunit
+      - run: sudo apt-get update && sudo apt-get install -y erlang-base erlang-crypto erlang-dev erlang-eunit
       - run: bin/verify
 
   # As a user without root: bin/verify --all leaves out what the system cannot run.

@@ -12,11 +12,15 @@ tools_install() {
     debian_install "$@"
 }
 
-tools_erlang="erlang-base erlang-crypto erlang-eunit"
+tools_erlang="erlang-base erlang-crypto erlang-dev erlang-eunit"
 
+# Debian has EUnit, its header and crypto in packages of their own.
 tools_have_erlang() {
     type -P erlc >/dev/null &&
-        erl -noinput -eval 'halt(length([M || M <- [crypto, eunit], code:which(M) =:= non_existing])).'
+        erl -noinput -eval '
+            Header = code:lib_dir(eunit) =/= {error, bad_name} andalso
+                filelib:is_file(code:lib_dir(eunit) ++ "/include/eunit.hrl"),
+            halt(case Header andalso code:which(crypto) =/= non_existing of true -> 0; _ -> 1 end).'
 }
 
 # Installs Erlang, which is all that the quick tests need.
