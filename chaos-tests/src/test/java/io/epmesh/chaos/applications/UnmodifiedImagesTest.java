@@ -4,6 +4,7 @@ import static io.epmesh.chaos.applications.ApplicationHosts.awaitText;
 import static io.epmesh.chaos.applications.ApplicationHosts.launch;
 import static io.epmesh.chaos.applications.ApplicationHosts.selectOtp;
 import static io.epmesh.chaos.applications.ApplicationHosts.write;
+import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -139,9 +140,10 @@ final class UnmodifiedImagesTest {
         flags = NO_EPMD;
         ErlangNode first = node(host(1), "first@h1");
         ErlangNode second = node(host(1), "second@h1");
-        String ask = "erl_epmd:port_please(first, {172,17,0,2}).";
-        assertThat(second.eval(ask)).startsWith("{port,");
-        assertThat(node(host(3), "other@h3").eval(ask)).isIn("noport", "closed");
+        String ask = "erl_epmd:port_please(first, {172,17,0,2}, %d).";
+        assertThat(second.eval(ask.formatted(HANG_MILLIS))).startsWith("{port,");
+        // The kernel drops its packets.
+        assertThat(node(host(3), "other@h3").eval(ask.formatted(500))).isIn("noport", "closed");
 
         first.kill();
         eventually()
