@@ -1,6 +1,5 @@
 package io.epmesh.node;
 
-import io.epmesh.relay.RelayLimits;
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.survey.Reach;
 import io.epmesh.node.cables.ConfirmedRules;
@@ -10,6 +9,7 @@ import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.mesh.Replication;
+import io.epmesh.relay.RelayLimits;
 import java.util.function.Consumer;
 
 /// The parts of a peer that carry cables, and cut them.

@@ -1,7 +1,7 @@
 package io.epmesh.node;
 
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.local.AccessRules;
 import io.epmesh.node.local.HostAliases;

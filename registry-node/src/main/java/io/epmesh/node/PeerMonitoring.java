@@ -1,7 +1,7 @@
 package io.epmesh.node;
 
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.node.http.Monitoring;
 import io.epmesh.node.metrics.PeerMetrics;
 import io.epmesh.node.session.MeshClient;

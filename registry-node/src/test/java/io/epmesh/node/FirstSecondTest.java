@@ -1,11 +1,10 @@
 package io.epmesh.node;
 
 import static io.epmesh.base.Waits.HANG;
-import io.epmesh.base.threads.Deadlines;
-import org.junit.jupiter.api.AfterEach;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.AliveConnection;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,7 @@
 package io.epmesh.node;
 
-import io.epmesh.relay.RelayLimits;
-import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.base.Waits.HANG;
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.node.local.Nodes.LOOPBACK;
 import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +23,7 @@ import io.epmesh.node.local.LocalNodes;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.lookup.Resolvers;
 import io.epmesh.node.lookup.ThisHost;
+import io.epmesh.relay.RelayLimits;
 import io.epmesh.relay.SourceFinder;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
 package io.epmesh.node;
 
 import static io.epmesh.base.Waits.HANG;
-import io.epmesh.base.threads.Deadlines;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.node.config.Configuration;

@@ -1,8 +1,7 @@
 package io.epmesh.relay;
 
-import java.time.Duration;
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.threads.Deadlines;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -10,6 +9,7 @@ import io.netty.channel.ChannelInitializer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -1,9 +1,9 @@
 package io.epmesh.node.adoption;
 
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.system.SocketHolders.Holder;
 import io.epmesh.base.system.TcpInfo;
+import io.epmesh.base.threads.Deadlines;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

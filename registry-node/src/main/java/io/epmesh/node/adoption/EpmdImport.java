@@ -1,7 +1,7 @@
 package io.epmesh.node.adoption;
 
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.mesh.DataDirectory;

@@ -1,7 +1,7 @@
 package io.epmesh.node.adoption;
 
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.Registration;

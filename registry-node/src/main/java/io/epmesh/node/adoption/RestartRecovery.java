@@ -1,9 +1,9 @@
 package io.epmesh.node.adoption;
 
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.system.KernelBoot;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.OwnAddresses;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.Adoptions;
 import io.epmesh.epmd.EpmdServer;
 import io.epmesh.epmd.NodeName;

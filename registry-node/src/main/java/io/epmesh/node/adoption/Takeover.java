@@ -1,11 +1,11 @@
 package io.epmesh.node.adoption;
 
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.base.system.ListeningSockets.Listener;
 import io.epmesh.base.system.SocketHolders;
 import io.epmesh.base.system.SocketHolders.Holder;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NamedPort;

@@ -1,7 +1,7 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.network.Effect;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.UnavailableException;
 import io.epmesh.gossip.WriteOutcome;

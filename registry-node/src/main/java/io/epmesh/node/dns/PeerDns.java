@@ -1,9 +1,8 @@
 package io.epmesh.node.dns;
 
-import java.time.Duration;
-import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.ResolvConf;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
@@ -15,6 +14,7 @@ import io.epmesh.node.lookup.MeshView;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.epmesh.node.dns;
 
-import io.epmesh.base.threads.Deadlines;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.node.hosts.HostsSelection;
 import io.epmesh.node.hosts.MappedHosts;
 import io.epmesh.node.lookup.DomainNames;

@@ -1,6 +1,5 @@
 package io.epmesh.node.handshake;
 
-import java.util.function.Function;
 import io.epmesh.base.threads.IoThread;
 import io.epmesh.node.handshake.HandshakeResult.Accepts;
 import io.epmesh.node.handshake.HandshakeResult.Encrypted;
@@ -36,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Asks Erlang nodes for their full names and creations. It connects to a node's distribution port,

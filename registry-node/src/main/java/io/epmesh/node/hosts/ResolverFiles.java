@@ -1,6 +1,5 @@
 package io.epmesh.node.hosts;
 
-import java.time.Duration;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.disk.UnwrittenFile.Kind;
@@ -10,6 +9,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.epmesh.node.mesh;
 
-import io.epmesh.base.threads.Deadlines;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.epmesh.base.network.Addresses;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.gossip.PeerId;

@@ -1,6 +1,5 @@
 package io.epmesh.node.mesh;
 
-import java.time.Duration;
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.system.ProcessFacts;
 import io.epmesh.base.threads.TaskThread;
@@ -24,6 +23,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

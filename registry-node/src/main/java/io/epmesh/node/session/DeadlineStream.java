@@ -1,11 +1,11 @@
 package io.epmesh.node.session;
 
-import java.util.function.LongSupplier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Limits each read to the time left, so that a slow peer cannot extend the deadline.

@@ -1,6 +1,5 @@
 package io.epmesh.node.session;
 
-import java.util.function.LongSupplier;
 import io.epmesh.base.bytes.MalformedException;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.WriteOutcome;
@@ -36,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// A session with a peer: one thread, one request at a time, and one deadline from [#connect] on.

@@ -1,7 +1,6 @@
 package io.epmesh.node.adoption;
 
 import static io.epmesh.base.Waits.HANG;
-import io.epmesh.node.handshake.Handshakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.ListeningSockets;
@@ -9,6 +8,7 @@ import io.epmesh.epmd.Adoptions.Holder;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.epmd.Registration;
 import io.epmesh.node.handshake.DistributionHandshake;
+import io.epmesh.node.handshake.Handshakes;
 import io.epmesh.node.local.SelfDescription;
 import java.net.InetAddress;
 import java.util.ArrayList;

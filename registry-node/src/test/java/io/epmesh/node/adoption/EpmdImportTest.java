@@ -1,11 +1,11 @@
 package io.epmesh.node.adoption;
 
 import static io.epmesh.base.Waits.HANG;
-import io.epmesh.epmd.AliveConnection;
 import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.epmd.AliveConnection;
 import io.epmesh.epmd.EpmdClient;
 import io.epmesh.epmd.EpmdResult;
 import io.epmesh.epmd.NodeName;

@@ -1,13 +1,13 @@
 package io.epmesh.node.adoption;
 
 import static io.epmesh.base.Waits.HANG;
-import io.epmesh.node.handshake.Handshakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.adoption.Prover.Contest;
 import io.epmesh.node.handshake.DistributionHandshake;
+import io.epmesh.node.handshake.Handshakes;
 import io.epmesh.node.local.SelfDescription;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

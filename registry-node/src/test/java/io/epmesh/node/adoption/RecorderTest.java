@@ -1,12 +1,11 @@
 package io.epmesh.node.adoption;
 
-import static io.epmesh.node.Polling.await;
 import static io.epmesh.base.Waits.HANG;
-import java.nio.file.Files;
-import io.epmesh.base.threads.Deadlines;
+import static io.epmesh.node.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.ListeningSockets;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.epmd.Registration;
@@ -14,6 +13,7 @@ import io.epmesh.gossip.journal.Journal;
 import io.epmesh.node.local.SelfDescription;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

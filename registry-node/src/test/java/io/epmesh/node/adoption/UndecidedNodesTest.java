@@ -1,13 +1,12 @@
 package io.epmesh.node.adoption;
 
 import static io.epmesh.base.Waits.HANG;
-import java.util.concurrent.CompletableFuture;
-import io.epmesh.node.handshake.Handshakes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.system.ListeningSockets;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.handshake.DistributionHandshake;
+import io.epmesh.node.handshake.Handshakes;
 import io.epmesh.node.local.SelfDescription;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;

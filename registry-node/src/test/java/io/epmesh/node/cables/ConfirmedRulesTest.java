@@ -1,9 +1,9 @@
 package io.epmesh.node.cables;
 
-import io.epmesh.base.threads.Deadlines;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.network.Effect;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.survey.Difference;

@@ -1,7 +1,6 @@
 package io.epmesh.node.cables;
 
 import static io.epmesh.base.Waits.HANG;
-import io.epmesh.relay.RelayLimits;
 import static io.epmesh.base.Waits.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -26,6 +25,7 @@ import io.epmesh.node.lookup.Resolution.ViaRelay;
 import io.epmesh.node.lookup.Resolver;
 import io.epmesh.node.lookup.Resolvers;
 import io.epmesh.relay.Place;
+import io.epmesh.relay.RelayLimits;
 import io.epmesh.relay.SourceFinder;
 import io.epmesh.relay.Treatment;
 import java.io.IOException;

@@ -1,8 +1,6 @@
 package io.epmesh.node.dashboard;
 
 import static io.epmesh.base.Waits.HANG;
-import java.time.Duration;
-import io.epmesh.node.handshake.DistributionHandshake;
 import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.node.Polling.await;
 
@@ -12,6 +10,7 @@ import io.epmesh.epmd.NodeName;
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
+import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.session.RegisteringClient;
 import java.io.Closeable;
 import java.io.IOException;
@@ -24,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

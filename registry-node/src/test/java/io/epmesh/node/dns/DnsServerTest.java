@@ -1,11 +1,11 @@
 package io.epmesh.node.dns;
 
-import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.base.Waits.HANG;
-import io.epmesh.base.threads.Deadlines;
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.names.MeshState;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.hosts.HostsFile;

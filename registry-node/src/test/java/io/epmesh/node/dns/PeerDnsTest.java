@@ -1,7 +1,6 @@
 package io.epmesh.node.dns;
 
 import static io.epmesh.base.Waits.HANG;
-import java.time.Duration;
 import static io.epmesh.node.Polling.await;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +18,7 @@ import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

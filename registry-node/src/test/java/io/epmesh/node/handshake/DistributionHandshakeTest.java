@@ -1,8 +1,7 @@
 package io.epmesh.node.handshake;
 
-import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.base.Waits.HANG;
-import java.util.concurrent.CompletableFuture;
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,6 +23,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;

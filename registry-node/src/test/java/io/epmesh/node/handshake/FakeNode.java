@@ -1,6 +1,7 @@
 package io.epmesh.node.handshake;
 
 import static io.epmesh.base.Waits.HANG;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

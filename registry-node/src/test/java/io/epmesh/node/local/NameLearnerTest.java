@@ -1,18 +1,18 @@
 package io.epmesh.node.local;
 
-import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.base.Waits.HANG;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.epmesh.node.handshake.ManualTimers;
-import io.epmesh.node.handshake.Handshakes;
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.node.Polling.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.epmesh.epmd.Registration;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.handshake.DistributionHandshake;
 import io.epmesh.node.handshake.FakeNode;
+import io.epmesh.node.handshake.Handshakes;
+import io.epmesh.node.handshake.ManualTimers;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;

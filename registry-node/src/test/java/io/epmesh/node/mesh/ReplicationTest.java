@@ -1,7 +1,6 @@
 package io.epmesh.node.mesh;
 
 import static io.epmesh.base.Waits.HANG;
-import java.time.Duration;
 import static io.epmesh.node.Polling.await;
 import static io.epmesh.node.local.Nodes.node;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import io.epmesh.names.PeerDescription;
 import io.epmesh.node.local.LocalNodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.epmesh.node.session;
 
-import static io.epmesh.base.Waits.HANG_MILLIS;
 import static io.epmesh.base.Waits.HANG;
+import static io.epmesh.base.Waits.HANG_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 

@@ -1,6 +1,7 @@
 package io.epmesh.node.session;
 
 import static io.epmesh.base.Waits.HANG_MILLIS;
+
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.cables.Endpoint;
 import java.io.DataInputStream;
