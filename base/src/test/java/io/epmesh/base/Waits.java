@@ -12,6 +12,9 @@ public final class Waits {
     /// [#HANG] for sockets and threads.
     public static final int HANG_MILLIS = (int) HANG.toMillis();
 
+    /// The option for `EPMESH_JAVA_OPTIONS` that makes [#HANG] each deadline of a peer or command.
+    public static final String PATIENT_PROCESS = "-Depmesh.test.deadlines=all=" + HANG_MILLIS;
+
     private static final Duration POLL = Duration.ofMillis(10);
 
     private Waits() {}

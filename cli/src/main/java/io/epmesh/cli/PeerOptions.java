@@ -78,7 +78,7 @@ final class PeerOptions {
 
     /// The checks of `epmesh doctor`, with this command's limits of time.
     Doctor doctor() {
-        return new Doctor(timing()::limit);
+        return new Doctor(timing().deadlines());
     }
 
     /// Runs an action in a read-only session. A failure is printed as one sentence.

@@ -20,7 +20,8 @@ final class Polling {
     /// How long the next attempt may take.
     Duration remaining() {
         long left = deadline - timing.nanoTime().getAsLong();
-        return Duration.ofNanos(Math.max(left, timing.limit(LAST_ATTEMPT).toNanos()));
+        Duration least = timing.deadlines().of("session", LAST_ATTEMPT);
+        return Duration.ofNanos(Math.max(left, least.toNanos()));
     }
 
     /// Waits for the next attempt. Returns false if the time is up.

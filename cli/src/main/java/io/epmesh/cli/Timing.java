@@ -13,9 +13,9 @@ import java.util.function.LongSupplier;
 /// @param nanoTime the clock by which a command polls
 /// @param sleep lets some nanoseconds of that clock pass
 record Timing(Deadlines deadlines, LongSupplier nanoTime, LongConsumer sleep) {
-    /// The usual limits, and the system's clock.
+    /// The limits of this process, and the system's clock.
     static final Timing REAL =
-            new Timing(Deadlines.USUAL, System::nanoTime, LockSupport::parkNanos);
+            new Timing(Deadlines.ofThisProcess(), System::nanoTime, LockSupport::parkNanos);
 
     /// {@return how long to wait for something that normally gets `usual`}
     Duration limit(Duration usual) {
@@ -24,6 +24,6 @@ record Timing(Deadlines deadlines, LongSupplier nanoTime, LongConsumer sleep) {
 
     /// {@return how long a session with a peer may take}
     Duration session() {
-        return limit(MeshClient.TIMEOUT);
+        return deadlines.of("session", MeshClient.TIMEOUT);
     }
 }

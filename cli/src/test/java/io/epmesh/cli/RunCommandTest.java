@@ -3,6 +3,7 @@ package io.epmesh.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.epmesh.base.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -41,7 +42,7 @@ final class RunCommandTest {
                 #!/bin/bash
                 while [ "$1" != -jar ]; do options+=("$1"); shift; done
                 exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED "${options[@]}" \\
-                    io.epmesh.cli.Timings "${@:3}"
+                    io.epmesh.cli.Epmesh "${@:3}"
                 END
                 chmod +x bin/epmesh lib/runtime/bin/java
                 "$ROOT/erlang-client/compile" lib/erlang
@@ -260,6 +261,8 @@ final class RunCommandTest {
                                 "PATH", installed.resolve("bin") + ":" + System.getenv("PATH"),
                                 "JAVA_HOME", System.getProperty("java.home"),
                                 "CLASSPATH", System.getProperty("java.class.path")));
+        builder.environment().put("EPMESH_JAVA_OPTIONS", Waits.PATIENT_PROCESS);
+        builder.environment().put("TEST_EPMESH_DEADLINES", "all=" + Waits.HANG_MILLIS);
         builder.environment().merge("ERL_ZFLAGS", " -kernel net_setuptime 120", String::concat);
         int exitCode = builder.start().waitFor();
         assertThat(exitCode).as(Files.readString(output)).isZero();

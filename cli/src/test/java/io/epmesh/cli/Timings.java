@@ -2,8 +2,6 @@ package io.epmesh.cli;
 
 import static io.epmesh.base.Waits.HANG;
 
-import io.epmesh.node.Daemon;
-import io.epmesh.node.log.PeerLogManager;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// The time of commands in tests. No answer is ever too late for them.
@@ -16,11 +14,5 @@ final class Timings {
     /// With a clock that moves only while the command sleeps, and so takes no real time.
     static Timing virtual(AtomicLong nanos) {
         return new Timing(_ -> HANG, nanos::get, nanos::addAndGet);
-    }
-
-    /// Runs a command in its own process, as [Epmesh#main] does.
-    public static void main(String[] arguments) {
-        PeerLogManager.install();
-        System.exit(Epmesh.run(PATIENT, Daemon::run, arguments));
     }
 }

@@ -98,7 +98,7 @@ public final class Daemon {
     ///   log says why
     /// @throws InterruptedException if the calling thread is interrupted
     public static int run(Configuration configuration) throws InterruptedException {
-        return run(configuration, Deadlines.USUAL, _ -> {});
+        return run(configuration, Deadlines.ofThisProcess(), _ -> {});
     }
 
     /// The addresses at which a peer actually answers.
@@ -139,7 +139,7 @@ public final class Daemon {
         this.operator = operator;
         this.deadlines = deadlines;
         choices = new SavedChoices(configuration.dataDir());
-        lifetime = new Lifetime(configuration.epmd().stopsOnKill());
+        lifetime = new Lifetime(configuration.epmd().stopsOnKill(), deadlines);
         Consumer<Throwable> onBug = lifetime::stopForBug;
         scheduler = new TaskThread("verify", onBug);
         registry = RegistryParts.of(configuration, meshKey, scheduler, onBug, deadlines);

@@ -22,7 +22,8 @@ public record EmbeddedPeer(
                 .name("peer")
                 .start(() -> {
                     try {
-                        exitCode.complete(Daemon.run(configuration, Deadlines.USUAL, up::complete));
+                        exitCode.complete(
+                                Daemon.run(configuration, Deadlines.ofThisProcess(), up::complete));
                     } catch (InterruptedException | RuntimeException | Error bug) {
                         exitCode.completeExceptionally(bug);
                     }

@@ -1,9 +1,11 @@
 package io.epmesh.node;
 
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.node.log.DaemonLog;
 import io.epmesh.node.mesh.Mesh;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -13,18 +15,20 @@ final class Lifetime {
     private static final System.Logger LOG = System.getLogger(Lifetime.class.getName());
 
     /// How long a signal waits for the peer to close its parts.
-    private static final long CLOSE_SECONDS = 8;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(8);
 
     /// How much of that time leaving the mesh may take.
-    private static final long LEAVE_SECONDS = 3;
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private final boolean stopsOnKill;
+    private final Deadlines deadlines;
 
-    Lifetime(boolean stopsOnKill) {
+    Lifetime(boolean stopsOnKill, Deadlines deadlines) {
         this.stopsOnKill = stopsOnKill;
+        this.deadlines = deadlines;
     }
 
     void stop() {
@@ -54,7 +58,8 @@ final class Lifetime {
             return; // not a signal: the JVM runs its hooks at every exit
         }
         LOG.log(Level.INFO, "leave-on-stop: leaving the mesh");
-        var _ = exitCode.completeOnTimeout(0, LEAVE_SECONDS, TimeUnit.SECONDS);
+        long millis = deadlines.of("stop", LEAVE_TIMEOUT).toMillis();
+        var _ = exitCode.completeOnTimeout(0, millis, TimeUnit.MILLISECONDS);
         mesh.leave()
                 .thenAccept(result -> {
                     if (!(result instanceof WriteOutcome.Done)) {
@@ -86,9 +91,10 @@ final class Lifetime {
 
     private void endAndWait(Runnable end) {
         end.run();
+        Duration timeout = deadlines.of("stop", CLOSE_TIMEOUT);
         try {
-            if (!closed.await(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.log(Level.WARNING, "did not shut down within {0} s", CLOSE_SECONDS);
+            if (!closed.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.log(Level.WARNING, "did not shut down within {0} s", timeout.toSeconds());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -71,7 +71,8 @@ record RegistryParts(
                         configuration.gossip().meshName(),
                         nodes,
                         identity -> network.create(identity, onNewKey),
-                        onBug);
+                        onBug,
+                        deadlines);
         RestartRecovery adoption =
                 new RestartRecovery(
                         configuration,

@@ -71,7 +71,7 @@ final class SystemInspector implements Inspector, AutoCloseable {
 
     private SystemInspector(Optional<SslContext> nodeTls, Deadlines deadlines) {
         timeout = deadlines.of(TIMEOUT);
-        sessionTimeout = deadlines.of(MeshClient.TIMEOUT);
+        sessionTimeout = deadlines.of("session", MeshClient.TIMEOUT);
         this.nodeTls = nodeTls;
         handshake = new DistributionHandshake(deadlines.of(HANDSHAKE_TIMEOUT), () -> nodeTls);
     }

@@ -1,5 +1,8 @@
 package io.epmesh.cli.loopback;
 
+import static io.epmesh.base.Waits.HANG;
+import static io.epmesh.base.Waits.HANG_MILLIS;
+import static io.epmesh.base.Waits.PATIENT_PROCESS;
 import static io.epmesh.base.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,7 +61,9 @@ final class Machine implements AutoCloseable {
         variables.put("JAVA_HOME", System.getProperty("java.home"));
         variables.put("EPMESH_APP", APP.toString());
         // The system's resolver may know real hosts with the names that the tests use.
-        variables.put("EPMESH_JAVA_OPTIONS", "-Djdk.net.hosts.file=/dev/null");
+        variables.put("EPMESH_JAVA_OPTIONS", "-Djdk.net.hosts.file=/dev/null " + PATIENT_PROCESS);
+        variables.put("TEST_EPMESH_DEADLINES", "all=" + HANG_MILLIS);
+        variables.merge("ERL_ZFLAGS", " -kernel net_setuptime " + HANG.toSeconds(), String::concat);
         variables.put("XDG_CACHE_HOME", home.resolve("cache").toString());
         variables.put("XDG_CONFIG_HOME", home.resolve("config").toString());
         shell.directory(home.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());

@@ -86,7 +86,7 @@ final class CopiedSockets {
     /// [#DRAIN_TIMEOUT]. New clients then wait in the sockets' queue. If this process ends before
     /// [#endHolder], the other resumes, except after a SIGKILL.
     void suspendHolder() throws InterruptedException {
-        long end = System.nanoTime() + deadlines.of(DRAIN_TIMEOUT).toNanos();
+        long end = System.nanoTime() + deadlines.of("takeover", DRAIN_TIMEOUT).toNanos();
         try {
             while (process.signal(ForeignProcess.SIGSTOP)) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
@@ -130,6 +130,7 @@ final class CopiedSockets {
     /// answered. A registered node keeps its connection, but has had its answer.
     private boolean isWaiting(TcpInfo client) {
         boolean isAnswered = client.hasSent() && client.received() > LISTING_BYTES;
-        return !isAnswered && client.idleTime().compareTo(deadlines.of(CLIENT_IDLE_TIMEOUT)) < 0;
+        Duration idle = deadlines.of("takeover", CLIENT_IDLE_TIMEOUT);
+        return !isAnswered && client.idleTime().compareTo(idle) < 0;
     }
 }

@@ -30,7 +30,7 @@ public final class EpmdImport {
     /// @return exit code: 0 if the names were saved or there is no epmd; 1 otherwise, with a
     ///   sentence in the log
     public static int run(Configuration configuration) throws InterruptedException {
-        return run(configuration, Deadlines.USUAL);
+        return run(configuration, Deadlines.ofThisProcess());
     }
 
     static int run(Configuration configuration, Deadlines deadlines) throws InterruptedException {

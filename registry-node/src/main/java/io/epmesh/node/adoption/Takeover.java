@@ -65,7 +65,7 @@ public final class Takeover {
             ListeningSockets.Source sockets,
             DistributionHandshake handshake,
             Predicate<PortInfo> mayAsk) {
-        this(port, sockets, handshake, mayAsk, Deadlines.USUAL);
+        this(port, sockets, handshake, mayAsk, Deadlines.ofThisProcess());
     }
 
     Takeover(
@@ -76,7 +76,7 @@ public final class Takeover {
             Deadlines deadlines) {
         this.port = port;
         this.deadlines = deadlines;
-        this.timeout = deadlines.of(TIMEOUT);
+        this.timeout = deadlines.of("takeover", TIMEOUT);
         this.epmd = new EpmdClient(new InetSocketAddress(Addresses.LOOPBACK_V4, port), timeout);
         this.sockets = sockets;
         this.handshake = handshake;

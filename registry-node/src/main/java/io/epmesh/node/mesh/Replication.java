@@ -2,6 +2,7 @@ package io.epmesh.node.mesh;
 
 import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.system.ProcessFacts;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.base.threads.TaskThread;
 import io.epmesh.gossip.Changes;
 import io.epmesh.gossip.Key;
@@ -93,7 +94,8 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
             String mesh,
             LocalNodes nodes,
             Function<Identity, Network> networks,
-            Consumer<Throwable> onBug)
+            Consumer<Throwable> onBug,
+            Deadlines deadlines)
             throws DataDirectory.InUseException, IOException {
         this(
                 directory,
@@ -101,7 +103,10 @@ public final class Replication implements Gossip.Listener, MeshView, AutoCloseab
                 nodes,
                 networks,
                 onBug,
-                new Disk(it -> DataDirectory.open(it, mesh), DISK_TIMEOUT, RETRY));
+                new Disk(
+                        it -> DataDirectory.open(it, mesh),
+                        deadlines.of("disk", DISK_TIMEOUT),
+                        RETRY));
     }
 
     /// Opens the data directory. Blocks for as long as the disk takes.

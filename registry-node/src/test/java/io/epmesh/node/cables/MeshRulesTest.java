@@ -420,7 +420,12 @@ class MeshRulesTest {
     private void open() throws Exception {
         replication =
                 new Replication(
-                        temp, "epmesh", nodes, _ -> new FakeNetwork(), MeshRulesTest::failOnBug);
+                        temp,
+                        "epmesh",
+                        nodes,
+                        _ -> new FakeNetwork(),
+                        MeshRulesTest::failOnBug,
+                        _ -> HANG);
         rules =
                 new MeshRules(
                         () -> mesh.table(1),

@@ -67,7 +67,8 @@ class ReplicatedMeshTest {
                         "epmesh",
                         nodes,
                         _ -> new FakeNetwork(),
-                        ReplicatedMeshTest::failOnBug);
+                        ReplicatedMeshTest::failOnBug,
+                        _ -> HANG);
 
         view = view(List.of(), mesh.own(1));
     }
