@@ -147,7 +147,7 @@ public final class Daemon {
         cables = CableParts.of(configuration, registry, lookups.resolver(), onBug, deadlines);
         dns = new PeerDns(configuration, registry.replication(), lookups.aliases(), onBug);
         introduction = registry.introduction(dns, System::nanoTime);
-        mesh = mesh(registry, lookups, dns, introduction, this::left, deadlines);
+        mesh = mesh(registry, lookups, dns, introduction, this::left, this::stopSoon, deadlines);
         sessions = sessions(configuration, operator, registry, lookups, cables, dns, mesh);
         rights = new RightsReview(lookups.peers(), sessions, cables.relay());
         epmdStarter =
@@ -167,6 +167,7 @@ public final class Daemon {
             PeerDns dns,
             Introduction introduction,
             Runnable onLeft,
+            Runnable stop,
             Deadlines deadlines) {
         Replication replication = registry.replication();
         PendingNames pending =
@@ -184,7 +185,8 @@ public final class Daemon {
                         task -> Thread.ofVirtual().name("resolve").start(task),
                         host -> registry.readiness(dns, introduction, host),
                         pending::await,
-                        onLeft));
+                        onLeft,
+                        stop));
     }
 
     private static MeshSessions sessions(
@@ -331,6 +333,9 @@ public final class Daemon {
     private void left() {
         registry.replication().left();
         schedule(cables.relay()::close, 0);
+    }
+
+    private void stopSoon() {
         schedule(lifetime::stop, LEAVE_GRACE_MILLIS);
     }
 

@@ -60,7 +60,7 @@ final class Lifetime {
         LOG.log(Level.INFO, "leave-on-stop: leaving the mesh");
         long millis = deadlines.of("stop", LEAVE_TIMEOUT).toMillis();
         var _ = exitCode.completeOnTimeout(0, millis, TimeUnit.MILLISECONDS);
-        mesh.leave()
+        mesh.leave(CompletableFuture.completedStage(null))
                 .thenAccept(result -> {
                     if (!(result instanceof WriteOutcome.Done)) {
                         LOG.log(Level.WARNING, "leave-on-stop: could not leave: {0}", result);

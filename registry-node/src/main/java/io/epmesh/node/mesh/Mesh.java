@@ -104,6 +104,7 @@ public interface Mesh {
 
     /// Notifies the mesh that this peer leaves, withdraws its names and then stops the daemon.
     ///
-    /// @return the outcome, before the daemon stops
-    CompletionStage<WriteOutcome> leave();
+    /// @param answered completes when the caller has passed on the outcome; the daemon stops only
+    ///   after that
+    CompletionStage<WriteOutcome> leave(CompletionStage<?> answered);
 }

@@ -73,11 +73,13 @@ public final class ReplicatedMesh implements Mesh {
     /// @param hostLookups looks up host names, which may take seconds
     /// @param readiness see [Mesh#readiness]
     /// @param pendingName see [Mesh#pendingName]
+    /// @param left called when this peer has left the mesh
     /// @param stop stops the peer, soon
     public record ThisPeer(
             Executor hostLookups,
             Function<Optional<String>, Readiness> readiness,
             Function<String, Optional<CompletionStage<Void>>> pendingName,
+            Runnable left,
             Runnable stop) {}
 
     /// @param gossip the running one: it is replaced when this peer takes a new identity
@@ -329,12 +331,13 @@ public final class ReplicatedMesh implements Mesh {
     }
 
     @Override
-    public CompletionStage<WriteOutcome> leave() {
+    public CompletionStage<WriteOutcome> leave(CompletionStage<?> answered) {
         return gossip.get()
                 .leave()
                 .thenApply(outcome -> {
                     if (outcome instanceof WriteOutcome.Done) {
-                        self.stop().run();
+                        self.left().run();
+                        answered.thenRun(self.stop());
                     }
                     return outcome;
                 });

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -217,7 +218,11 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                 }
                 await(ctx, frame, mesh.forget(peer), Answers::answer);
             }
-            case Request.Leave _ -> await(ctx, frame, mesh.leave(), Answers::answer);
+            case Request.Leave _ -> {
+                CompletableFuture<Void> answered = new CompletableFuture<>();
+                await(ctx, frame, mesh.leave(answered), Answers::answer)
+                        .thenAccept(answered::complete);
+            }
             // The status of a large mesh is long, so it is sent only when the socket has room.
             case Request.GetStatus _ ->
                     awaitRetained(
@@ -298,20 +303,25 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
 
     /// Answers when the mesh is done: always through the loop's queue, never inside [#decode], even
     /// if the stage is already complete.
-    private <T> void await(
+    ///
+    /// @return completes when the answer is written
+    private <T> CompletionStage<Void> await(
             ChannelHandlerContext ctx,
             Frame frame,
             CompletionStage<T> stage,
             Function<T, Answer> toAnswer) {
         inFlight++;
+        CompletableFuture<Void> written = new CompletableFuture<>();
         stage.handle((value, failure) -> failure == null ? toAnswer.apply(value) : failed(failure))
                 .whenComplete((answer, failure) ->
                         ctx.executor()
                                 .execute(() -> {
                                     inFlight--;
                                     output.write(frame, failure == null ? answer : bug(failure));
+                                    written.complete(null);
                                     resume(ctx);
                                 }));
+        return written;
     }
 
     /// Like [#await], for an answer in parts.

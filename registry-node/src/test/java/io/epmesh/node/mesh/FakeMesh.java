@@ -72,8 +72,11 @@ public final class FakeMesh implements Mesh, Rules {
     /// All writes, as text.
     public final List<String> writes = new CopyOnWriteArrayList<>();
 
-    /// Called by [#leave()].
+    /// Called by [#leave].
     public volatile Runnable left = () -> {};
+
+    /// Runs when a real peer that has left would begin to stop.
+    public volatile Runnable stop = () -> {};
 
     /// Answers [#readiness].
     public volatile Function<Optional<String>, Readiness> readiness =
@@ -228,8 +231,9 @@ public final class FakeMesh implements Mesh, Rules {
     }
 
     @Override
-    public CompletionStage<WriteOutcome> leave() {
+    public CompletionStage<WriteOutcome> leave(CompletionStage<?> answered) {
         left.run();
+        answered.thenRun(stop);
         return write("leave");
     }
 

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests reads from a state that the test builds, and writes to the replication of a mesh of one.
 class ReplicatedMeshTest {
     private final MeshState mesh = new MeshState();
+    private final AtomicInteger leaves = new AtomicInteger();
     private final AtomicInteger stops = new AtomicInteger();
     private final LocalNodes nodes =
             new LocalNodes(new PeerDescription(4369, "1", "", List.of("h1"), List.of("10.0.0.1")));
@@ -284,10 +286,15 @@ class ReplicatedMeshTest {
     }
 
     @Test
-    void leave_done_stopsThePeer() throws Exception {
+    void leave_done_stopsThePeerOnceItHasAnswered() throws Exception {
         replication.start();
 
-        assertDone(view.leave());
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        assertDone(view.leave(answered));
+        assertThat(leaves).hasValue(1);
+        assertThat(stops).hasValue(0);
+
+        answered.complete(null);
         assertThat(stops).hasValue(1);
         assertThat(replication.table().entries()).isEmpty();
     }
@@ -297,7 +304,9 @@ class ReplicatedMeshTest {
         replication.start();
         replication.close();
 
-        assertThat(outcome(view.leave())).isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(outcome(view.leave(CompletableFuture.completedStage(null))))
+                .isInstanceOf(WriteOutcome.Refused.class);
+        assertThat(leaves).hasValue(0);
         assertThat(stops).hasValue(0);
     }
 
@@ -323,6 +332,7 @@ class ReplicatedMeshTest {
                 Runnable::run,
                 _ -> new Readiness(true, List.of(), false, 0),
                 _ -> Optional.empty(),
+                leaves::incrementAndGet,
                 stops::incrementAndGet);
     }
 

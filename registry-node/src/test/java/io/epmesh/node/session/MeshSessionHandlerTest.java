@@ -170,6 +170,17 @@ class MeshSessionHandlerTest extends SessionFixture {
     }
 
     @Test
+    void leave_isAnsweredBeforeThePeerStops() throws IOException {
+        open(SessionHello.of(""));
+        MeshCodec.decodeWelcome(read());
+        mesh.stop = () -> channel.close().syncUninterruptibly();
+        send(1, new Request.Leave());
+
+        assertThat(answer(1)).isEqualTo(new Answer.Done());
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
     void writes_fromElsewhere_areNotAllowedWithTheTokenEither() throws IOException {
         operator = operator();
         local = false;
