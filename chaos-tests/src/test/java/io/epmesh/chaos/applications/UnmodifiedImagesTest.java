@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.BridgeNetworks;
 import io.epmesh.chaos.hosts.ErlangClient;
+import io.epmesh.chaos.hosts.Deadlines;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
@@ -64,6 +65,9 @@ final class UnmodifiedImagesTest {
 
     /// More flags for every VM of a test.
     private String flags = "";
+
+    /// A shell command that changes the client's deadlines in every VM of a test.
+    private String deadlines = "";
 
     @BeforeAll
     static void start() throws Exception {
@@ -122,6 +126,7 @@ final class UnmodifiedImagesTest {
     @Timed
     void tools_whileThePeerHangs_findTheirContainersNodes(String more) throws Exception {
         flags = more;
+        deadlines = Deadlines.USUAL_FOR_CLIENT;
         node(host(1), "my_app@web");
         node(host(1), "second@h1");
         peers.getFirst().freeze();
@@ -335,8 +340,8 @@ final class UnmodifiedImagesTest {
         String block =
                 Recipe.quote(Application.CLIENT_PAGE, VARIABLES)
                         .replace("/epmesh/vm.args", volume.resolve("vm.args") + " " + flags);
-        return "set -a\n%sEPMESH_WAIT_SECONDS=600 ERL_FLAGS='+S 1:1 +sbwt none %s'\n"
-                .formatted(block, ErlangNode.SETUP_TIME);
+        return "%sset -a\n%sEPMESH_WAIT_SECONDS=600 ERL_FLAGS='+S 1:1 +sbwt none %s'\n"
+                .formatted(deadlines, block, ErlangNode.SETUP_TIME);
     }
 
     private String run(Host container, String commands) throws IOException {

@@ -35,7 +35,9 @@ public record Host(Entry entry, String name, String address, Path directory) {
     /// schedules by session then treats it like any other program on the machine, not as one of the
     /// many that this program started.
     public ProcessBuilder process(String... command) {
-        return new ProcessBuilder(entry.command(List.of(command)));
+        ProcessBuilder builder = new ProcessBuilder(entry.command(List.of(command)));
+        builder.environment().putAll(Deadlines.variables(entry));
+        return builder;
     }
 
     /// Kills a process started by [#process], and waits for its end.

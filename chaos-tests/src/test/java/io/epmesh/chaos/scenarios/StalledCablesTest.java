@@ -57,7 +57,7 @@ final class StalledCablesTest {
                         "--join=h2",
                         "--data-dir=" + host.directory().resolve("data"));
         ProcessBuilder builder = Peer.withApp(host.process(start)).redirectErrorStream(true);
-        builder.environment().put("EPMESH_JAVA_OPTIONS", "-Xmx" + HEAP);
+        builder.environment().merge("EPMESH_JAVA_OPTIONS", " -Xmx" + HEAP, String::concat);
         peer = builder.redirectOutput(host.directory().resolve("log").toFile()).start();
         eventually().untilAsserted(() -> host.api("peers"));
         node = host.call(StalledCablesTest::listening);

@@ -1,0 +1,41 @@
+package io.epmesh.chaos.hosts;
+
+import static io.epmesh.chaos.hosts.Polling.HANG_MILLIS;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Makes [Polling#HANG] those deadlines of peers, commands and the Erlang client that hardly any
+/// test needs to pass. Runs under faults, the timing run and long runs keep the usual ones.
+public final class Deadlines {
+    /// A shell command that gives the client its usual deadlines again, for a peer that is frozen.
+    public static final String USUAL_FOR_CLIENT = "unset TEST_EPMESH_DEADLINES\n";
+
+    /// `bin/verify --long` sets properties such as `epmesh.join.long`.
+    private static final boolean ARE_USUAL =
+            Timing.DECIDES
+                    || System.getProperties().stringPropertyNames().stream()
+                            .anyMatch(it -> it.matches("epmesh\\..*\\.long"));
+
+    private static final Map<String, String> PATIENT =
+            Map.of(
+                    "EPMESH_JAVA_OPTIONS",
+                    "-Depmesh.test.deadlines="
+                            + entries(",", "session", "disk", "takeover", "stop"),
+                    "TEST_EPMESH_DEADLINES",
+                    entries(" ", "boot", "welcome", "register", "ask"));
+
+    private Deadlines() {}
+
+    /// The variables for each process of a host. Only runs under faults use containers.
+    static Map<String, String> variables(Entry entry) {
+        return ARE_USUAL || entry instanceof Container ? Map.of() : PATIENT;
+    }
+
+    private static String entries(String separator, String... names) {
+        return Stream.of(names)
+                .map(name -> name + "=" + HANG_MILLIS)
+                .collect(Collectors.joining(separator));
+    }
+}
