@@ -1,7 +1,8 @@
 %% Keeps real time out of the verdicts of all suites; rebar.config installs it.
 %%
 %% Each node that a case starts inherits ?HANG as the client's deadlines and as net_setuptime. A
-%% case that needs a deadline to pass shortens it, see epmesh_world:deadlines/1.
+%% case that needs a deadline to pass shortens it, see epmesh_world:deadlines/1. Peers get ?HANG
+%% for those of their deadlines that no case needs to pass.
 %%
 %% A suite's group `timing` has the checks that only real time can show. It runs with the real
 %% deadlines, and only if ERLANG_TESTS is "timing". No other case runs then.
@@ -37,8 +38,10 @@ post_end_per_group(_Suite, Group, _Config, Result, Before) ->
 %% A node's own flags come after ERL_AFLAGS, and so win.
 patient() ->
     Kernel = ["-kernel net_setuptime ", ?HANG div 1000, " -kernel net_ticktime ", ?CASE_SECONDS],
+    OfPeers = ["-Depmesh.test.deadlines=disk=", ?HANG, ",stop=", ?HANG],
     [
         epmesh_world:deadlines(#{all => ?HANG}),
+        {"EPMESH_JAVA_OPTIONS", lists:concat(OfPeers)},
         {"ERL_AFLAGS", lists:concat(Kernel)},
         {"RELX_RPC_TIMEOUT", integer_to_list(?HANG div 1000)}
     ].
