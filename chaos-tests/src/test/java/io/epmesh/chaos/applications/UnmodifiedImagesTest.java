@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.BridgeNetworks;
-import io.epmesh.chaos.hosts.ErlangClient;
 import io.epmesh.chaos.hosts.Deadlines;
+import io.epmesh.chaos.hosts.ErlangClient;
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
