@@ -14,11 +14,6 @@
   <name>epmesh simulator</name>
   <description>The production core of many peers in one thread and in virtual time, under faults.</description>
 
-  <properties>
-    <!-- These tests only compute, for minutes, so they gain from the optimizing compiler. -->
-    <test.jvm.options>-XX:+UseSerialGC</test.jvm.options>
-  </properties>
-
   <dependencies>
     <dependency>
       <!-- among the jars: bin/mutants compiles with them -->
@@ -48,6 +43,13 @@
 
   <build>
     <plugins>
+      <!-- These tests compute for minutes, so unlike the unit tests they gain from C2. -->
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>${test.agent} -XX:+UseSerialGC</argLine>
+        </configuration>
+      </plugin>
       <!-- target/app holds all that runs: this module's jar and those that it needs. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
