@@ -11,7 +11,7 @@ with_newest(Test) ->
     Newest = filename:join(epmesh_tree:root(), "target/otp/newest"),
     case filelib:is_file(filename:join(Newest, "fetched")) of
         true -> Test(filename:join(Newest, "bin"));
-        false -> {skip, "needs OTP 29 and Elixir 1.19, which bin/verify fetches with micromamba"}
+        false -> {skip, "needs OTP 29 and Elixir 1.19, which bin/verify --all fetches"}
     end.
 
 %% The same with the system's mix.

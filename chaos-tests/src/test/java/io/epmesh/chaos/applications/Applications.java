@@ -9,6 +9,7 @@ import static io.epmesh.chaos.applications.ApplicationHosts.withRepository;
 import static io.epmesh.chaos.applications.ApplicationHosts.write;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.manual.Recipe.quote;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -21,6 +22,7 @@ import io.epmesh.chaos.hosts.Workplace;
 import io.epmesh.chaos.manual.Recipe;
 import io.epmesh.chaos.programs.Ejabberd;
 import io.epmesh.chaos.programs.RabbitMq;
+
 import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -35,7 +37,7 @@ final class Applications {
     private static void assumeInstalled(String program) {
         assumeTrue(
                 Commands.run("sh", "-c", "command -v " + program).exit() == 0,
-                program + " is not installed: bin/verify installs it");
+                program + " is not installed: bin/verify --all installs it");
     }
 
     /// The shell commands before `erl` or `elixir`.

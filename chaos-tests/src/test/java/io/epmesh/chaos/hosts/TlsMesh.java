@@ -1,6 +1,7 @@
 package io.epmesh.chaos.hosts;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -39,7 +40,7 @@ public final class TlsMesh implements AutoCloseable {
     public static void assumePossible() {
         assumeTrue(
                 Files.exists(NEWEST_PREFIX.resolve("fetched")),
-                "the newest OTP: fetched by bin/verify, with micromamba");
+                "the newest OTP: fetched by bin/verify --all");
         Hosts.assumePossible();
         assumeTrue(
                 Commands.run("erl", "-noshell", "-eval", "ssl:module_info(), halt().").exit() == 0,

@@ -1,6 +1,7 @@
 package io.epmesh.chaos.programs;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -8,6 +9,7 @@ import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +41,7 @@ public final class SshForward {
     public static void assumePossible() {
         assumeTrue(
                 Files.isExecutable(OPENSSH.resolve("bin/sshd")),
-                "needs OpenSSH in target/otp/openssh, which bin/verify fetches with micromamba");
+                "needs OpenSSH in target/otp/openssh, which bin/verify --all fetches");
     }
 
     /// Starts the server.

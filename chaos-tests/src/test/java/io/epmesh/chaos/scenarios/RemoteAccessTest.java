@@ -2,6 +2,7 @@ package io.epmesh.chaos.scenarios;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.hosts.Timing.promised;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,13 +15,7 @@ import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
 import io.epmesh.chaos.hosts.Timed;
 import io.epmesh.chaos.programs.SshForward;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import java.util.List;
-import java.util.stream.Stream;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -28,6 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// A laptop reaches the nodes of h2 and h3 with `EPMESH_VIA`, through `ssh -L` to h1. It reaches no
 /// port of the mesh but the one of `sshd`. Only h3 has a relay, for the mesh host.
@@ -362,7 +365,7 @@ final class RemoteAccessTest {
         assumeTrue(Boolean.getBoolean("epmesh.remote.long"), "runs with bin/verify --long");
         assumeTrue(
                 Files.isExecutable(NEWEST.resolve("erl")),
-                "needs the Erlang that bin/verify fetches with micromamba");
+                "needs the Erlang that bin/verify --all fetches");
         return "PATH=" + NEWEST + ":" + System.getenv("PATH");
     }
 }

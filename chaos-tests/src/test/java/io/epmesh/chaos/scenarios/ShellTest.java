@@ -3,24 +3,27 @@ package io.epmesh.chaos.scenarios;
 import static io.epmesh.chaos.hosts.Polling.awaitExit;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.hosts.Polling.throughout;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epmesh.chaos.hosts.ErlangNode;
 import io.epmesh.chaos.hosts.Finished;
 import io.epmesh.chaos.hosts.Peer;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 
 /// `epmesh shell` in a terminal, with nodes of another host.
 @SuppressWarnings("NullAway.Init")
@@ -92,7 +95,7 @@ final class ShellTest {
 
     @Test
     void iex_onTheNewestRelease() throws Exception {
-        assumeTrue(Files.exists(NEWEST), "Elixir: fetched by bin/verify, with micromamba");
+        assumeTrue(Files.exists(NEWEST), "Elixir: fetched by bin/verify --all");
         String libraries = NEWEST.resolve("../lib/elixir/lib").toString();
         List<String> erl = List.of("env", "ERL_LIBS=" + libraries, NEWEST + "/erl");
         ErlangNode node = ErlangNode.launchWith(erl, hosts.there(), "ex", 9300);
