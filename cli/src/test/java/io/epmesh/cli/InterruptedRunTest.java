@@ -1,18 +1,20 @@
 package io.epmesh.cli;
 
 import static io.epmesh.base.Waits.await;
+
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
 /// After SIGTERM to `bin/verify`, the peers and nodes of its tests used to keep running.
 @Tag("integration")
@@ -46,23 +48,18 @@ final class InterruptedRunTest {
 
     @Test
     void command_keepsItsExitCode_andItsTestsCanBeInterrupted() throws Exception {
-        Process run = run("sh -c 'kill -INT $$'; return $(($? - 100))");
+        Process run = run("sh -c 'kill -INT $$'; return $(($? - 100))\n");
 
         await().until(() -> !run.isAlive());
         assertThat(run.exitValue()).isEqualTo(30);
     }
 
     private Process run(String work) throws IOException {
-        String script = ". \"$0\"; docker_sweep() { :; }; work() {\n%s\n}; processes_run work";
+        String script =
+                ". \"$0\"; docker_sweep() { :; }; work() {\n" + work + "}; processes_run work";
         String library = Path.of("../bin/lib/processes.sh").toAbsolutePath().toString();
         // The caller of this test may ignore SIGINT, as a shell's background job does.
-        return new ProcessBuilder(
-                        "env",
-                        "--default-signal=INT",
-                        "bash",
-                        "-c",
-                        script.formatted(work),
-                        library)
+        return new ProcessBuilder("env", "--default-signal=INT", "bash", "-c", script, library)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile())
