@@ -1,8 +1,9 @@
 %% The lookups of epmdless_client and epmdless_static. A node is sought in this node's own mappings,
 %% then in the mesh, and last at the port that the module assumes for unknown nodes.
 %%
-%% If the mesh leads where the own mapping does, the node takes the mesh's way. That way may use the
-%% relay, and follows a peer's host to a new address.
+%% If the mesh leads where the own mapping does, the node takes the mesh's way, which may use the
+%% relay. If it has another address for the same host and port, then either the host has moved, or
+%% it has two networks. Only an attempt to connect tells which.
 -module(epmdless_lookup).
 
 -export([address_please/4, plain_address/4, port_please/4]).
@@ -118,35 +119,67 @@ decide(#{to := removed}, _Entry, _Host, _Family) ->
     mesh;
 decide(#{to := #{address := undefined}}, _Entry, _Host, _Family) ->
     mesh;
-decide(#{to := To}, #{source := Source} = Entry, Host, Family) when
-    Source =:= live; Source =:= adopted
-->
-    against_registration(To, Entry, Host, Family);
 decide(#{to := #{port := Port} = To} = Change, Entry, Host, Family) ->
     Address = address(To, Host, Family),
-    case agrees(Change, Address, Entry) of
-        true -> mesh;
-        false -> epmesh_lookup:reach({Address, Port, 6}, Family)
+    Own = epmesh_lookup:reach({Address, Port, 6}, Family),
+    case Entry of
+        #{port := Port, address := Address} ->
+            mesh;
+        #{port := Port, address := Other} ->
+            case means_the_same(Change, Entry) of
+                true -> either(Own, epmesh_lookup:reach({Other, Port, 6}, Family), Family);
+                false -> Own
+            end;
+        #{source := Source} when Source =:= live; Source =:= adopted ->
+            against_registration(Own, Family);
+        _ ->
+            Own
     end.
 
-%% A mapping that differs from the registration either leads to a forwarded port, or is outdated.
-against_registration(#{port := Port, host := undefined}, #{port := Port}, _Host, _Family) ->
-    mesh;
-against_registration(#{port := Port, address := At}, #{port := Port, address := At}, _, _) ->
-    mesh;
-against_registration(#{port := Port} = To, _Entry, Host, Family) ->
-    case epmesh_lookup:reach({address(To, Host, Family), Port, 6}, Family) of
-        {ok, Address, _, _} = Own ->
-            case gen_tcp:connect(Address, Port, [Family, {active, false}], ?PROBE_MS) of
-                {ok, Socket} ->
-                    ok = gen_tcp:close(Socket),
-                    Own;
-                {error, _} ->
-                    mesh
-            end;
-        {error, _} ->
-            mesh
+%% Whether the entry is the node's registration, or this mapping as the peer sees it. Just after the
+%% write, the table may still have the mapping that was replaced.
+means_the_same(_Change, #{source := Source}) when Source =:= live; Source =:= adopted -> true;
+means_the_same(#{shared := Shared, before := Before}, Entry) -> Shared andalso Entry =/= Before.
+
+%% epmdless would dial the own address. With a relay the mesh's comes first, so that rules apply,
+%% and the relay may reach an address that this node does not.
+either(Own, InMesh, Family) ->
+    HasRelay = epmesh_names:get(ask_for_routes, false),
+    IsOpen = fun() -> probe(InMesh, Family) =:= open end,
+    TakesMesh =
+        case HasRelay of
+            true -> IsOpen() orelse probe(Own, Family) =/= open;
+            false -> gives_way(probe(Own, Family), IsOpen)
+        end,
+    case TakesMesh of
+        true -> mesh;
+        false -> Own
     end.
+
+gives_way(open, _OtherIsOpen) -> false;
+gives_way(closed, _OtherIsOpen) -> true;
+%% It may only be slow.
+gives_way(silent, OtherIsOpen) -> OtherIsOpen().
+
+%% A mapping to another port than the registered one leads to a forwarded port, or is outdated.
+against_registration(Own, Family) ->
+    case probe(Own, Family) of
+        open -> Own;
+        _ -> mesh
+    end.
+
+probe({ok, Address, Port, _Version}, Family) ->
+    case gen_tcp:connect(Address, Port, [Family, {active, false}], ?PROBE_MS) of
+        {ok, Socket} ->
+            ok = gen_tcp:close(Socket),
+            open;
+        {error, timeout} ->
+            silent;
+        {error, _} ->
+            closed
+    end;
+probe({error, _}, _Family) ->
+    closed.
 
 %% epmdless resolves the host in a node's name at each connection.
 address(#{host := undefined, address := Before}, Host, Family) ->
@@ -156,15 +189,3 @@ address(#{host := undefined, address := Before}, Host, Family) ->
     end;
 address(#{address := Address}, _Host, _Family) ->
     Address.
-
-agrees(#{to := #{port := Port}}, Address, #{port := Port, address := Address}) ->
-    true;
-%% The peer has another address for the host, and the name has not moved since it was added. Just
-%% after the write, the table may still have the mapping that was replaced.
-agrees(#{shared := true, to := #{port := Port, address := Address}} = Change, Address, Entry) ->
-    case Entry of
-        #{port := Port, address := At, version := V} -> {At, Port, V} =/= maps:get(before, Change);
-        _ -> false
-    end;
-agrees(_Change, _Address, _Entry) ->
-    false.

@@ -21,8 +21,8 @@
     shared := boolean(),
     %% The remedies that have been logged.
     logged := [atom()],
-    %% Where the mesh led before the change.
-    before := epmesh_names:endpoint() | undefined
+    %% What the mesh had before the change.
+    before := epmesh_codec:node_info() | undefined
 }.
 
 %% The table belongs to the caller.

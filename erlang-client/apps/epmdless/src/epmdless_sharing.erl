@@ -123,7 +123,7 @@ make(Node, To, Old) ->
         made => os:system_time(millisecond),
         shared => false,
         logged => logged(To, Old),
-        before => epmesh_names:endpoint(Node)
+        before => epmesh_names:info(Node)
     },
     case {write(Node, To, now), To} of
         {{ok, Written}, _} -> keep_shared(Node, Change#{to := Written});
@@ -237,7 +237,10 @@ mappings_here() ->
 follow(Node, #{to := To, shared := Shared, made := Made} = Change, Mapping) ->
     case {To, Mapping} of
         {#{port := P, address := At}, #{port := P, address := At}} -> keep_shared(Node, Change);
-        {#{port := P, host := Host}, #{port := P, host := Host}} when Shared -> ok;
+        {#{port := P, host := H}, #{port := P, host := H, since := Since}} when
+            Shared; Since > Made
+        ->
+            keep_shared(Node, Change);
         _ when Shared -> epmdless_own:delete(Node);
         {removed, none} -> epmdless_own:delete(Node);
         {_, #{since := Since}} when Since > Made -> epmdless_own:delete(Node);

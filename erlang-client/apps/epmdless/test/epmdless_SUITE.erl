@@ -25,6 +25,8 @@ all() ->
         peerAppears_sharesOnceAndARemovalHolds,
         lateChanges_replaceOnlyOlderMappings,
         olderPeer_getsNoLateChange,
+        twoAddresses_theOwnCountsWhileItAccepts,
+        twoAddresses_ofARegisteredNode_theOwnCounts,
         hostThatOnlyTheNodeResolves_isSharedByAddress,
         otherEpmdModule_getsTheErrorsOfTheMesh
     ].
@@ -372,6 +374,63 @@ olderPeer_getsNoLateChange(Config) ->
     ?assertEqual(8001, port(A, "x")),
     ok = dist(A, add_node, [x@localhost, 8001]),
     lists_ports(Operator, [{"x", 8001}]).
+
+%% The node resolves the host to 127.0.0.2, and the peer to another address.
+twoAddresses_theOwnCountsWhileItAccepts(Config) ->
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    A = start(Config, Port, a, epmdless_client, []),
+    Own = resolves_localhost(A, {127, 0, 0, 2}),
+    {ok, Listen} = gen_tcp:listen(0, [{ip, Own}, {backlog, 128}]),
+    {ok, BPort} = inet:port(Listen),
+    ok = dist(A, add_node, [b@localhost, BPort]),
+    InMesh = in_table(A, <<"b@localhost">>),
+    ?assertNotEqual(Own, InMesh),
+    ?assertEqual({Own, BPort}, place(A, "b")),
+
+    %% The host has moved, and only the mesh knows. To repeat the mapping changes nothing.
+    ok = gen_tcp:close(Listen),
+    ?assertEqual({InMesh, BPort}, place(A, "b")),
+    next_millisecond(),
+    ok = dist(A, add_node, [b@localhost, BPort]),
+    epmesh_world:until(fun() -> place(A, "b") =:= {InMesh, BPort} end),
+
+    %% An address that is slow to answer is still better than one that refuses.
+    {ok, Slow} = gen_tcp:listen(BPort, [{ip, Own}, {backlog, 0}, {reuseaddr, true}]),
+    {ok, _FillsTheBacklog} = gen_tcp:connect(Own, BPort, []),
+    true = epmesh_world:give_deadlines(A, #{probe => ?SHORT}),
+    ?assertEqual({Own, BPort}, place(A, "b")),
+    ok = gen_tcp:close(Slow).
+
+twoAddresses_ofARegisteredNode_theOwnCounts(Config) ->
+    Port = epmesh_world:free_port(),
+    _ = epmesh_world:peer(?config(dir, Config), Port),
+    A = start(Config, Port, a, epmdless_client, []),
+    Own = resolves_localhost(A, {127, 0, 0, 2}),
+    Bound = ["-kernel", "inet_dist_use_interface", address("127.0.0.2")],
+    BPort = epmesh_world:free_port(),
+    _ = start(Config, Port, b, epmdless_client, [{"ERL_DIST_PORT", str(BPort)}], Bound),
+    ?assertNotEqual(Own, in_table(A, <<"b@localhost">>)),
+    ok = dist(A, add_node, [b@localhost, BPort]),
+    ?assertEqual(pong, ping(A, b@localhost)).
+
+resolves_localhost(Node, Address) ->
+    ok = epmesh_world:call(Node, {inet_db, set_lookup, [[file]]}),
+    ok = epmesh_world:call(Node, {inet_db, del_host, [{127, 0, 0, 1}]}),
+    ok = epmesh_world:call(Node, {inet_db, add_host, [Address, ["localhost"]]}),
+    {ok, Address} = epmesh_world:call(Node, {inet, getaddr, ["localhost", inet]}),
+    Address.
+
+%% Waits until a node has heard of a name, and returns the address that the mesh has for it.
+in_table(Node, Name) ->
+    Endpoint = fun() -> epmesh_world:call(Node, {epmesh_names, endpoint, [Name]}) end,
+    epmesh_world:until(fun() -> Endpoint() =/= undefined end),
+    element(1, Endpoint()).
+
+place(Node, Name) ->
+    Ask = {epmdless_client, address_please, [Name, "localhost", inet]},
+    {ok, Address, Port, _} = epmesh_world:call(Node, Ask),
+    {Address, Port}.
 
 hostThatOnlyTheNodeResolves_isSharedByAddress(Config) ->
     Port = epmesh_world:free_port(),
