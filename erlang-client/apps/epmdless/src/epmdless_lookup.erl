@@ -139,7 +139,8 @@ decide(#{to := #{port := Port} = To} = Change, Entry, Host, Family) ->
 %% Whether the entry is the node's registration, or this mapping as the peer sees it. Just after the
 %% write, the table may still have the mapping that was replaced.
 means_the_same(_Change, #{source := Source}) when Source =:= live; Source =:= adopted -> true;
-means_the_same(#{shared := Shared, before := Before}, Entry) -> Shared andalso Entry =/= Before.
+means_the_same(#{shared := false}, _Entry) -> false;
+means_the_same(#{before := Before}, Entry) -> Entry =/= Before.
 
 %% epmdless would dial the own address. With a relay the mesh's comes first, so that rules apply,
 %% and the relay may reach an address that this node does not.

@@ -73,13 +73,23 @@ aliases(Node, Short, Host) ->
 list() ->
     case has_own() andalso epmdless_sharing:mappings() of
         {ok, Mappings} ->
-            with_own(Mappings, [Own || {_, #{shared := false}} = Own <- epmdless_own:all()]);
+            Peer = maps:get(peer, epmesh_session:info(), undefined),
+            InMesh = maps:from_list([{Node, true} || #{node := Node} <- Mappings]),
+            Lacks = fun
+                ({_, #{shared := false}}) -> true;
+                %% A new peer may never have had it.
+                ({Node, #{shared := {Id, _}}}) -> Id =/= Peer andalso not is_map_key(Node, InMesh)
+            end,
+            with_own(Mappings, lists:filter(Lacks, listable()));
         {error, _} ->
             Known = [Entry || #{source := mapping} = Entry <- epmesh_names:all()],
-            with_own(Known, [Own || {_, #{to := To}} = Own <- epmdless_own:all(), is_listable(To)]);
+            with_own(Known, listable());
         false ->
             with_mappings(fun(Mappings) -> with_own(Mappings, []) end)
     end.
+
+listable() ->
+    [Own || {_, #{to := To}} = Own <- epmdless_own:all(), is_listable(To)].
 
 is_listable(#{address := undefined}) -> false;
 is_listable(_) -> true.

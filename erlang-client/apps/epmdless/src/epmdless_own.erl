@@ -18,7 +18,8 @@
     to := target() | removed,
     %% Milliseconds since 1970.
     made := integer(),
-    shared := boolean(),
+    %% Where the mesh had the mapping, or false while the change waits.
+    shared := epmdless_history:mark() | false,
     %% The remedies that have been logged.
     logged := [atom()],
     %% What the mesh had before the change.

@@ -2,8 +2,9 @@
 %% epmdless_own, and sends one write at a time, so a node's changes arrive in their order.
 %%
 %% A change that the peer does not take waits, and is sent later with the time when it was made. The
-%% peer then lets newer mappings stand. A change is shared only once. From then on the mesh decides:
-%% when its mapping is removed or replaced, the node drops its own.
+%% peer then lets newer mappings stand. Once a change is shared, the mesh decides: when its mapping
+%% is removed or replaced, the node drops its own. Only a mapping that the mesh has lost waits again
+%% (epmdless_history).
 -module(epmdless_sharing).
 
 -behaviour(gen_server).
@@ -13,10 +14,13 @@
 
 -define(ASK_MS, epmesh_deadline:ms(ask, 5000)).
 -define(RETRY_MS, 2000).
+%% A long list of peers is fetched less often.
+-define(LOOK_MS_PER_PEER, 50).
 
 -record(state, {
     %% Whether the own mappings must be compared with those of the mesh.
     in_doubt = true :: boolean(),
+    look_ms = ?RETRY_MS :: pos_integer(),
     timer :: reference() | undefined
 }).
 
@@ -38,6 +42,7 @@ start() ->
 -spec start_child() -> {ok, pid()} | {error, term()}.
 start_child() ->
     ok = epmdless_own:create(),
+    ok = epmdless_history:create(),
     epmesh_restarter:start_link(?MODULE, []).
 
 -spec start_link() -> {ok, pid()} | {error, term()}.
@@ -73,11 +78,15 @@ handle_info({epmesh, _, {Event, #{node := Node} = Entry}}, State) ->
         false -> {noreply, start_timer(0, State#state{in_doubt = true})}
     end;
 handle_info({timeout, Timer, retry}, #state{timer = Timer, in_doubt = InDoubt} = State) ->
-    {Shared, Failures} = share(waiting(), 0, []),
+    Look = look(),
+    {Shared, Failures} = share(waiting(), Look, 0, []),
     IsNews = lists:any(fun({Node, Reason}) -> is_news(Node, Reason) end, Failures),
-    Doubts = (InDoubt orelse Shared > 0 orelse IsNews) andalso not compare(),
+    MustCompare = InDoubt orelse Shared > 0 orelse IsNews orelse is_new_peer(Look),
+    Doubts = MustCompare andalso not compare(Look),
     lists:foreach(fun({Node, Reason}) -> log(Node, Reason) end, Failures),
-    {noreply, plan(State#state{timer = undefined, in_doubt = Doubts orelse is_unwatched()})};
+    ok = epmdless_history:keep_only(marks()),
+    Next = State#state{in_doubt = Doubts orelse is_unwatched(), look_ms = look_ms(Look)},
+    {noreply, plan(Next#state{timer = undefined})};
 handle_info(_, State) ->
     %% From an earlier timer.
     {noreply, State}.
@@ -90,7 +99,7 @@ confirms(_Event, _Entry, undefined) ->
     true;
 confirms(Event, #{source := mapping, address := Address, port := Port}, Change) ->
     case Change of
-        #{shared := true, to := #{address := Address, port := Port}} -> Event =/= down;
+        #{shared := {_, _}, to := #{address := Address, port := Port}} -> Event =/= down;
         _ -> false
     end;
 confirms(_Event, _Entry, _Change) ->
@@ -100,13 +109,23 @@ confirms(_Event, _Entry, _Change) ->
 is_unwatched() ->
     maps:get(watch, epmesh_session:info(), none) =:= on_demand andalso epmdless_own:all() =/= [].
 
-plan(#state{timer = undefined, in_doubt = InDoubt} = State) ->
+%% No event says that a peer has joined, so a node with shared mappings keeps looking.
+plan(#state{timer = Timer, in_doubt = InDoubt, look_ms = LookMs} = State) ->
+    Left = is_reference(Timer) andalso erlang:read_timer(Timer),
     case InDoubt orelse waiting() =/= [] of
-        true -> start_timer(?RETRY_MS, State);
-        false -> State
-    end;
-plan(State) ->
-    State.
+        true when Timer =:= undefined; is_integer(Left), Left > ?RETRY_MS ->
+            start_timer(?RETRY_MS, State);
+        false when Timer =:= undefined ->
+            case marks() of
+                [] -> State;
+                _ -> start_timer(LookMs, State)
+            end;
+        _ ->
+            State
+    end.
+
+look_ms({ok, #{others := Others}}) -> max(?RETRY_MS, ?LOOK_MS_PER_PEER * length(Others));
+look_ms({error, _}) -> ?RETRY_MS.
 
 start_timer(Ms, #state{timer = Timer} = State) ->
     _ = is_reference(Timer) andalso erlang:cancel_timer(Timer),
@@ -114,6 +133,18 @@ start_timer(Ms, #state{timer = Timer} = State) ->
 
 waiting() ->
     [Own || {_, #{shared := false}} = Own <- epmdless_own:all()].
+
+marks() ->
+    [Mark || {_, #{shared := {_, _} = Mark}} <- epmdless_own:all()].
+
+look() ->
+    case with_peer(fun() -> epmesh_session:request(peers, ?ASK_MS) end) of
+        {ok, Peers} -> epmdless_history:look(Peers);
+        {error, _} = Error -> Error
+    end.
+
+is_new_peer({ok, #{self := #{id := Id}}}) -> lists:any(fun({It, _}) -> It =/= Id end, marks());
+is_new_peer({error, _}) -> false.
 
 %% A new change.
 
@@ -125,8 +156,8 @@ make(Node, To, Old) ->
         logged => logged(To, Old),
         before => epmesh_names:info(Node)
     },
-    case {write(Node, To, now), To} of
-        {{ok, Written}, _} -> keep_shared(Node, Change#{to := Written});
+    case {write(Node, To, now, look()), To} of
+        {{ok, Written, Look}, _} -> keep_shared(Node, Change#{to := Written}, Look);
         {{error, _}, #{address := undefined}} -> {error, nxdomain};
         {{error, Reason}, _} -> keep_unshared(Node, Change, Old, Reason)
     end.
@@ -134,11 +165,13 @@ make(Node, To, Old) ->
 logged(To, #{to := To, logged := Logged}) -> Logged;
 logged(_To, _Old) -> [].
 
-keep_shared(Node, #{to := removed}) -> epmdless_own:delete(Node);
-keep_shared(Node, Change) -> epmdless_own:put(Node, Change#{shared := true}).
+keep_shared(Node, #{to := removed}, _Look) -> epmdless_own:delete(Node);
+keep_shared(_Node, #{shared := {Id, _}}, #{self := #{id := Id}}) -> ok;
+keep_shared(Node, Change, Look) ->
+    epmdless_own:put(Node, Change#{shared := epmdless_history:mark(Look)}).
 
 %% To repeat a shared mapping changes nothing. If it waited, it could undo a removal in the mesh.
-keep_unshared(_Node, #{to := To}, #{to := To, shared := true}, _Reason) ->
+keep_unshared(_Node, #{to := To}, #{to := To, shared := {_, _}}, _Reason) ->
     ok;
 keep_unshared(Node, #{to := To} = Change, Old, Reason) ->
     case To =:= removed andalso remedy(Reason) =:= peer andalso not was_in_mesh(Node, Old) of
@@ -147,12 +180,12 @@ keep_unshared(Node, #{to := To} = Change, Old, Reason) ->
         false ->
             ok = epmdless_own:put(Node, Change),
             %% The mesh may already be as the node wants it.
-            _ = remedy(Reason) =/= peer andalso is_news(Node, Reason) andalso compare(),
+            _ = remedy(Reason) =/= peer andalso is_news(Node, Reason) andalso compare(look()),
             log(Node, Reason)
     end.
 
 %% Without a peer, a node removes only what it knows of. That bounds the removals that wait.
-was_in_mesh(_Node, #{shared := true}) ->
+was_in_mesh(_Node, #{shared := {_, _}}) ->
     true;
 was_in_mesh(_Node, #{to := removed}) ->
     true;
@@ -165,28 +198,30 @@ was_in_mesh(Node, _Old) ->
 %% Writes.
 
 %% Returns how many changes were shared, and why the others were not.
-share([], Shared, Failures) ->
+share([], _Look, Shared, Failures) ->
     {Shared, Failures};
-share([{Node, #{to := To, made := Made} = Change} | Others] = Changes, Shared, Failures) ->
-    case write(Node, To, Made) of
-        {ok, Written} ->
-            ok = keep_shared(Node, Change#{to := Written}),
-            share(Others, Shared + 1, Failures);
+share([{Node, #{to := To, made := Made} = Change} | Others] = Changes, Look, Shared, Failures) ->
+    case write(Node, To, Made, Look) of
+        {ok, Written, Seen} ->
+            ok = keep_shared(Node, Change#{to := Written}, Seen),
+            share(Others, Look, Shared + 1, Failures);
         {error, Reason} ->
             case remedy(Reason) of
-                mapping -> share(Others, Shared, [{Node, Reason} | Failures]);
+                mapping -> share(Others, Look, Shared, [{Node, Reason} | Failures]);
                 _OfAll -> {Shared, [{Other, Reason} || {Other, _} <- Changes] ++ Failures}
             end
     end.
 
-write(Node, To, Made) ->
+write(_Node, _To, _Made, {error, _} = NoLook) ->
+    NoLook;
+write(Node, To, Made, {ok, Seen} = Look) ->
     case {with_peer(fun() -> epmesh_operator:write(request(Node, To, Made), ?ASK_MS) end), To} of
         {{ok, ok}, _} ->
-            {ok, To};
+            {ok, To, Seen};
         {{error, {refused, <<"nxdomain", _/bits>>}} = Error, #{host := Host, address := Address}} ->
             %% This node may know names that the peer does not.
             case for_other_hosts(Address) of
-                {ok, Text} when Text =/= Host -> write(Node, To#{host := Text}, Made);
+                {ok, Text} when Text =/= Host -> write(Node, To#{host := Text}, Made, Look);
                 _ -> Error
             end;
         {{error, _} = Error, _} ->
@@ -205,55 +240,74 @@ request(Node, #{host := Host, port := Port}, Made) -> {add_late, Node, Host, Por
 
 %% Follows the mesh. Returns false if the peer does not answer.
 
-compare() ->
-    Own = epmdless_own:all(),
-    case Own =:= [] orelse mappings_here() of
-        true ->
-            true;
-        {ok, Mappings} ->
-            ByNode = maps:from_list([{Node, Mapping} || #{node := Node} = Mapping <- Mappings]),
-            lists:foreach(
-                fun({Node, Change}) -> follow(Node, Change, maps:get(Node, ByNode, none)) end, Own
-            ),
+compare(Look) ->
+    case {epmdless_own:all(), Look} of
+        {[], _} -> true;
+        {Own, {ok, Seen}} -> compare(Own, Seen);
+        {_, {error, _}} -> false
+    end.
+
+compare(Own, #{self := #{id := Id, hosts := Here}} = Look) ->
+    IsSamePeer = fun
+        (#{peer := Peer}) when Peer =:= Id -> ok;
+        (_) -> {error, no_peer}
+    end,
+    case epmesh_exchange:ask_with_lag(mappings, IsSamePeer, ?ASK_MS) of
+        {ok, Mappings, Lag} ->
+            %% Each host has its own mappings of names such as x@localhost.
+            ByNode = maps:from_list([
+                {Node, Mapping}
+             || #{node := Node, writer := Writer} = Mapping <- Mappings,
+                epmesh_lookup:loopback_host(Node) =:= error orelse lists:member(Writer, Here)
+            ]),
+            Follow = fun({Node, Change}) ->
+                follow(Node, Change, standing(Change, maps:get(Node, ByNode, none)), Look, Lag)
+            end,
+            lists:foreach(Follow, Own),
             true;
         {error, _} ->
             false
     end.
 
-%% Each host has its own mappings of names such as x@localhost.
-mappings_here() ->
-    case {mappings(), with_peer(fun() -> epmesh_session:request(peers, ?ASK_MS) end)} of
-        {{ok, Mappings}, {ok, Peers}} ->
-            Here = lists:append([Hosts || #{self := true, hosts := Hosts} <- Peers]),
-            {ok, [
-                Mapping
-             || #{node := Node, writer := Writer} = Mapping <- Mappings,
-                epmesh_lookup:loopback_host(Node) =:= error orelse lists:member(Writer, Here)
-            ]};
+%% How the mesh's mapping relates to the own change.
+standing(#{to := To, shared := Shared, made := Made}, Mapping) ->
+    case {To, Mapping} of
+        {#{port := P, address := At}, #{port := P, address := At}} ->
+            same;
+        {#{port := P, host := H}, #{port := P, host := H, since := Since}} when
+            Shared =/= false; Since > Made
+        ->
+            same;
+        {removed, none} ->
+            same;
+        {_, #{since := Since}} when Since > Made ->
+            newer;
         _ ->
-            {error, no_peer}
+            lacking
     end.
 
-follow(Node, #{to := To, shared := Shared, made := Made} = Change, Mapping) ->
-    case {To, Mapping} of
-        {#{port := P, address := At}, #{port := P, address := At}} -> keep_shared(Node, Change);
-        {#{port := P, host := H}, #{port := P, host := H, since := Since}} when
-            Shared; Since > Made
-        ->
-            keep_shared(Node, Change);
-        _ when Shared -> epmdless_own:delete(Node);
-        {removed, none} -> epmdless_own:delete(Node);
-        {_, #{since := Since}} when Since > Made -> epmdless_own:delete(Node);
-        _ -> ok
+follow(Node, Change, same, Look, _Lag) ->
+    keep_shared(Node, Change, Look);
+follow(Node, _Change, newer, _Look, _Lag) ->
+    epmdless_own:delete(Node);
+follow(_Node, #{shared := false}, lacking, _Look, _Lag) ->
+    ok;
+follow(Node, #{shared := Mark} = Change, lacking, Look, Lag) ->
+    case epmdless_history:absence(Mark, Look, Lag) of
+        removed -> epmdless_own:delete(Node);
+        lost -> epmdless_own:put(Node, Change#{shared := false, logged := []});
+        unknown -> log(Node, new_peer)
     end.
 
 %% The log.
 
-%% Whether a change still waits, and its remedy has not been logged.
+%% Whether a change still holds only here, and its remedy has not been logged.
 is_news(Node, Reason) ->
     case epmdless_own:get(Node) of
-        #{shared := false, logged := Logged} -> not lists:member(remedy(Reason), Logged);
-        _ -> false
+        #{shared := Shared, logged := Logged} when Shared =:= false; Reason =:= new_peer ->
+            not lists:member(remedy(Reason), Logged);
+        _ ->
+            false
     end.
 
 log(Node, Reason) ->
@@ -268,6 +322,7 @@ log(Node, Reason) ->
             ok
     end.
 
+remedy(new_peer) -> history;
 remedy({not_allowed, _}) -> token;
 remedy({operator_file, _, _}) -> file;
 remedy({unknown_type, _}) -> upgrade;
@@ -281,6 +336,11 @@ advice(peer, _Reason, _Command) ->
     [
         ["no peer answers at ", epmesh_connector:describe()],
         ". Start one with \"epmesh start\", and the node will share it."
+    ];
+advice(history, _Reason, Command) ->
+    [
+        "the peer is new, and has not caught up with the peers that would know of a removal. ",
+        ["Start those, or if they are gone for good, run \"", Command, "\"."]
     ];
 advice(token, _Reason, Command) ->
     [

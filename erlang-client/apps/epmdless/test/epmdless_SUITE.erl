@@ -27,6 +27,8 @@ all() ->
         olderPeer_getsNoLateChange,
         twoAddresses_theOwnCountsWhileItAccepts,
         twoAddresses_ofARegisteredNode_theOwnCounts,
+        lonePeerLosesItsData_mappingsAreSharedAgain,
+        peerOfAMeshLosesItsData_aRemovalHolds,
         hostThatOnlyTheNodeResolves_isSharedByAddress,
         otherEpmdModule_getsTheErrorsOfTheMesh
     ].
@@ -413,6 +415,62 @@ twoAddresses_ofARegisteredNode_theOwnCounts(Config) ->
     ?assertNotEqual(Own, in_table(A, <<"b@localhost">>)),
     ok = dist(A, add_node, [b@localhost, BPort]),
     ?assertEqual(pong, ping(A, b@localhost)).
+
+lonePeerLosesItsData_mappingsAreSharedAgain(Config) ->
+    Port = epmesh_world:free_port(),
+    First = new_peer(Config, Port, ["--gossip-port", "0"]),
+    A = start(Config, Port, a, epmdless_client, [epmesh_world:deadlines(#{joining => ?SHORT})]),
+    ok = dist(A, add_node, [x@localhost, 8001]),
+    _ = in_table(A, <<"x@localhost">>),
+    ok = epmesh_world:kill(First),
+    _ = new_peer(Config, Port, ["--gossip-port", "0"]),
+    Operator = start(Config, Port, op, epmesh_epmd, []),
+    epmesh_world:until(fun() ->
+        ?assertEqual([{"x", 8001}], ports(A)),
+        ports(Operator) =:= [{"x", 8001}]
+    end),
+    ?assertEqual(8001, port(A, "x")),
+    ok = mesh(Operator, remove_node, [x@localhost]),
+    leads(A, "x", unknown),
+    ?assertEqual([], ports(A) ++ epmesh_world:crashes(A)).
+
+%% The node's peer is the seed, so at first it is alone and cannot know that it is behind.
+peerOfAMeshLosesItsData_aRemovalHolds(Config) ->
+    [Port, OtherPort, Gossip] = [epmesh_world:free_port() || _ <- [own, other, gossip]],
+    Seed = ["--host-name", "near", "--gossip-port", str(Gossip)],
+    Join = ["--host-name", "far", "--gossip-port", "0", "--join", "127.0.0.1:" ++ str(Gossip)],
+    First = new_peer(Config, Port, Seed),
+    Other = new_peer(Config, OtherPort, Join),
+    A = start(Config, Port, a, epmdless_client, [epmesh_world:deadlines(#{joining => ?SHORT})]),
+    Operator = start(Config, OtherPort, op, epmesh_epmd, []),
+    epmesh_world:until(fun() ->
+        {ok, Peers} = epmesh_world:call(A, {epmesh_session, request, [peers, ?HANG]}),
+        [State || #{state := State} <- Peers] =:= [up, up]
+    end),
+    [ok = dist(A, add_node, [Node, "127.0.0.1", 8001]) || Node <- [x@db, y@db]],
+    Both = [{"x", 8001}, {"y", 8001}],
+    lists_ports(Operator, Both),
+    ok = epmesh_world:kill(First),
+    ok = mesh(Operator, remove_node, [x@db]),
+    ok = epmesh_world:signal(Other, "STOP"),
+    _ = new_peer(Config, Port, Seed),
+    Log = fun() -> binary:match(epmesh_world:log(A), <<"y@db holds only">>) end,
+    epmesh_world:until(fun() ->
+        ?assertEqual(Both, ports(A)),
+        Log() =/= nomatch
+    end),
+    ?assertEqual([], mesh(A, list_nodes, [])),
+    ok = epmesh_world:signal(Other, "CONT"),
+    lists_ports(A, [{"y", 8001}]),
+    ?assertEqual([{"y", 8001}], ports(Operator)),
+    logged_once(A, "x@db holds only on this node: the peer is new"),
+    ?assertEqual([], epmesh_world:crashes(A)).
+
+%% A peer with an empty data directory.
+new_peer(Config, Port, Flags) ->
+    Dir = filename:join(?config(dir, Config), str(erlang:unique_integer([positive]))),
+    ok = file:make_dir(Dir),
+    epmesh_world:peer(Dir, Port, Flags, []).
 
 resolves_localhost(Node, Address) ->
     ok = epmesh_world:call(Node, {inet_db, set_lookup, [[file]]}),

@@ -11,7 +11,7 @@
 
 -export_type([request/0, message/0, node_record/0, node_info/0, mapping/0, peer/0]).
 -export_type([answer/0, version/0, registration/0, raw/0]).
--export_type([welcome/0, remark/0, row/0, effect/0, mode/0, outcome/0]).
+-export_type([welcome/0, remark/0, row/0, effect/0, mode/0, outcome/0, lag/0]).
 
 -import(epmesh_fields, [record/1, string_field/1, optional_field/2, list/2, choice/2, bool/1]).
 -import(epmesh_fields, [u8/1, u16/1, u32/1, i64/1, malformed/2, string/1, optional/2]).
@@ -149,12 +149,15 @@
     streams := boolean()
 }.
 
+%% What a peer may lack. unreached: a host name of each such peer, or its id.
+-type lag() :: #{caught_up := boolean(), unreached := [binary()]}.
+
 -type message() ::
     {welcome, welcome()}
     | {answer, Request :: non_neg_integer(), answer()}
     | {error, Request :: non_neg_integer(), Code :: atom() | integer(), Text :: binary()}
     %% Before the answer of a peer that may be behind.
-    | {warning, Text :: binary()}
+    | {warning, Text :: binary(), lag()}
     | {unknown, Type :: byte()}.
 
 -type answer() ::
@@ -283,10 +286,10 @@ message(?ANSWER, 0, Body) ->
         streams => Features band ?STREAMS =/= 0
     }};
 message(254, _Number, Body) ->
-    {_CaughtUp, B1} = bool(Body),
-    {_Unreached, B2} = list(B1, fun epmesh_fields:string_field/1),
+    {CaughtUp, B1} = bool(Body),
+    {Unreached, B2} = list(B1, fun epmesh_fields:string_field/1),
     {Text, _} = string_field(B2),
-    {warning, Text};
+    {warning, Text, #{caught_up => CaughtUp, unreached => Unreached}};
 message(255, Number, Body) ->
     {Code, B1} = u16(Body),
     {_Definite, B2} = bool(B1),

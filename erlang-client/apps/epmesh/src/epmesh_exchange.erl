@@ -3,7 +3,7 @@
 %% nodes, or not yet.
 -module(epmesh_exchange).
 
--export([ask/3, hold/4, connect/2, stream/4]).
+-export([ask/3, ask_with_lag/3, hold/4, connect/2, stream/4]).
 
 -export_type([check/0]).
 
@@ -18,6 +18,19 @@ ask(Token, Request, Timeout) ->
             ok = gen_tcp:close(Socket),
             {ok, Answer};
         Error ->
+            Error
+    end.
+
+%% Like ask/3, but returns what the peer may lack instead of logging its warning.
+-spec ask_with_lag(epmesh_codec:request(), check(), Timeout :: pos_integer()) ->
+    {ok, term(), epmesh_codec:lag()} | {error, epmesh_session:failure()}.
+ask_with_lag(Request, Check, Timeout) ->
+    case open(<<>>, <<>>, Request, Check, Timeout) of
+        {{ok, Socket, Answer, _Rest}, Warnings} ->
+            ok = gen_tcp:close(Socket),
+            Lags = [Lag || {warning, _, Lag} <- Warnings],
+            {ok, Answer, hd(Lags ++ [#{caught_up => true, unreached => []}])};
+        {Error, _Warnings} ->
             Error
     end.
 
@@ -64,25 +77,34 @@ ticket() ->
 
 any_peer(_Welcome) -> ok.
 
-%% The socket stays open only if the request succeeds.
 exchange(Own, Token, Request, Check, Timeout) ->
+    {Result, Warnings} = open(Own, Token, Request, Check, Timeout),
+    lists:foreach(fun({warning, Text, _Lag}) -> epmesh_session:warn(Text) end, Warnings),
+    Result.
+
+%% Returns the result and the peer's warnings. The socket stays open only if the request succeeds.
+open(Own, Token, Request, Check, Timeout) ->
     Deadline = erlang:monotonic_time(millisecond) + Timeout,
     {Pid, Mon} = epmesh_connector:start(inet),
     receive
         {'DOWN', Mon, process, Pid, {connected, Socket}} ->
             case greet(Socket, Own, Token, Request, Check, Deadline) of
-                {ok, Answer, Rest} ->
-                    {ok, Socket, Answer, Rest};
-                Error ->
-                    ok = gen_tcp:close(Socket),
-                    Error
+                {ok, Received} -> with_socket(Socket, answer(Socket, Received, [], Deadline));
+                Error -> with_socket(Socket, {Error, []})
             end;
         {'DOWN', Mon, process, Pid, {unreachable, {bad_peer, _} = Reason}} ->
-            {error, Reason};
+            {{error, Reason}, []};
         {'DOWN', Mon, process, Pid, _} ->
-            {error, no_peer}
+            {{error, no_peer}, []}
     end.
 
+with_socket(Socket, {{ok, Answer, Rest}, Warnings}) ->
+    {{ok, Socket, Answer, Rest}, Warnings};
+with_socket(Socket, Failed) ->
+    ok = gen_tcp:close(Socket),
+    Failed.
+
+%% Sends the request after the welcome. Returns the bytes that came after that.
 greet(Socket, Own, Token, Request, Check, Deadline) ->
     Shown =
         case is_of_this_host(Socket) of
@@ -92,7 +114,7 @@ greet(Socket, Own, Token, Request, Check, Deadline) ->
     case send(Socket, epmesh_codec:hello(Own, Shown)) of
         ok ->
             case frame(Socket, <<>>, Deadline) of
-                {{welcome, It}, Rest} -> ask_now(Check(It), Socket, Request, Rest, Deadline);
+                {{welcome, It}, Rest} -> ask_now(Check(It), Socket, Request, Rest);
                 {{error, 0, Code, Text}, _} -> {error, {Code, Text}};
                 {error, closed} -> {error, plain_epmd};
                 _ -> {error, no_peer}
@@ -109,11 +131,11 @@ is_of_this_host(Socket) ->
         _ -> false
     end.
 
-ask_now({error, _} = Refusal, _Socket, _Request, _Rest, _Deadline) ->
+ask_now({error, _} = Refusal, _Socket, _Request, _Rest) ->
     Refusal;
-ask_now(ok, Socket, Request, Rest, Deadline) ->
+ask_now(ok, Socket, Request, Rest) ->
     case send(Socket, epmesh_codec:request(1, Request)) of
-        ok -> answer(Socket, Rest, [], Deadline);
+        ok -> {ok, Rest};
         Error -> Error
     end.
 
@@ -121,18 +143,18 @@ answer(Socket, Received, Parts, Deadline) ->
     case frame(Socket, Received, Deadline) of
         {{answer, 1, {part, true, Part}}, Rest} ->
             answer(Socket, Rest, [Part | Parts], Deadline);
-        {{warning, Text}, Rest} ->
-            ok = epmesh_session:warn(Text),
-            answer(Socket, Rest, Parts, Deadline);
+        {{warning, _, _} = Warning, Rest} ->
+            {Result, Later} = answer(Socket, Rest, Parts, Deadline),
+            {Result, [Warning | Later]};
         {{answer, 1, Answer}, Rest} ->
             {ok, Result} = epmesh_session:result(Answer, Parts),
-            {ok, Result, Rest};
+            {{ok, Result, Rest}, []};
         {{error, _, Code, Text}, _} ->
-            {error, {Code, Text}};
+            {{error, {Code, Text}}, []};
         {error, Reason} ->
-            {error, Reason};
+            {{error, Reason}, []};
         _ ->
-            {error, closed}
+            {{error, closed}, []}
     end.
 
 send(Socket, Frame) ->

@@ -442,7 +442,7 @@ message({answer, Number, Answer}, State) ->
 message({error, Number, Code, Text}, #state{watch = Watch} = State) ->
     Failed = State#state{watch = epmesh_watch:failed(Number, Code, Watch)},
     answer(Number, {error, {Code, Text}}, Failed);
-message({warning, Text}, State) ->
+message({warning, Text, _Lag}, State) ->
     ok = warn(Text),
     State;
 message(_Unknown, State) ->

@@ -80,7 +80,8 @@ hello_hasTheGoldenFields_test() ->
 
 warning_isRead_test() ->
     <<_:32, Frame/bits>> = golden("answer-warning"),
-    {warning, Text} = epmesh_codec:decode(Frame),
+    {warning, Text, Lag} = epmesh_codec:decode(Frame),
+    ?assertMatch(#{unreached := [<<"h2">>, <<"h3">>]}, Lag),
     ?assertMatch(<<"this peer cannot reach h2, h3. ", _/bits>>, Text).
 
 welcome_isRead_test() ->
