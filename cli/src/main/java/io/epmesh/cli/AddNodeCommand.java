@@ -1,5 +1,6 @@
 package io.epmesh.cli;
 
+import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
 import io.epmesh.names.NodeEntry;
@@ -8,6 +9,7 @@ import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +24,7 @@ final class AddNodeCommand implements Command {
     private String node = "";
     private String endpoint = "";
     private boolean override;
+    private boolean hidesRegistration;
 
     AddNodeCommand(Terminal terminal) {
         peer = new PeerOptions(terminal);
@@ -70,7 +73,7 @@ final class AddNodeCommand implements Command {
         try {
             Optional<NodeEntry> found = client.lookup(name.toString());
             if (found.isPresent() && found.get().source() == NodeEntry.Source.MAPPING) {
-                return reach(client).notes(found.get(), override).stream()
+                return reach(client).notes(found.get(), hidesRegistration).stream()
                         .map(sentence -> "\nnote: " + sentence)
                         .collect(Collectors.joining());
             }
@@ -79,8 +82,21 @@ final class AddNodeCommand implements Command {
                     .orElse("");
         } catch (MeshClientException e) {
             return "\nnote: cannot tell which nodes can use it: "
-                    + Table.printable(String.valueOf(e.getMessage()));
+                    + Table.printable(String.valueOf(e.getMessage()))
+                    + "\nnote: "
+                    + MappingReach.connectAll(name);
         }
+    }
+
+    /// Looks for the node's registration first, because the override then hides it.
+    private WriteOutcome addOverride(MeshClient client, MappingRequest request) {
+        String name = request.node().toString();
+        try {
+            hidesRegistration = client.lookup(name).flatMap(NodeEntry::peer).isPresent();
+        } catch (MeshClientException e) {
+            hidesRegistration = false; // not known, so the note is printed
+        }
+        return client.overrideMapping(name, request.host(), request.port());
     }
 
     private MappingReach reach(MeshClient client) throws MeshClientException {
@@ -122,7 +138,7 @@ final class AddNodeCommand implements Command {
                                         + awaitHostsFile(client, name.host())),
                 client ->
                         override
-                                ? client.overrideMapping(name.toString(), address.host(), port)
+                                ? addOverride(client, request)
                                 : client.addMapping(name.toString(), address.host(), port));
     }
 }

@@ -9,6 +9,7 @@ import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MappingTarget;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.PeerHosts;
+
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Compares the rows of a file with the mesh, and resolves their hosts, before anything is written.
@@ -88,32 +90,40 @@ final class ImportPlan {
     private void compare(Row row) {
         MappingRequest request = row.request();
         MappingEntry old = existing.get(request.node());
-        Optional<String> address =
-                MappingTarget.of(request, hosts, host -> addressOf(host, request.node()))
-                        .map(MappingTarget::addressHere);
-        if (address.isEmpty()) {
+        // No deadline runs while a file is checked, so a slow resolver does no harm.
+        Function<String, Optional<String>> resolver = host -> addressOf(host, request.node());
+        Optional<MappingTarget> target = MappingTarget.of(request, hosts, resolver, resolver);
+        if (target.isEmpty()) {
             String text =
                     "host '%s' does not resolve here (expected: a known host, or ADDRESS:PORT)"
                             .formatted(request.hostName());
             errors.add(new Diagnostic(row.position(), text));
-        } else if (old != null && address.get().equals(old.address()) && isUnchanged(old, row)) {
+        } else if (old != null && leadsTo(old, target.get(), request) && isUnchanged(old, row)) {
             MappingRequest same =
                     new MappingRequest(
                             old.node(),
                             old.host(),
                             Optional.of(old.address()),
                             old.port(),
-                            old.override());
+                            old.override(),
+                            old.target());
             rows(Action.UNCHANGED).add(new Row(row.position(), same, row.writer(), row.detail()));
         } else {
             rows(old == null ? Action.ADDED : Action.REPLACED)
                     .add(
                             new Row(
                                     row.position(),
-                                    request.at(address.get()),
+                                    request.to(target.get(), hosts),
                                     row.writer(),
                                     row.detail()));
         }
+    }
+
+    /// Only a row of a backup says which host it follows. Other rows are compared by address.
+    private boolean leadsTo(MappingEntry old, MappingTarget target, MappingRequest request) {
+        return (request.target().isPresent() && old.target().isPresent())
+                ? old.target().get().equals(target)
+                : old.address().equals(target.addressHere(hosts));
     }
 
     /// Of a host's addresses, prefers the one that the node's mapping already has.

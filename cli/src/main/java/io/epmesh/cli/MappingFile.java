@@ -7,8 +7,13 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingTarget;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +35,19 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
     private static final Pattern JSON_FIELD = Pattern.compile("\"\\w++\"\\s*+:");
 
     private static final Set<String> USED =
-            Set.of("node", "host", "given", "address", "port", "override", "writer");
+            Set.of(
+                    "node",
+                    "host",
+                    "given",
+                    "address",
+                    "port",
+                    "override",
+                    "writer",
+                    "target.address",
+                    "target.host",
+                    "target.peer",
+                    "target.loopback",
+                    "target.second");
     private static final Set<String> IGNORED = Set.of("name", "when", "conflicts");
 
     /// @param position see [Diagnostic]
@@ -120,15 +137,32 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
         Map<String, String> fields = new HashMap<>();
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
-            if (json.nextToken() != JsonToken.VALUE_NULL && !IGNORED.contains(name)) {
-                fields.put(name, json.getValueAsString(""));
+            if (json.nextToken() == JsonToken.START_OBJECT && name.equals("target")) {
+                while (json.nextToken() == JsonToken.FIELD_NAME) {
+                    String inner = "target." + json.currentName();
+                    json.nextToken();
+                    readValue(json, inner, fields);
+                }
+            } else {
+                readValue(json, name, fields);
             }
-            json.skipChildren();
         }
         attempt(start, () -> rows.add(ofFields(start, fields)));
     }
 
+    private static void readValue(JsonParser json, String name, Map<String, String> fields)
+            throws IOException {
+        if (!json.hasToken(JsonToken.VALUE_NULL) && !IGNORED.contains(name)) {
+            fields.put(name, json.getValueAsString(""));
+        }
+        json.skipChildren();
+    }
+
     private static Row ofFields(String position, Map<String, String> fields) {
+        if (fields.containsKey("target")) {
+            throw new IllegalArgumentException(
+                    "target: '%s' (expected: an object)".formatted(fields.get("target")));
+        }
         for (String name : fields.keySet()) {
             if (!USED.contains(name)) {
                 throw new IllegalArgumentException(
@@ -147,16 +181,44 @@ record MappingFile(List<Row> rows, List<Diagnostic> errors, List<Diagnostic> ski
                         fields.getOrDefault("override", "false"),
                         "true|false",
                         "true or false");
-        return new Row(
-                position,
+        MappingRequest request =
                 new MappingRequest(
                         node,
                         Optional.ofNullable(host),
                         address,
                         Integer.parseInt(port),
-                        Boolean.parseBoolean(override)),
+                        Boolean.parseBoolean(override),
+                        target(fields));
+        return new Row(
+                position,
+                unlessEdited(request),
                 Optional.ofNullable(fields.get("writer")),
                 Detail.FULL);
+    }
+
+    private static Optional<MappingTarget> target(Map<String, String> fields) {
+        if (fields.keySet().stream().noneMatch(it -> it.startsWith("target."))) {
+            return Optional.empty();
+        }
+        Optional<PeerId> peer = Optional.ofNullable(fields.get("target.peer")).map(PeerId::parse);
+        Optional<String> loopback = Optional.ofNullable(fields.get("target.loopback"));
+        Optional<String> second = Optional.ofNullable(fields.get("target.second"));
+        Optional<FollowedHost> follows =
+                Optional.ofNullable(fields.get("target.host"))
+                        .map(name -> new FollowedHost(name, peer, loopback, second));
+        return Optional.of(new MappingTarget(fields.getOrDefault("target.address", ""), follows));
+    }
+
+    /// Drops the target if it does not explain the address, which somebody has then changed.
+    private static MappingRequest unlessEdited(MappingRequest it) {
+        Optional<String> loopback =
+                it.target().flatMap(MappingTarget::follows).flatMap(FollowedHost::loopback);
+        boolean fits =
+                it.address().equals(it.target().map(MappingTarget::address))
+                        || (loopback.isPresent() && it.address().equals(loopback));
+        return fits
+                ? it
+                : new MappingRequest(it.node(), it.host(), it.address(), it.port(), it.override());
     }
 
     private static String checked(String field, String value, String pattern, String expected) {

@@ -3,15 +3,13 @@ package io.epmesh.cli;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.hosts.MappedHosts;
+import io.epmesh.node.mesh.SystemResolver;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /// Asks the system's resolver, the peer, and the epmd of a mapped host.
 ///
@@ -24,18 +22,7 @@ record MappingProbes(MeshClient client, int epmdPort, Duration timeout)
 
     @Override
     public Optional<String> resolve(String host) {
-        return CompletableFuture.supplyAsync(
-                        () -> lookUp(host), Thread.ofPlatform().name("resolve").daemon()::start)
-                .completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
-    }
-
-    private static Optional<String> lookUp(String host) {
-        try {
-            return Optional.of(InetAddress.getByName(host).getHostAddress());
-        } catch (UnknownHostException e) {
-            return Optional.empty();
-        }
+        return SystemResolver.within(timeout, SystemResolver::resolve).apply(host);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.session.MeshClientException;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,12 +58,16 @@ record MappingReach(List<Setting> settings, List<PeerEntry> peers, Surroundings 
             }
         }
         if (!overrides) {
-            notes.add(
-                    "start %s with '-connect_all false' unless it can find all other nodes,"
-                                    .formatted(node.name())
-                            + " or global disconnects them from each other");
+            notes.add(connectAll(node));
         }
         return notes;
+    }
+
+    /// The note for a node that is not known to be registered.
+    static String connectAll(FullName node) {
+        return "start %s with '-connect_all false' unless it can find all other nodes,"
+                        .formatted(node.name())
+                + " or global disconnects them from each other";
     }
 
     /// For a host whose name only mappings give an address.

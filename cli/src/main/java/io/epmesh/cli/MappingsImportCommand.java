@@ -9,6 +9,7 @@ import io.epmesh.names.MappingRequest;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.Secrets;
 import io.epmesh.node.http.MeshJson;
+
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 /// Adds the mappings of a file, if all of it is valid.
 final class MappingsImportCommand implements Command {
     /// Enough for the export of a mesh with the maximum number of mappings.
-    private static final int MAX_MEBIBYTES = 32;
+    private static final int MAX_MEBIBYTES = 48;
 
     private final PeerOptions peer;
     private String file = "";

@@ -1,10 +1,20 @@
 package io.epmesh.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.epmesh.node.RunningPeer;
 import io.epmesh.node.config.ConfigurationKey;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -16,13 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Imports files into real peers.
 class MappingsImportCommandTest {
@@ -152,6 +155,12 @@ class MappingsImportCommandTest {
         assertThat(run(peer, 0, "add-node", "d@here", "127.0.0.1:4"))
                 .contains("note: 127.0.0.1 is a loopback address");
         assertThat(run(peer, 0, "add-node", "d@here", "localhost:4")).doesNotContain("loopback");
+    }
+
+    @Test
+    void override_ofANodeThatIsNotRegistered_namesTheFlag() {
+        assertThat(run(peer, 0, "add-node", "--override", "a@here", "1"))
+                .contains("'-connect_all false'");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.epmesh.names;
 
 import io.epmesh.base.network.Addresses;
+
 import java.net.InetAddress;
 
 /// Tells the kinds of hosts apart by their text.
@@ -9,10 +10,12 @@ final class Hosts {
 
     /// Whether a host part means the local host on every host.
     static boolean isLoopback(String host) {
-        return host.equals("localhost")
-                || host.startsWith("localhost.")
-                || host.startsWith("127.")
-                || host.equals("::1");
+        return isLocalhost(host) || host.startsWith("127.") || host.equals("::1");
+    }
+
+    /// Whether a host part is a name for loopback, not an address.
+    static boolean isLocalhost(String host) {
+        return host.equals("localhost") || host.startsWith("localhost.");
     }
 
     /// Whether a host is an address, not a name.

@@ -1,6 +1,7 @@
 package io.epmesh.names;
 
 import io.epmesh.gossip.Mapping;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
 /// @param conflicts concurrent puts of the same name that lost, in the order in which they would
 ///   win
 /// @param override whether other hosts prefer it to the node's registration
+/// @param target what it means on any host; empty from peers of version 0.4.0 and older
 public record MappingEntry(
         FullName node,
         Optional<String> host,
@@ -24,11 +26,25 @@ public record MappingEntry(
         Optional<String> writer,
         Instant when,
         List<Rival> conflicts,
-        boolean override) {
+        boolean override,
+        Optional<MappingTarget> target) {
 
     public MappingEntry {
         Ranges.check("port", port, 1, 0xffff);
         conflicts = List.copyOf(conflicts);
+    }
+
+    /// Creates an entry as older peers list it, without a target.
+    public MappingEntry(
+            FullName node,
+            Optional<String> host,
+            String address,
+            int port,
+            Optional<String> writer,
+            Instant when,
+            List<Rival> conflicts,
+            boolean override) {
+        this(node, host, address, port, writer, when, conflicts, override, Optional.empty());
     }
 
     /// Reads a replicated mapping; empty if this version cannot. Concurrent puts that agree with
@@ -44,7 +60,8 @@ public record MappingEntry(
                                 writer(winner),
                                 Instant.ofEpochMilli(mapping.winner().wallMillis()),
                                 rivals(mapping, winner, hosts),
-                                winner.override()));
+                                winner.override(),
+                                Optional.of(winner.target().among(hosts))));
     }
 
     private static List<Rival> rivals(Mapping mapping, NodeMapping winner, PeerHosts hosts) {

@@ -1,6 +1,7 @@
 package io.epmesh.names;
 
 import io.epmesh.base.network.Addresses;
+
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -10,20 +11,32 @@ import java.util.regex.Pattern;
 /// @param address the IP address of that host, as in a backup; empty: the peer finds it
 /// @param port distribution port, 1..65535
 /// @param override whether other hosts prefer it to the node's registration
+/// @param target where it leads, if a backup or an import has decided that already
 public record MappingRequest(
         FullName node,
         Optional<String> host,
         Optional<String> address,
         int port,
-        boolean override) {
+        boolean override,
+        Optional<MappingTarget> target) {
     private static final Pattern SHORT_ADDRESS = Pattern.compile("[0-9]{1,10}(\\.[0-9]+){0,2}");
 
     public MappingRequest {
         host = host.map(it -> new FullName("x", it).host()); // must be valid as a host part
         host.ifPresent(it -> refuseShortAddress("host", it));
-        address.ifPresent(it -> refuseShortAddress("address", it));
         address = address.map(MappingRequest::canonical);
         Ranges.check("port", port, 1, 0xffff);
+        target = target.map(MappingRequest::checked);
+    }
+
+    /// Creates a request whose target is not decided yet.
+    public MappingRequest(
+            FullName node,
+            Optional<String> host,
+            Optional<String> address,
+            int port,
+            boolean override) {
+        this(node, host, address, port, override, Optional.empty());
     }
 
     /// {@return the name or address of the host where the node listens}
@@ -33,12 +46,22 @@ public record MappingRequest(
 
     /// {@return whether it gives all hosts a loopback address, as for a tunnel on each of them}
     public boolean sharesLoopback() {
-        return !node.hasLoopbackHost() && Hosts.isLoopbackAddress(hostName());
+        String kept =
+                target.filter(it -> it.follows().isEmpty())
+                        .map(MappingTarget::address)
+                        .orElse(hostName());
+        return !node.hasLoopbackHost() && Hosts.isLoopbackAddress(kept);
     }
 
-    /// {@return the same request with an address}
-    public MappingRequest at(String resolved) {
-        return new MappingRequest(node, host, Optional.of(resolved), port, override);
+    /// {@return the same request with its target} It also has an address, which older peers use.
+    public MappingRequest to(MappingTarget decided, PeerHosts hosts) {
+        return new MappingRequest(
+                node,
+                host,
+                Optional.of(decided.addressHere(hosts)),
+                port,
+                override,
+                Optional.of(decided));
     }
 
     /// Whether a host is an IPv4 address with fewer than four numbers. Java would take `10` for
@@ -58,7 +81,21 @@ public record MappingRequest(
         }
     }
 
+    private static MappingTarget checked(MappingTarget target) {
+        return new MappingTarget(
+                canonical(target.address()), target.follows().map(MappingRequest::checked));
+    }
+
+    private static FollowedHost checked(FollowedHost host) {
+        return new FollowedHost(
+                new FullName("x", host.name()).host(),
+                host.peer(),
+                host.loopback().map(MappingRequest::canonical),
+                host.second().map(MappingRequest::canonical));
+    }
+
     private static String canonical(String address) {
+        refuseShortAddress("address", address);
         return Addresses.parse(address)
                 .orElseThrow(() ->
                         new IllegalArgumentException(

@@ -4,6 +4,7 @@ import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.Key;
+
 import java.util.Optional;
 
 /// A mapping, as stored under a key of kind [#KIND] and the node's full name. Each host has its own
@@ -73,7 +74,11 @@ public record NodeMapping(
 
     /// Where the node is reached now.
     String addressAmong(PeerHosts hosts) {
-        return followed().map(it -> hosts.addressOf(it, address)).orElse(address);
+        return target().addressHere(hosts);
+    }
+
+    MappingTarget target() {
+        return new MappingTarget(address, followed());
     }
 
     /// The host that it follows. The mappings of older peers keep their address, unless that is the

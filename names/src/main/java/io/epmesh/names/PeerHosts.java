@@ -1,14 +1,17 @@
 package io.epmesh.names;
 
+import io.epmesh.base.network.Addresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
+
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
 
 /// The hosts that have a peer, by name and address. Dead peers count, because their nodes may still
 /// run. Immutable; any thread.
@@ -29,7 +32,21 @@ public final class PeerHosts {
     public record Host(PeerId peer, List<String> names, List<String> advertise, boolean isLiving) {
         /// {@return whether an address literal is known to belong to this host}
         public boolean has(String address) {
-            return advertise.contains(address) || names.contains(address);
+            return advertise.contains(address)
+                    || names.contains(address)
+                    || names.contains(Addresses.compress(address));
+        }
+
+        /// Whether an address belongs to this host, but on another network than it advertises.
+        boolean hasSecond(String address) {
+            return has(address)
+                    && Hosts.isLiteral(address)
+                    && !Hosts.isLoopbackAddress(address)
+                    && !advertise.contains(address);
+        }
+
+        boolean hasAnySecond() {
+            return names.stream().anyMatch(this::hasSecond);
         }
 
         /// The address that replaces an earlier one: of the same family, if there is one.
@@ -51,12 +68,19 @@ public final class PeerHosts {
         return new PeerHosts(self, HashTreePMap.empty(), HashTreePMap.empty());
     }
 
-    /// {@return the hosts in a peer's list, for a command} None counts as this host, so a name for
-    /// loopback stays loopback until the peer gets the request.
+    /// {@return the hosts in a peer's list, for a command}
     public static PeerHosts of(List<PeerEntry> peers) {
-        PeerHosts hosts = empty(new PeerId(0, 0));
+        PeerHosts hosts =
+                empty(
+                        peers.stream()
+                                .filter(PeerEntry::self)
+                                .findFirst()
+                                .map(it -> PeerId.parse(it.id()))
+                                .orElse(new PeerId(0, 0)));
         for (PeerEntry peer : peers) {
-            if (!peer.hosts().isEmpty() && !peer.advertise().isEmpty()) {
+            if (peer.state() != PeerEntry.State.LEFT
+                    && !peer.hosts().isEmpty()
+                    && !peer.advertise().isEmpty()) {
                 boolean isLiving = peer.state() == PeerEntry.State.UP;
                 PeerId id = PeerId.parse(peer.id());
                 hosts = hosts.plus(new Host(id, peer.hosts(), peer.advertise(), isLiving));
@@ -106,10 +130,10 @@ public final class PeerHosts {
         return Optional.ofNullable(byPeer.get(peer));
     }
 
-    /// Where a mapping leads now, from this host.
+    /// The host that a mapping follows now; empty if no peer is there.
     ///
-    /// @param stored its address when it was added, which stays if no peer is on the followed host
-    String addressOf(FollowedHost followed, String stored) {
+    /// @param stored the mapping's address when it was added
+    Optional<Host> followed(FollowedHost followed, String stored) {
         Optional<Host> same = followed.peer().flatMap(this::ofPeer);
         // A host that is still at the stored address has not moved, whoever else has its name or,
         // after a data directory was copied, its id.
@@ -117,12 +141,7 @@ public final class PeerHosts {
                 .min(
                         Comparator.comparing((Host it) -> !it.advertise().contains(stored))
                                 .thenComparing(it -> !same.equals(Optional.of(it)))
-                                .thenComparing(LIVING_FIRST))
-                .map(host ->
-                        followed.loopback()
-                                .filter(_ -> host.peer().equals(self))
-                                .orElseGet(() -> host.successorOf(stored)))
-                .orElse(stored);
+                                .thenComparing(LIVING_FIRST));
     }
 
     private List<Host> withName(String name) {

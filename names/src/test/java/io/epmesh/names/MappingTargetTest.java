@@ -1,21 +1,24 @@
 package io.epmesh.names;
 
 import static io.epmesh.names.MeshState.id;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriterId;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /// Where a mapping leads when it is added on h2, and after hosts have changed. h1 reads it, in a
 /// table that is updated with each change.
@@ -24,6 +27,7 @@ class MappingTargetTest {
 
     private final MeshState mesh = new MeshState();
     private final Map<String, String> resolver = new HashMap<>();
+    private boolean resolverHangs;
     private NameTable table = NameTable.empty(id(1));
 
     @BeforeEach
@@ -84,6 +88,54 @@ class MappingTargetTest {
         add("app@web", "tunnel", null);
         assertThat(mesh.table(2).lookup(APP).map(NodeEntry::address)).hasValue("127.0.0.7");
         assertLeads(APP, "10.0.0.2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"app@h2,", "app@web, h2", "app@10.1.0.2,"})
+    void nameOfAPeer_onItsSecondNetwork_leadsThereWhileTheHostHasThatAddress(
+            String name, @Nullable String host) {
+        resolver.put("h2", "10.1.0.2");
+        NodeMapping stored = add(name, host, null);
+        assertThat(stored.address()).as("for older peers").isEqualTo("10.1.0.2");
+        assertLeads(stored.node(), "10.1.0.2");
+
+        mesh.describe(2, "10.0.0.22", "h2", "10.0.0.22", "10.1.0.2");
+        assertLeads(stored.node(), "10.1.0.2");
+
+        mesh.describe(2, "10.0.0.22", "h2", "10.0.0.22");
+        assertLeads(stored.node(), "10.0.0.22");
+
+        mesh.describe(2, "10.0.0.22", "h2", "10.0.0.22", "10.1.0.2");
+        assertLeads(stored.node(), "10.1.0.2");
+    }
+
+    @Test
+    void nameOfAPeer_resolverHangs_leadsToThePeer() {
+        resolverHangs = true;
+        mesh.phase(3, Phase.ORPHANED);
+        assertLeads(add("app@h2", null, null).node(), "10.0.0.2");
+        assertLeads(add("app@h3", null, null).node(), "10.0.0.3");
+    }
+
+    @Test
+    void nameOfAPeer_resolvesToAnAddressThatItsHostLacks_leadsToThePeer() {
+        resolver.put("h2", "10.0.0.77");
+        assertLeads(add("app@h2", null, null).node(), "10.0.0.2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "app@localhost,         ,          127.0.0.1",
+        "app@localhost,         localhost, 127.0.0.1",
+        "app@localhost.unknown, ,          127.0.0.1",
+        "app@127.0.0.5,         ,          127.0.0.5",
+        "app@localhost,         db,        10.0.0.9"
+    })
+    void nodeOnLoopback_leadsThere_unlessAnotherHostIsGiven(
+            String name, @Nullable String host, String expected) {
+        NodeMapping stored = add(name, host, null);
+        assertThat(stored.address()).isEqualTo(expected);
+        assertThat(mesh.table(2).lookup(stored.node()).map(NodeEntry::address)).hasValue(expected);
     }
 
     @Test
@@ -210,13 +262,23 @@ class MappingTargetTest {
                         9100,
                         false);
         MappingTarget target =
-                MappingTarget.of(request, mesh.table(2).peerHosts(), this::resolve).orElseThrow();
+                MappingTarget.of(
+                                request,
+                                mesh.table(2).peerHosts(),
+                                this::resolve,
+                                this::resolveBriefly)
+                        .orElseThrow();
         NodeMapping mapping = NodeMapping.of(request, target, "h2");
         mesh.put(mapping.key(), mapping.encode());
         return mapping;
     }
 
+    private Optional<String> resolveBriefly(String host) {
+        return resolverHangs ? Optional.empty() : resolve(host);
+    }
+
     private Optional<String> resolve(String host) {
+        assertThat(resolverHangs).as("waits without limit for %s", host).isFalse();
         return Hosts.isLiteral(host) ? Optional.of(host) : Optional.ofNullable(resolver.get(host));
     }
 

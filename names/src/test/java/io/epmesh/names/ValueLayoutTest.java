@@ -9,6 +9,11 @@ import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Key;
 import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.rules.PairValue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -17,9 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests the bytes of the four values that peers exchange. They never change: peers of all versions
 /// read them, and journals keep them.
@@ -197,7 +199,8 @@ class ValueLayoutTest {
                 .hasToString(
                         MAPPING.encode()
                                 + "03 0002 6832 01 0000000000000002 0000000000000102 01 0003 3a3a31"
-                                        .replace(" ", ""));
+                                        .replace(" ", "")
+                                + "00");
         assertThat(NodeMapping.decode(mapping.key(), mapping.encode())).hasValue(mapping);
     }
 

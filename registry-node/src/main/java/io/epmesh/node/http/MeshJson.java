@@ -2,14 +2,18 @@ package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NameUpdate;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Staleness;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -180,6 +184,22 @@ public final class MeshJson {
         json.writeStringField("when", mapping.when().toString());
         array(json, "conflicts", mapping.conflicts(), MeshJson::rival);
         json.writeBooleanField("override", mapping.override());
+        if (mapping.target().isPresent()) {
+            target(json, mapping.target().get());
+        }
+        json.writeEndObject();
+    }
+
+    private static void target(JsonGenerator json, MappingTarget target) throws IOException {
+        json.writeObjectFieldStart("target");
+        json.writeStringField("address", target.address());
+        if (target.follows().isPresent()) {
+            FollowedHost host = target.follows().get();
+            json.writeStringField("host", host.name());
+            optional(json, "peer", host.peer().map(Object::toString));
+            optional(json, "loopback", host.loopback());
+            optional(json, "second", host.second());
+        }
         json.writeEndObject();
     }
 

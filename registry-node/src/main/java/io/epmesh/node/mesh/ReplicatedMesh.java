@@ -25,8 +25,7 @@ import io.epmesh.names.Scope;
 import io.epmesh.node.lookup.Question;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -273,7 +272,11 @@ public final class ReplicatedMesh implements Mesh {
         return CompletableFuture.supplyAsync(
                         () ->
                                 MappingTarget.of(
-                                        request, table().peerHosts(), ReplicatedMesh::resolve),
+                                        request,
+                                        table().peerHosts(),
+                                        SystemResolver::resolve,
+                                        SystemResolver.within(
+                                                SystemResolver.BRIEFLY, SystemResolver::resolve)),
                         self.hostLookups())
                 .thenCompose(target -> put(request, target, dated));
     }
@@ -380,14 +383,6 @@ public final class ReplicatedMesh implements Mesh {
     private static boolean matches(PeerId id, Optional<PeerDescription> description, String peer) {
         return (peer.length() >= 4 && id.toString().startsWith(peer))
                 || description.filter(it -> it.hosts().contains(peer)).isPresent();
-    }
-
-    private static Optional<String> resolve(String host) {
-        try {
-            return Optional.of(InetAddress.getByName(host).getHostAddress());
-        } catch (UnknownHostException e) {
-            return Optional.empty();
-        }
     }
 
     private CompletionStage<WriteOutcome> put(

@@ -8,6 +8,7 @@ import io.epmesh.names.Event;
 import io.epmesh.names.EventId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NameVersion;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
@@ -17,6 +18,7 @@ import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.RefusedNode;
 import io.epmesh.node.mesh.Status;
+
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -188,9 +190,10 @@ final class EntryCodec {
                     .optional(mapping.writer(), FieldWriter::string)
                     .time(mapping.when())
                     .list(mapping.conflicts(), EntryCodec::rival);
-            if (mapping.override()) {
-                fields.bool(true);
+            if (mapping.override() || mapping.target().isPresent()) {
+                fields.bool(mapping.override());
             }
+            mapping.target().ifPresent(it -> it.write(fields));
         });
     }
 
@@ -207,7 +210,10 @@ final class EntryCodec {
                                 f.optional("writer", g -> g.string("writer")),
                                 f.time("when"),
                                 f.list("conflicts", EntryCodec::rival),
-                                f.hasMore() && f.bool("override")));
+                                f.hasMore() && f.bool("override"),
+                                f.hasMore()
+                                        ? Optional.of(MappingTarget.read(f))
+                                        : Optional.empty()));
     }
 
     static void status(FieldWriter out, Status status) {

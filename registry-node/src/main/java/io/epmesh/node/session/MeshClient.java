@@ -20,6 +20,7 @@ import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Staleness;
 import io.epmesh.node.mesh.Status;
+
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -243,7 +244,8 @@ public final class MeshClient implements AutoCloseable {
 
     /// Adds a mapping that other hosts prefer to the node's registration, as [#addMapping].
     public WriteOutcome overrideMapping(String node, Optional<String> host, int port) {
-        return write(new Request.AddMapping(node, host, port, true, Optional.empty()));
+        return write(
+                new Request.AddMapping(node, host, port, true, Optional.empty(), Optional.empty()));
     }
 
     /// Gives the next requests at least half a minute: the peer may have 100,000 mappings to work
@@ -257,7 +259,8 @@ public final class MeshClient implements AutoCloseable {
     public WriteOutcome importMapping(MappingRequest it) {
         String node = it.node().toString();
         return write(
-                new Request.AddMapping(node, it.host(), it.port(), it.override(), it.address()));
+                new Request.AddMapping(
+                        node, it.host(), it.port(), it.override(), it.address(), it.target()));
     }
 
     /// Removes the mapping of a full name.

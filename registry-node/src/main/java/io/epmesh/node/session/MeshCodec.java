@@ -3,11 +3,13 @@ package io.epmesh.node.session;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NameUpdate;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.mesh.Staleness;
+
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -112,9 +114,16 @@ final class MeshCodec {
             case Request.Names(Scope scope, Optional<String> glob) ->
                     body.choice(scope, SCOPES).optional(glob, FieldWriter::string);
             case Request.Lookup(String node) -> body.string(node);
-            case Request.AddMapping(String node, var host, int port, _, var address) -> {
+            case Request.AddMapping(
+                            String node,
+                            var host,
+                            int port,
+                            _,
+                            var address,
+                            var target) -> {
                 body.string(node).optional(host, FieldWriter::string).u16(port);
                 address.ifPresent(body::string);
+                target.ifPresent(it -> it.write(body));
             }
             case Request.RemoveMapping(String node) -> body.string(node);
             case Request.AddLate(String node, var host, int port, var made) ->
@@ -183,6 +192,9 @@ final class MeshCodec {
                                     frame.type() == MessageType.OVERRIDE_MAPPING,
                                     fields.hasMore()
                                             ? Optional.of(fields.string("address"))
+                                            : Optional.empty(),
+                                    fields.hasMore()
+                                            ? Optional.of(MappingTarget.read(fields))
                                             : Optional.empty());
                     case MessageType.REMOVE_MAPPING ->
                             new Request.RemoveMapping(fields.string("node"));

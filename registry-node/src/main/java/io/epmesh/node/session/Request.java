@@ -3,9 +3,11 @@ package io.epmesh.node.session;
 import io.epmesh.names.EventId;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
+import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NameVersion;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -28,19 +30,21 @@ sealed interface Request {
     /// An override has its own message type, so that older peers refuse it.
     ///
     /// @param address what the host resolved to; empty: the peer resolves it
+    /// @param target where it leads; only with an address
     record AddMapping(
             String node,
             Optional<String> host,
             int port,
             boolean override,
-            Optional<String> address)
+            Optional<String> address,
+            Optional<MappingTarget> target)
             implements Request {
         AddMapping(String node, Optional<String> host, int port) {
-            this(node, host, port, false, Optional.empty());
+            this(node, host, port, false, Optional.empty(), Optional.empty());
         }
 
         MappingRequest checked() {
-            return new MappingRequest(FullName.parse(node), host, address, port, override);
+            return new MappingRequest(FullName.parse(node), host, address, port, override, target);
         }
     }
 
