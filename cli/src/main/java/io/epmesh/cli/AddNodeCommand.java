@@ -9,7 +9,6 @@ import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,6 @@ import io.epmesh.names.MappingRequest;
 import io.epmesh.names.MappingTarget;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.names.PeerHosts;
-
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

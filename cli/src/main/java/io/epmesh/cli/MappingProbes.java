@@ -6,7 +6,6 @@ import io.epmesh.node.hosts.MappedHosts;
 import io.epmesh.node.mesh.SystemResolver;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.MeshClientException;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,6 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.session.MeshClientException;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -9,7 +9,6 @@ import io.epmesh.names.MappingRequest;
 import io.epmesh.node.config.ConfigurationException;
 import io.epmesh.node.config.Secrets;
 import io.epmesh.node.http.MeshJson;
-
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;

@@ -1,8 +1,7 @@
 package io.epmesh.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.cli.ImportPlan.Action;
 import io.epmesh.cli.MappingFile.Row;
@@ -15,19 +14,17 @@ import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeMapping;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.node.http.MeshJson;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// An export once had only the address at which its host saw a mapping. Its import pinned the
 /// former address of a host that had moved, and took h2's `localhost` for that of h1.

@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.cli.MappingFile.Row;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingRequest;
-
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
 
 /// Lists as people keep them.
 class MappingFileTest {

@@ -3,7 +3,6 @@ package io.epmesh.names;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.PeerId;
-
 import java.util.Optional;
 
 /// The host whose address a mapping follows. The id survives a renaming and tells namesakes apart.

@@ -1,7 +1,6 @@
 package io.epmesh.names;
 
 import io.epmesh.base.network.Addresses;
-
 import java.net.InetAddress;
 
 /// Tells the kinds of hosts apart by their text.

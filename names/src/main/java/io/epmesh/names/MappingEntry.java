@@ -1,7 +1,6 @@
 package io.epmesh.names;
 
 import io.epmesh.gossip.Mapping;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

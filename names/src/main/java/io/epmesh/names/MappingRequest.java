@@ -1,7 +1,6 @@
 package io.epmesh.names;
 
 import io.epmesh.base.network.Addresses;
-
 import java.util.Optional;
 import java.util.regex.Pattern;
 

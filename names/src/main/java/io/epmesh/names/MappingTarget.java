@@ -4,7 +4,6 @@ import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.names.PeerHosts.Host;
-
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.function.Function;

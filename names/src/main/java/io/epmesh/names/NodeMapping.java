@@ -4,7 +4,6 @@ import io.epmesh.base.bytes.Bytes;
 import io.epmesh.base.bytes.FieldReader;
 import io.epmesh.base.bytes.FieldWriter;
 import io.epmesh.gossip.Key;
-
 import java.util.Optional;
 
 /// A mapping, as stored under a key of kind [#KIND] and the node's full name. Each host has its own

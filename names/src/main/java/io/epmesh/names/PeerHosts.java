@@ -3,15 +3,13 @@ package io.epmesh.names;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
-
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
 
 /// The hosts that have a peer, by name and address. Dead peers count, because their nodes may still
 /// run. Immutable; any thread.

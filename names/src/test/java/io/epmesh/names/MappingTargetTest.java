@@ -1,24 +1,21 @@
 package io.epmesh.names;
 
 import static io.epmesh.names.MeshState.id;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.gossip.Dot;
 import io.epmesh.gossip.Mapping;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriterId;
-
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /// Where a mapping leads when it is added on h2, and after hosts have changed. h1 reads it, in a
 /// table that is updated with each change.

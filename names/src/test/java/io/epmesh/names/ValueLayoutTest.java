@@ -9,11 +9,6 @@ import io.epmesh.base.network.Effect;
 import io.epmesh.gossip.Key;
 import io.epmesh.names.NodeEntry.HostIs;
 import io.epmesh.names.rules.PairValue;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -22,6 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests the bytes of the four values that peers exchange. They never change: peers of all versions
 /// read them, and journals keep them.

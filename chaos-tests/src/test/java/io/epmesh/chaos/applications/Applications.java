@@ -9,7 +9,6 @@ import static io.epmesh.chaos.applications.ApplicationHosts.withRepository;
 import static io.epmesh.chaos.applications.ApplicationHosts.write;
 import static io.epmesh.chaos.hosts.Polling.eventually;
 import static io.epmesh.chaos.manual.Recipe.quote;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -22,7 +21,6 @@ import io.epmesh.chaos.hosts.Workplace;
 import io.epmesh.chaos.manual.Recipe;
 import io.epmesh.chaos.programs.Ejabberd;
 import io.epmesh.chaos.programs.RabbitMq;
-
 import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.hosts;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 

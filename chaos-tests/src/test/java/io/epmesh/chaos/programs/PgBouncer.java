@@ -1,20 +1,17 @@
 package io.epmesh.chaos.programs;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Peer;
-
-import org.junit.jupiter.api.Assumptions;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 
 /// Debian's PgBouncer in transaction mode, in front of the [Postgres] of its host. It ends with the
 /// host.

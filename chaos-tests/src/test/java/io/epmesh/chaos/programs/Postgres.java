@@ -2,9 +2,6 @@ package io.epmesh.chaos.programs;
 
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Peer;
-
-import org.junit.jupiter.api.Assumptions;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 
 /// Debian's PostgreSQL on a host, with the user `app`. It ends with its host.
 public final class Postgres {

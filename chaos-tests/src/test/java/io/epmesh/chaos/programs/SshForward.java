@@ -1,7 +1,6 @@
 package io.epmesh.chaos.programs;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,7 +8,6 @@ import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Host;
 import io.epmesh.chaos.hosts.Hosts;
 import io.epmesh.chaos.hosts.Peer;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
 package io.epmesh.chaos.scenarios;
 
 import static io.epmesh.chaos.hosts.Polling.eventually;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.chaos.hosts.ErlangClient;
@@ -13,7 +12,11 @@ import io.epmesh.chaos.hosts.TlsMesh.Otp;
 import io.epmesh.chaos.scenarios.NodePair.Name;
 import io.epmesh.chaos.scenarios.NodePair.Route;
 import io.epmesh.chaos.scenarios.NodePair.Twist;
-
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,12 +24,6 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Set;
-import java.util.stream.LongStream;
 
 /// Compares what `epmesh:diagnose/1` and `epmesh doctor NODE` say with what a ping does, for pairs
 /// of real nodes that are generated from seeds. `-Depmesh.doctor.seeds=FIRST..LAST` selects them.

@@ -8,11 +8,9 @@ import static io.epmesh.chaos.programs.ScriptedNameServer.Behaviour.REFUSED;
 import static io.epmesh.chaos.programs.ScriptedNameServer.Behaviour.SERVFAIL;
 import static io.epmesh.chaos.programs.ScriptedNameServer.Behaviour.SLOW;
 import static io.epmesh.chaos.programs.ScriptedNameServer.Behaviour.WILDCARD;
-
+import static java.util.Collections.frequency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import static java.util.Collections.frequency;
 
 import io.epmesh.chaos.hosts.Commands;
 import io.epmesh.chaos.hosts.Hosts;
@@ -24,7 +22,12 @@ import io.epmesh.chaos.manual.Recipe;
 import io.epmesh.chaos.manual.RecipeRun;
 import io.epmesh.chaos.programs.ScriptedNameServer;
 import io.epmesh.chaos.programs.ScriptedNameServer.Behaviour;
-
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -32,13 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /// The promise of `epmesh env`: except for the mesh's own names, a node resolves what it resolves
 /// without the variable, and sends no more queries. The exceptions are those of the manual.

@@ -2,7 +2,6 @@ package io.epmesh.node.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-
 import io.epmesh.gossip.WriteOutcome;
 import io.epmesh.names.FollowedHost;
 import io.epmesh.names.FullName;
@@ -13,7 +12,6 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Staleness;
-
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

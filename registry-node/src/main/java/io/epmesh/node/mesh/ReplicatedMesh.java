@@ -25,7 +25,6 @@ import io.epmesh.names.Scope;
 import io.epmesh.node.lookup.Question;
 import io.epmesh.node.lookup.Resolution;
 import io.epmesh.node.lookup.Resolver;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

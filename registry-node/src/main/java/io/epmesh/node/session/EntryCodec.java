@@ -18,7 +18,6 @@ import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.RefusedNode;
 import io.epmesh.node.mesh.Status;
-
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

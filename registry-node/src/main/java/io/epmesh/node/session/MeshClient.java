@@ -20,7 +20,6 @@ import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Staleness;
 import io.epmesh.node.mesh.Status;
-
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -9,7 +9,6 @@ import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
 import io.epmesh.node.cables.Endpoint;
 import io.epmesh.node.mesh.Staleness;
-
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,6 @@ import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NameVersion;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

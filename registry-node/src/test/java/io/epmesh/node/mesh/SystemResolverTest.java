@@ -3,13 +3,11 @@ package io.epmesh.node.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.Waits;
-
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 
 class SystemResolverTest {
     @Test

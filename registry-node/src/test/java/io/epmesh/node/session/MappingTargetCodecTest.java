@@ -1,7 +1,6 @@
 package io.epmesh.node.session;
 
 import static io.epmesh.node.session.MeshCodecTest.frame;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.base.bytes.FieldReader;
@@ -11,15 +10,13 @@ import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
 import io.epmesh.names.MappingTarget;
 import io.epmesh.names.MeshState;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MappingTargetCodecTest {
     private static final Optional<MappingTarget> TARGET =
