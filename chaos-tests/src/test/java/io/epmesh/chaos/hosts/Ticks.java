@@ -15,15 +15,17 @@ public final class Ticks {
     /// The `net_ticktime` of nodes that must notice a cut, with the help of [#passWhereStalled].
     public static final String SHORT = Timing.DECIDES ? "4" : NEVER;
 
+    private Ticks() {}
+
     /// Sends what `net_kernel` does. A connection gives up after four ticks without input, and the
     /// first tick only notes how much has arrived.
-    private static final String TICKS =
-            """
-            [Owner ! {whereis(net_kernel), tick} || lists:member('%1$s', nodes(connected)), \
-            {ok, Owner} <- [net_kernel:node_info('%1$s', owner)], _ <- lists:seq(1, 5)].\
-            """;
-
-    private Ticks() {}
+    private static String ticks(String node) {
+        return """
+        [Owner ! {whereis(net_kernel), tick} || lists:member('%1$s', nodes(connected)), \
+        {ok, Owner} <- [net_kernel:node_info('%1$s', owner)], _ <- lists:seq(1, 5)].\
+        """
+                .formatted(node);
+    }
 
     /// Lets `net_ticktime` pass for each node that a relay keeps from hearing another.
     ///
@@ -56,7 +58,7 @@ public final class Ticks {
         }
         for (ErlangNode node : nodes) {
             if (node.fullName().equals(cable.path(to).asText())) {
-                node.eval(TICKS.formatted(cable.path(from).asText()));
+                node.eval(ticks(cable.path(from).asText()));
             }
         }
     }

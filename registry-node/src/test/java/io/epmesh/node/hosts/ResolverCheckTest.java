@@ -30,7 +30,7 @@ class ResolverCheckTest {
 
         static void main() {
             try {
-                System.out.println("libc: " + InetAddress.getByName("h.test"));
+                System.out.println("libc: " + InetAddress.getAllByName("h.test")[0]);
             } catch (UnknownHostException e) {
                 System.out.println("libc: " + e.getMessage());
             }
