@@ -61,7 +61,7 @@ jobs:
       - run: |
           "$RUNNER_TEMP/bin/epmesh" demo --once
 
-  # All layers: about 20 minutes, as root.
+  # All layers: over half an hour on two cores, as root.
   verify:
     uses: ./.github/workflows/debian.yml
     with:
