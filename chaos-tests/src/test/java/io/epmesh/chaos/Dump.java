@@ -48,7 +48,7 @@ record Dump(
         }
         for (JsonNode mapping : host.api("mappings").findParents("node")) {
             whole.add(line("mapping", mapping));
-            for (JsonNode candidate : mapping.findParents("address")) {
+            for (JsonNode candidate : mapping.findParents("port")) {
                 mappings.add(
                         "%s %s:%s"
                                 .formatted(
