@@ -108,8 +108,7 @@ final class Cable {
     }
 
     boolean hasEndAt(Set<InetAddress> hosts) {
-        return Stream.concat(Stream.of(sourceEnd), Stream.ofNullable(targetEnd))
-                .anyMatch(end ->
+        return ends().anyMatch(end ->
                         end.remoteAddress() instanceof InetSocketAddress remote
                                 && hosts.contains(remote.getAddress()));
     }
@@ -334,6 +333,16 @@ final class Cable {
     /// Ends the connection between the nodes, even if it is a stream.
     void resetForGood() {
         end(isStream ? Cable::sendReset : Cable::abort);
+    }
+
+    /// Whether a rule stalls either direction.
+    boolean isCut() {
+        return treatment.stalls();
+    }
+
+    /// Its connections: one while it waits, then two.
+    Stream<Channel> ends() {
+        return Stream.concat(Stream.of(sourceEnd), Stream.ofNullable(targetEnd));
     }
 
     private void end(Consumer<Channel> close) {

@@ -1,5 +1,8 @@
 package io.epmesh.relay;
 
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.netty.util.concurrent.PromiseCombiner;
+import io.netty.util.concurrent.Promise;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.util.Comparator;
@@ -102,6 +105,18 @@ final class Cables implements Cable.Owner {
                 cable.resetForGood();
             }
         }
+    }
+
+    /// See [Relay#endCablesOf].
+    void endCablesOf(Set<String> nodes, Promise<Void> closed) {
+        PromiseCombiner ends = new PromiseCombiner(ImmediateEventExecutor.INSTANCE);
+        for (Cable cable : List.copyOf(cables.values())) {
+            if (!cable.isCut() && (nodes.contains(cable.source()) || nodes.contains(cable.target()))) {
+                cable.ends().forEach(end -> ends.add(end.closeFuture()));
+                cable.resetForGood();
+            }
+        }
+        ends.finish(closed);
     }
 
     /// The cables by their ids, oldest first.

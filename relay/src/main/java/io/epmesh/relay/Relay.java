@@ -211,6 +211,18 @@ public final class Relay implements AutoCloseable {
         loop.run(() -> cables.resetTunnels(hosts), () -> {});
     }
 
+    /// Ends the connections of these nodes at once, even streams. Those in a cut stay, since a cut
+    /// hides ends.
+    ///
+    /// @return completes when their sockets have closed, which takes up to 5 s if an end hangs
+    public CompletionStage<Void> endCablesOf(Set<String> nodes) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        loop.run(
+                () -> cables.endCablesOf(nodes, loop.loop().<Void>newPromise().addListener(_ -> done.complete(null))),
+                () -> done.complete(null));
+        return done;
+    }
+
     /// Lists the cables, oldest first; none if the relay is closed.
     public CompletionStage<List<CableView>> cables() {
         CompletableFuture<List<CableView>> views = new CompletableFuture<>();

@@ -1,5 +1,6 @@
 package io.epmesh.relay;
 
+import java.util.Set;
 import static io.epmesh.relay.Nodes.assertReset;
 import static io.epmesh.relay.Nodes.assertSilent;
 import static io.epmesh.relay.Nodes.await;
@@ -160,6 +161,24 @@ class StreamTest {
         assertThat(rest(ends.source())).isEqualTo(" RESET");
         assertThat(rest(ends.target())).isEqualTo(" RESET");
         awaitNoCables();
+    }
+
+    @Test
+    void endCablesOf_aNode_tellsBothEnds_unlessTheyAreCut() throws Exception {
+        Relays.Ends ends = stream();
+        get(first.endCablesOf(Set.of("other@h1")));
+        govern(first, CUT);
+        get(first.endCablesOf(Set.of("a@h1")));
+        govern(first, Treatment.OPEN);
+        assertThat(get(first.cables())).hasSize(1);
+
+        var closed = first.endCablesOf(Set.of("a@h1"));
+
+        for (Socket node : List.of(ends.source(), ends.target())) {
+            assertThat(rest(node)).isEqualTo(" RESET");
+            node.close();
+        }
+        get(closed);
     }
 
     @Test

@@ -364,6 +364,13 @@ public final class PeerRelay implements AutoCloseable {
         started().ifPresent(relay -> relay.resetTunnels(hosts));
     }
 
+    /// Ends the connections of these nodes for good, as [Relay#endCablesOf].
+    public CompletionStage<Void> endStreamsOf(Set<String> nodes) {
+        return started()
+                .map(relay -> relay.endCablesOf(nodes))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
     /// {@return access to its cables and those of the mesh}
     public CableControl control() {
         return new RelayCables(this, table);
