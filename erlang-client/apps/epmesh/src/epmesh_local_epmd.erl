@@ -3,9 +3,14 @@
 %%
 %% Loopback is not enough: erl_call and RabbitMQ ask at the address of the container's host name.
 %% So it listens at the container's addresses too, but only for callers from the same address.
+%%
+%% It never waits inside a callback, since a purge of old code kills a process that does.
 -module(epmesh_local_epmd).
 
+-behaviour(gen_server).
+
 -export([start_link/1]).
+-export([init/1, handle_call/3, handle_cast/2, handle_info/2]).
 
 -define(REQUEST_MS, 5000).
 -define(ACCEPT_PAUSE_MS, 100).
@@ -16,6 +21,9 @@
 -define(FLAG_PREFIX, 1).
 -define(AF_INET, 2).
 
+%% Each connection has yet to ask, or holds a name with the fields of its ALIVE2_REQ.
+-type clients() :: #{gen_tcp:socket() => asking | {Name :: binary(), Fields :: binary()}}.
+
 %% Serves until the caller exits. The listener at 127.0.0.1 decides which of two nodes serves; an
 %% address that cannot be bound, such as ::1 without IPv6, has no callers either.
 -spec start_link(inet:port_number()) -> ok | {error, term()}.
@@ -24,8 +32,7 @@ start_link(Port) ->
         {ok, First} ->
             Own = [A || {Net, _, _, _} = A <- epmesh_container:addresses(), Net =/= 127],
             Others = [L || A <- [{0, 0, 0, 0, 0, 0, 0, 1} | Own], {ok, L} <- [listen(A, Port)]],
-            Table = ets:new(?MODULE, [public]),
-            _ = [spawn_link(fun() -> accept(L, Table) end) || L <- [First | Others]],
+            {ok, _} = gen_server:start_link(?MODULE, [First | Others], []),
             ok;
         {error, _} = Error ->
             Error
@@ -33,11 +40,11 @@ start_link(Port) ->
 
 listen(Address, Port) ->
     Options = [{ip, Address}, binary, {active, false}, {reuseaddr, true}, {backlog, 128}],
-    gen_tcp:listen(Port, Options ++ only_from(Address, os:type())).
+    gen_tcp:listen(Port, [{inet_backend, inet} | Options] ++ only_from(Address, os:type())).
 
 %% Has the kernel drop packets from other addresses, which needs no privilege this way: it demands
 %% a TCP signature from the 32 prefixes that cover them. A kernel without signatures ignores these
-%% options, so serve/2 checks the caller too.
+%% options, so admit/2 checks the caller too.
 only_from({A, B, C, D}, {unix, linux}) when A =/= 127 ->
     <<Own:32>> = <<A, B, C, D>>,
     Key = rand:uniform(1 bsl 128),
@@ -51,26 +58,60 @@ only_from({A, B, C, D}, {unix, linux}) when A =/= 127 ->
 only_from(_Address, _System) ->
     [].
 
-accept(Listener, Table) ->
-    case gen_tcp:accept(Listener) of
-        {ok, Socket} ->
-            _ = spawn_link(fun() ->
-                _ = serve(Socket, Table),
-                gen_tcp:close(Socket)
-            end),
-            accept(Listener, Table);
-        {error, closed} ->
-            %% Ends the registrations too.
-            exit(shutdown);
-        {error, _OutOfDescriptors} ->
-            timer:sleep(?ACCEPT_PAUSE_MS),
-            accept(Listener, Table)
+-spec init([gen_tcp:socket()]) -> {ok, clients()}.
+init(Listeners) ->
+    lists:foreach(fun accept/1, Listeners),
+    {ok, #{}}.
+
+handle_call(_, _From, Clients) ->
+    {reply, {error, badarg}, Clients}.
+
+handle_cast(_, Clients) ->
+    {noreply, Clients}.
+
+handle_info({inet_async, Listener, _, {ok, Socket}}, Clients) ->
+    true = inet_db:register_socket(Socket, inet_tcp),
+    ok = accept(Listener),
+    {noreply, admit(Socket, Clients)};
+handle_info({inet_async, _Listener, _, {error, closed}}, Clients) ->
+    {stop, shutdown, Clients};
+handle_info({inet_async, Listener, _, {error, _OutOfDescriptors}}, Clients) ->
+    ok = accept_later(Listener),
+    {noreply, Clients};
+handle_info({accept, Listener}, Clients) ->
+    ok = accept(Listener),
+    {noreply, Clients};
+handle_info({tcp, Socket, Request}, Clients) when map_get(Socket, Clients) =:= asking ->
+    %% Answers have no length. If this fails, so does sending.
+    _ = inet:setopts(Socket, [{packet, raw}]),
+    {noreply, answer(Request, Socket, Clients)};
+handle_info({too_late, Socket}, Clients) when map_get(Socket, Clients) =:= asking ->
+    {noreply, close(Socket, Clients)};
+handle_info({Event, Socket, _}, Clients) when Event =:= tcp; Event =:= tcp_error ->
+    {noreply, close(Socket, Clients)};
+handle_info({tcp_closed, Socket}, Clients) ->
+    {noreply, close(Socket, Clients)};
+handle_info(_, Clients) ->
+    {noreply, Clients}.
+
+%% gen_tcp can only accept by waiting.
+accept(Listener) ->
+    case prim_inet:async_accept(Listener, -1) of
+        {ok, _} -> ok;
+        {error, _OutOfDescriptors} -> accept_later(Listener)
     end.
 
-serve(Socket, Table) ->
-    case is_local(Socket) andalso gen_tcp:recv(Socket, 2, ?REQUEST_MS) of
-        {ok, <<Size:16>>} -> answer(gen_tcp:recv(Socket, Size, ?REQUEST_MS), Socket, Table);
-        _ -> ok
+accept_later(Listener) ->
+    _ = erlang:send_after(?ACCEPT_PAUSE_MS, self(), {accept, Listener}),
+    ok.
+
+admit(Socket, Clients) ->
+    case is_local(Socket) andalso inet:setopts(Socket, [{packet, 2}, {active, once}]) of
+        ok ->
+            _ = erlang:send_after(?REQUEST_MS, self(), {too_late, Socket}),
+            Clients#{Socket => asking};
+        _ ->
+            close(Socket, Clients)
     end.
 
 is_local(Socket) ->
@@ -79,37 +120,46 @@ is_local(Socket) ->
         _ -> false
     end.
 
-answer({ok, <<$x, Node/bits>>}, Socket, Table) ->
-    register_node(Node, Socket, Table);
-answer({ok, <<$z, Name/bits>>}, Socket, Table) ->
-    case ets:lookup(Table, Name) of
-        [{_, Node}] -> gen_tcp:send(Socket, [$w, 0, Node]);
-        [] -> gen_tcp:send(Socket, [$w, 1])
+answer(<<$x, Node/bits>>, Socket, Clients) ->
+    register_node(Node, Socket, Clients);
+answer(<<$z, Name/bits>>, Socket, Clients) ->
+    case lists:keyfind(Name, 1, maps:values(Clients)) of
+        {_, Node} -> reply([$w, 0, Node], Socket, Clients);
+        false -> reply([$w, 1], Socket, Clients)
     end;
-answer({ok, <<$n>>}, Socket, Table) ->
+answer(<<$n>>, Socket, Clients) ->
     Lines = [
         ["name ", Name, " at port ", integer_to_list(Port), $\n]
-     || {Name, <<Port:16, _/bits>>} <- ets:tab2list(Table)
+     || {Name, <<Port:16, _/bits>>} <- maps:values(Clients)
     ],
-    gen_tcp:send(Socket, [<<(epmesh_connector:epmd_port()):32>> | Lines]);
-answer({ok, <<$k>>}, Socket, _Table) ->
+    reply([<<(epmesh_connector:epmd_port()):32>> | Lines], Socket, Clients);
+answer(<<$k>>, Socket, Clients) ->
     %% As an epmd that has a node.
-    gen_tcp:send(Socket, "NO");
-answer(_Unknown, _Socket, _Table) ->
-    ok.
+    reply("NO", Socket, Clients);
+answer(_Unknown, Socket, Clients) ->
+    close(Socket, Clients).
 
 %% The fields of ALIVE2_REQ are those of PORT2_RESP. The name lasts as long as the connection.
-register_node(<<_:32, Highest:16, _:16, N:16, Name:N/binary, _/bits>> = Node, Socket, Table) ->
-    case ets:insert_new(Table, {Name, Node}) of
-        true ->
+register_node(<<_:32, Highest:16, _:16, N:16, Name:N/binary, _/bits>> = Node, Socket, Clients) ->
+    IsFree = not lists:keymember(Name, 1, maps:values(Clients)),
+    case IsFree andalso inet:setopts(Socket, [{active, once}]) of
+        ok ->
+            %% A failure arrives as a message.
             _ = gen_tcp:send(Socket, alive_response(0, Highest)),
-            _ = gen_tcp:recv(Socket, 0),
-            ets:delete(Table, Name);
-        false ->
-            gen_tcp:send(Socket, alive_response(1, Highest))
+            Clients#{Socket := {Name, Node}};
+        _ ->
+            reply(alive_response(1, Highest), Socket, Clients)
     end;
-register_node(_Malformed, _Socket, _Table) ->
-    ok.
+register_node(_Malformed, Socket, Clients) ->
+    close(Socket, Clients).
+
+reply(Answer, Socket, Clients) ->
+    _ = gen_tcp:send(Socket, Answer),
+    close(Socket, Clients).
+
+close(Socket, Clients) ->
+    ok = gen_tcp:close(Socket),
+    maps:remove(Socket, Clients).
 
 alive_response(Result, Highest) when Highest >= 6 ->
     <<$v, Result, (3 + rand:uniform(1 bsl 31)):32>>;
