@@ -7,6 +7,7 @@
 -module(epmesh_boot).
 
 -export([is_configured/0, connect/0, resume/0, is_kernel_started/0, skips/1]).
+-export([claim_variable/0]).
 
 -define(POLL_MS, 5).
 -define(CONTROLLER_MS, 100).
@@ -18,7 +19,22 @@ is_configured() ->
         lists:member(net_kernel:epmd_module(), [epmesh_epmd, epmdless_client, epmdless_static]).
 
 variable() ->
-    string:trim(os:getenv("EPMESH_AUTO_CONNECT", "")).
+    string:trim(os:getenv("EPMESH_AUTO_CONNECT", os:getenv(claimed(), ""))).
+
+%% Keeps the variable from the nodes that this one starts, as with peer:start. Its value stays in
+%% the environment, since nothing else outlasts init:restart.
+-spec claim_variable() -> true.
+claim_variable() ->
+    case os:getenv("EPMESH_AUTO_CONNECT") of
+        false ->
+            true;
+        Value ->
+            true = os:putenv(claimed(), Value),
+            os:unsetenv("EPMESH_AUTO_CONNECT")
+    end.
+
+claimed() ->
+    "_EPMESH_AUTO_CONNECT_" ++ os:getpid().
 
 %% Other hosts do not learn a loopback name, so no peer would notice that containers of two hosts
 %% share one. The variable leaves such nodes out.
@@ -29,7 +45,7 @@ skips(Node) ->
 %% Called by net_kernel while it starts.
 -spec connect() -> ok.
 connect() ->
-    _ = is_wanted() andalso start_holding(self()),
+    _ = (is_wanted() orelse displaced() =/= []) andalso start_holding(self()),
     ok.
 
 %% Called by the application, whose last run may have taken the client's processes with it.
@@ -55,13 +71,28 @@ start_holding(Kernel) ->
 hold(Kernel) ->
     lists:foreach(fun erlang:suspend_process/1, boot_process()),
     Kernel ! {self(), holds},
-    {_, Monitor} = spawn_monitor(fun() ->
-        await_kernel(Kernel) andalso epmesh_autoconnect:await(start_child())
-    end),
+    {_, Monitor} = spawn_monitor(fun() -> await_kernel(Kernel) andalso before_applications() end),
     receive
         {'DOWN', Monitor, process, _, _} -> ok
     after epmesh_autoconnect:longest_start_ms() -> ok
     end.
+
+before_applications() ->
+    lists:foreach(fun report_displaced/1, displaced()),
+    epmesh_autoconnect:await(resume()).
+
+%% Erlang takes the first -epmd_module, which is that of ERL_AFLAGS, and ignores the others.
+displaced() ->
+    Given = lists:usort([Module || {epmd_module, [Module | _]} <- init:get_arguments()]),
+    Running = ["epmesh_epmd", atom_to_list(net_kernel:epmd_module())],
+    [Module || not epmesh_own:is_tool(), Module <- Given -- Running].
+
+report_displaced(Module) ->
+    logger:warning(
+        "epmesh: this node ignores its -epmd_module ~ts, because ~ts comes first and Erlang uses "
+        "only one. Remove that flag, or to keep it, remove the client from ERL_AFLAGS.",
+        [Module, net_kernel:epmd_module()]
+    ).
 
 %% Of the processes that init has started, only this one has no name. It ends with the boot.
 boot_process() ->
