@@ -41,7 +41,12 @@ spec:
       containers:
         - name: app
           image: registry.example.org/erlang:27
-          command: [erl, -noinput, -name, "app@$(POD_IP)", -setcookie, "$(COOKIE)"]
+          command:
+            - sh
+            - -c
+            - |
+              case $POD_IP in *:*) proto=inet6_tcp ;; *) proto=inet_tcp ;; esac
+              exec erl -noinput -proto_dist $proto -name "app@$POD_IP" -setcookie "$COOKIE"
           volumeMounts:
             - {name: epmesh-client, mountPath: /epmesh, readOnly: true}
           env:

@@ -88,7 +88,7 @@ describe() ->
 inherited_port(Same, Same) -> "";
 inherited_port(_, _) -> ":" ++ integer_to_list(epmd_port()) ++ " (the port of ERL_EPMD_PORT)".
 
-%% Parses HOST or [ADDRESS], with or without :PORT.
+%% Parses HOST or [ADDRESS], with or without :PORT. An IPv6 address without brackets has no port.
 -spec parse(string(), inet:port_number()) -> {ok, peer()} | {error, {bad_peer, string()}}.
 parse(Text, DefaultPort) ->
     Pattern = "^(?:\\[([0-9A-Fa-f:.]+)\\]|([^\\s:\\[\\]]+))(?::([0-9]{1,5}))?$",
@@ -96,7 +96,14 @@ parse(Text, DefaultPort) ->
         {match, [V6, Name]} -> peer(Text, V6 ++ Name, DefaultPort);
         {match, [V6]} -> peer(Text, V6, DefaultPort);
         {match, [V6, Name, Port]} -> peer(Text, V6 ++ Name, list_to_integer(Port));
-        nomatch -> {error, {bad_peer, Text}}
+        nomatch -> bare_ipv6(Text, DefaultPort)
+    end.
+
+%% As Kubernetes gives a hostIP.
+bare_ipv6(Text, Port) ->
+    case inet:parse_ipv6strict_address(Text) of
+        {ok, Address} -> {ok, {[Address], Port}};
+        {error, einval} -> {error, {bad_peer, Text}}
     end.
 
 peer(_Text, Host, Port) when Port >= 1, Port =< 65535 ->
