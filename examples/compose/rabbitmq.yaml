@@ -1,5 +1,5 @@
 # Three unmodified RabbitMQ brokers, on one host or several, with one peer on each host.
-# docs/containers.md has the steps.
+# docs/containers.md has the steps. Across hosts, quorum queues work, but stream queues do not.
 name: epmesh-rabbitmq
 
 x-broker: &broker

@@ -131,10 +131,10 @@ rabbit(Dir, Scripts) ->
         {"RABBITMQ_LOG_BASE", In("logs")},
         {"RABBITMQ_LOGS", "-"},
         {"RABBITMQ_CONFIG_FILE", In("rabbitmq")},
-        {"RABBITMQ_ENABLED_PLUGINS_FILE", In("plugins")},
-        {"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", Module}
+        {"RABBITMQ_ENABLED_PLUGINS_FILE", In("plugins")}
     ],
-    Broker = spawned(filename:join(Scripts, "rabbitmq-server"), [], Dir, Env),
+    Client = {"ERL_AFLAGS", Module ++ " " ++ os:getenv("ERL_AFLAGS", "")},
+    Broker = spawned(filename:join(Scripts, "rabbitmq-server"), [], Dir, [Client | Env]),
     Tool = filename:join(Scripts, "rabbitmqctl"),
     %% There is no epmd where the tool looks for one. Only the module knows where the peer is.
     Elsewhere = [
@@ -142,7 +142,7 @@ rabbit(Dir, Scripts) ->
         {"EPMESH_PEER", "127.0.0.1:" ++ integer_to_list(Port)}
     ],
     Alone = lists:keydelete("ERL_EPMD_PORT", 1, Env) ++ Elsewhere,
-    Ctl = fun(Args) -> run(Tool, Args, Dir, [{"RABBITMQ_CTL_ERL_ARGS", Module} | Alone]) end,
+    Ctl = fun(Args) -> run(Tool, Args, Dir, [Client | Alone]) end,
     Running = ["eval", "{node(), rabbit:is_running()}."],
     epmesh_world:until(fun() -> Ctl(Running) =:= {0, <<"{rabbit@localhost,true}\n">>} end),
     ?assertMatch({69, _}, run(Tool, Running, Dir, Alone)),

@@ -294,12 +294,9 @@ final class Applications {
             Recipe recipe = Recipe.read(PAGE, "RabbitMQ without a list of hosts");
             String env = way.adapt(recipe.file("rabbitmq-env.conf"));
             if (way == Way.CLIENT) {
-                for (String program : new String[] {"SERVER_ADDITIONAL", "CTL"}) {
-                    String line =
-                            "RABBITMQ_%s_ERL_ARGS=\"-pa …/epmesh/ebin %s\"\n"
-                                    .formatted(program, FLAGS);
-                    env += withClient(host, quote(CLIENT_PAGE, line));
-                }
+                String line =
+                        "export ERL_AFLAGS=\"-pa …/epmesh/ebin %s $ERL_AFLAGS\"\n".formatted(FLAGS);
+                env += withClient(host, quote(CLIENT_PAGE, line));
             }
             write(host, "rabbitmq-env.conf", env);
             String conf = recipe.file("rabbitmq.conf");
