@@ -3,6 +3,7 @@ package io.epmesh.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.node.Samples;
 import io.epmesh.node.mesh.DivergenceTimes;
 import io.epmesh.node.mesh.FakeMesh;
@@ -73,7 +74,7 @@ class StatusCommandTest {
                                 List.of(),
                                 List.of(),
                                 DivergenceTimes.Summary.NONE,
-                                Samples.NOT_JOINED.problems()));
+                                NetworkReport.of(Samples.NOT_JOINED.problems())));
         mesh.readiness = _ -> Samples.NOT_JOINED;
         assertThat(run("status")).isZero();
         assertThat(out.toString(UTF_8))

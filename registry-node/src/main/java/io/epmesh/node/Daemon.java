@@ -180,7 +180,7 @@ public final class Daemon {
                 new Convergence(
                         replication::table,
                         reach -> replication.running().standings(reach),
-                        registry.network()::joinProblems),
+                        registry.network()::report),
                 new ReplicatedMesh.ThisPeer(
                         task -> Thread.ofVirtual().name("resolve").start(task),
                         host -> registry.readiness(dns, introduction, host),

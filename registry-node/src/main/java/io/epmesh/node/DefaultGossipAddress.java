@@ -3,7 +3,7 @@ package io.epmesh.node;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.base.system.ReachableAddress;
 import io.epmesh.gossip.discovery.JoinTarget;
-import io.epmesh.gossip.jgroups.JGroupsNetwork;
+import io.epmesh.gossip.discovery.MeshNetwork;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.Subnet;
 import java.net.Inet6Address;
@@ -32,8 +32,8 @@ final class DefaultGossipAddress {
     }
 
     /// Returns the current address, and tells the network where else to listen.
-    InetAddress follow(Configuration configuration, JGroupsNetwork network) {
-        seeds = network.namedHosts();
+    InetAddress follow(Configuration configuration, MeshNetwork network) {
+        seeds = network.search().namedHosts();
         if (waitsForCallers(configuration)) {
             boolean hasKey = configuration.gossip().key().isPresent();
             List<InetAddress> own = OwnAddresses.nonLoopback();
@@ -52,7 +52,7 @@ final class DefaultGossipAddress {
                             .findFirst()
                             .map(List::of)
                             .orElseGet(() ->
-                                    network.rememberedHosts().stream()
+                                    network.search().rememberedHosts().stream()
                                             .limit(MAX_REMEMBERED_HOSTS)
                                             .toList());
         } else {

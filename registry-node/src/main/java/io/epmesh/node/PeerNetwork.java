@@ -9,7 +9,10 @@ import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot;
 import io.epmesh.gossip.Snapshot.OwnerView;
+import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.MeshNetwork;
+import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.gossip.discovery.NetworkSettings;
 import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.gossip.journal.Identity;
@@ -54,7 +57,7 @@ final class PeerNetwork {
     private volatile InetAddress chosen;
 
     /// The network of the current identity; empty before the first.
-    private volatile Optional<JGroupsNetwork> network = Optional.empty();
+    private volatile Optional<MeshNetwork> network = Optional.empty();
 
     PeerNetwork(Configuration configuration, LocalNodes nodes) {
         this.configuration = configuration;
@@ -71,21 +74,21 @@ final class PeerNetwork {
         listeners.add(listener);
     }
 
-    Optional<JGroupsNetwork> current() {
+    Optional<MeshNetwork> current() {
         return network;
     }
 
-    List<JoinProblem> joinProblems() {
+    NetworkReport report() {
         List<JoinProblem> missing =
                 Stream.of(forGossip, forNodes).flatMap(it -> it.problem().stream()).toList();
         return missing.isEmpty()
-                ? network.map(JGroupsNetwork::problems).orElse(List.of())
-                : missing;
+                ? network.map(MeshNetwork::report).orElse(NetworkReport.EMPTY)
+                : NetworkReport.of(missing);
     }
 
     /// {@return the file with the addresses of other peers, if it cannot be written}
     Optional<UnwrittenFile> unwritten() {
-        return network.flatMap(JGroupsNetwork::rememberFailure)
+        return network.flatMap(it -> it.search().rememberFailure())
                 .map(it -> UnwrittenFile.Kind.PEERS.failed(peersFile(), it));
     }
 
@@ -115,7 +118,7 @@ final class PeerNetwork {
     /// @param onNewKey called when the key file has changed
     Network create(Identity identity, Consumer<MeshKey> onNewKey) {
         Configuration.Gossip gossip = configuration.gossip();
-        JGroupsNetwork created =
+        MeshNetwork created =
                 new JGroupsNetwork(
                         new NetworkSettings(
                                 gossip.meshName(),
@@ -207,10 +210,10 @@ final class PeerNetwork {
     /// Passes the changed gossip addresses of other peers to the network. A peer talks to few
     /// others, but must be able to reach any.
     void published(Snapshot snapshot, Changes changes) {
-        network.ifPresent(it -> learnAddresses(snapshot, changes, it));
+        network.ifPresent(it -> learnAddresses(snapshot, changes, it.search().book()));
     }
 
-    private static void learnAddresses(Snapshot snapshot, Changes changes, JGroupsNetwork to) {
+    private static void learnAddresses(Snapshot snapshot, Changes changes, AddressBook to) {
         for (Map.Entry<PeerId, Set<Key>> changed : changes.entries().entrySet()) {
             OwnerView owner = snapshot.owners().get(changed.getKey());
             if (owner != null

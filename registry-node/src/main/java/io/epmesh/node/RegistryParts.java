@@ -109,7 +109,7 @@ record RegistryParts(
         Readiness own =
                 new Readiness(
                         hasJoined,
-                        network.joinProblems(),
+                        network.report().problems(),
                         dns.isPending(host),
                         dns.omittedHosts(),
                         unwritten(dns));

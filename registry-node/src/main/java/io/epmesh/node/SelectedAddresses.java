@@ -4,7 +4,7 @@ import io.epmesh.base.network.Addresses;
 import io.epmesh.base.system.AddressPreference;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.JoinProblem;
-import io.epmesh.gossip.jgroups.JGroupsNetwork;
+import io.epmesh.gossip.discovery.MeshNetwork;
 import io.epmesh.node.config.AddressSelector;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.ConfigurationKey;
@@ -43,12 +43,12 @@ final class SelectedAddresses {
     }
 
     /// Selects again. While nothing matches, the last addresses stay.
-    void follow(PeerId self, JGroupsNetwork network) {
+    void follow(PeerId self, MeshNetwork network) {
         if (selectors.isEmpty()) {
             return;
         }
         if (kept == null) {
-            kept = saved.load(self, network.rememberedHosts());
+            kept = saved.load(self, network.search().rememberedHosts());
             saved.save(kept);
         }
         Optional<List<InetAddress>> found = select(kept, network);
@@ -72,14 +72,16 @@ final class SelectedAddresses {
         isMissing = found.isEmpty();
     }
 
-    private Optional<List<InetAddress>> select(List<InetAddress> first, JGroupsNetwork network) {
+    private Optional<List<InetAddress>> select(List<InetAddress> first, MeshNetwork network) {
         List<InetAddress> others =
-                Stream.concat(network.rememberedHosts().stream(), network.foundHosts().stream())
+                Stream.concat(
+                                network.search().rememberedHosts().stream(),
+                                network.search().foundHosts().stream())
                         .toList();
         return AddressSelector.selectAll(
                 selectors,
                 new AddressPreference(
-                        first, network.namedHosts(), others, current.orElse(List.of())));
+                        first, network.search().namedHosts(), others, current.orElse(List.of())));
     }
 
     /// An address that has left this host is a floating one, so the peer does not return to it.

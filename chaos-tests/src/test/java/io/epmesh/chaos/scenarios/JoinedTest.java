@@ -28,6 +28,32 @@ final class JoinedTest {
         }
     }
 
+    @Test
+    void peer_returnsWithAnotherKey_hasNotJoined_andDoctorNamesTheKeyOnBothSides()
+            throws Exception {
+        try (Hosts hosts = Hosts.start(2)) {
+            follow(
+                    new RecipeRun(hosts),
+"""
+h1$ epmesh keys new ../mesh.pem
+h1$ epmesh start --key-file ../mesh.pem --join 10.0.0.1
+h2$ epmesh start --key-file ../mesh.pem --join 10.0.0.1
+h2$ epmesh wait --timeout HANG
+h2$ ^C
+h2$ epmesh keys new other.pem
+h2$ epmesh start --key-file other.pem --join 10.0.0.1
+h2$ epmesh doctor
+WRONG join …: has a different key
+h1$ epmesh doctor
+WRONG peer h2: has a different key
+h2$ epmesh wait --timeout 1s 2>&1; echo $?
+…not joined after 1s: join …another mesh's key…
+1
+h1$ epmesh wait --timeout HANG
+""");
+        }
+    }
+
     private static void newPeer_thatReachesNobody_waits(RecipeRun run) throws Exception {
         follow(
                 run,

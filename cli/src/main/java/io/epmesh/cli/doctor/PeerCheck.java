@@ -137,12 +137,7 @@ final class PeerCheck {
         }
         switch (answer) {
             case SAME -> ok(step, "has the same key");
-            case OTHER ->
-                    wrong(
-                            step,
-                            "has a different key",
-                            "copy one key file to all hosts; for a new one, follow 'Keys' in"
-                                    + " docs/operations.md");
+            case OTHER -> wrong(step, "has a different key", OtherKeys.ADVICE);
             case SILENT ->
                     wrong(
                             step,
@@ -184,6 +179,7 @@ final class PeerCheck {
         for (int i = 0; i < others.size(); i++) {
             checkReachable(others.get(i), failures.get(i).join(), peer.status());
         }
+        OtherKeys.ofStrangers(others, peer.status(), results);
         DuplicateHostNames.check(peer.peers(), results);
         new PeerNetworks(inspector, results).check(peer.peers());
         peer.peers().stream()
@@ -252,6 +248,8 @@ final class PeerCheck {
         boolean isSilent = status.silent().stream().anyMatch(it -> it.id().equals(other.id()));
         if (HostPort.parseAddress(other.gossipAddress()).isEmpty()) {
             wrong(step, "advertises no usable address", "correct gossip-advertise there");
+        } else if (OtherKeys.has(other, status)) {
+            wrong(step, "has a different key", OtherKeys.ADVICE);
         } else if (failure.isPresent() && other.state() == PeerEntry.State.UP && !isSilent) {
             results.note(
                     step,

@@ -8,6 +8,7 @@ import java.net.SocketException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ public final class InitialDiscovery {
 
     private final List<JoinTarget> targets;
     private final Supplier<Map<JoinTarget, List<InetSocketAddress>>> answers;
+    private final BooleanSupplier isKeyRefused;
     private final LongSupplier nanoTime;
 
     /// Null until the file of known peers has been read.
@@ -52,10 +54,13 @@ public final class InitialDiscovery {
     }
 
     /// @param answers the addresses of the targets that have answered
+    /// @param isKeyRefused whether the mesh has answered, but has another key
     public InitialDiscovery(
             List<JoinTarget> targets,
             Supplier<Map<JoinTarget, List<InetSocketAddress>>> answers,
+            BooleanSupplier isKeyRefused,
             LongSupplier nanoTime) {
+        this.isKeyRefused = isKeyRefused;
         this.targets = targets;
         this.answers = answers;
         this.nanoTime = nanoTime;
@@ -95,15 +100,22 @@ public final class InitialDiscovery {
         return isOnlySeed;
     }
 
+    /// Whether an earlier run has met other peers. False until the port is open.
+    public boolean remembersOthers() {
+        List<InetSocketAddress> known = remembered;
+        Listening own = port;
+        return known != null && own != null && !known.stream().allMatch(own::isAt);
+    }
+
     private boolean hasEnded() {
         List<InetSocketAddress> known = remembered;
         Listening own = port;
         if (known == null || own == null) {
             return known != null && known.isEmpty() && targets.isEmpty();
         }
-        return known.stream().allMatch(own::isAt)
-                ? isOnlySeed()
-                : nanoTime.getAsLong() - own.since() >= REJOIN_NANOS;
+        return remembersOthers()
+                ? nanoTime.getAsLong() - own.since() >= REJOIN_NANOS && !isKeyRefused.getAsBoolean()
+                : isOnlySeed();
     }
 
     private boolean namesOnly(Listening own) {

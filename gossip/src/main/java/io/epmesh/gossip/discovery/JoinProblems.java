@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Collectors;
 
 /// Collects what keeps this peer from finding others, and logs each problem once. Thread-safe.
 public final class JoinProblems {
@@ -22,6 +23,8 @@ public final class JoinProblems {
 
     /// A source may list thousands of dead addresses. A few examples show what is wrong.
     private static final int MAX_EXAMPLES = 3;
+
+    private static final int MAX_OTHER_KEYS = 64;
 
     /// A partition stalls the one or two connections to a host. If more stall, small packets have
     /// opened new ones in between.
@@ -35,6 +38,13 @@ public final class JoinProblems {
     private final Cache<InetAddress, Integer> stalls =
             Caffeine.newBuilder()
                     .maximumSize(AddressBook.MAX_MET)
+                    .expireAfterWrite(Duration.ofMinutes(1))
+                    .executor(Runnable::run)
+                    .build();
+
+    private final Cache<InetAddress, String> otherKeys =
+            Caffeine.newBuilder()
+                    .maximumSize(MAX_OTHER_KEYS)
                     .expireAfterWrite(Duration.ofMinutes(1))
                     .executor(Runnable::run)
                     .build();
@@ -70,8 +80,32 @@ public final class JoinProblems {
         }
     }
 
+    /// A dial has failed. A refused key stays the reason until the address answers: a mesh that
+    /// goes down afterwards does not make the key right.
     public void failed(InetSocketAddress address, DialFailure failure) {
-        dials.put(address, failure);
+        dials.asMap()
+                .merge(
+                        address,
+                        failure,
+                        (old, _) -> old.step() == DialFailure.Step.KEY ? old : failure);
+    }
+
+    /// The addresses at which this peer has found another key.
+    Set<InetSocketAddress> refusingKey() {
+        return dials.asMap().entrySet().stream()
+                .filter(it -> it.getValue().step() == DialFailure.Step.KEY)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    /// A connection to or from a host failed, because that has another key.
+    public void otherKey(InetAddress host) {
+        otherKeys.put(host, Addresses.text(host));
+    }
+
+    /// The hosts that have used another key in the last minute.
+    List<String> otherKeys() {
+        return otherKeys.asMap().values().stream().sorted().toList();
     }
 
     public void answered(InetSocketAddress address) {
@@ -147,7 +181,7 @@ public final class JoinProblems {
                             target,
                             "cannot connect to " + where,
                             "start the peer there, or open its gossip port to this host");
-            case TLS ->
+            case TLS, KEY ->
                     new JoinProblem(
                             target,
                             "connected, but TLS fails with " + where,

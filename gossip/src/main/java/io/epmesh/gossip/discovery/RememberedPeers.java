@@ -2,13 +2,16 @@ package io.epmesh.gossip.discovery;
 
 import io.epmesh.base.files.AtomicFile;
 import io.epmesh.base.network.HostPort;
+import io.epmesh.gossip.transport.MeshKey;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,19 +19,27 @@ import java.util.stream.Collectors;
 
 /// The file in which a peer stores the addresses of other peers. With it a mesh forms again after
 /// all peers were down, even if the seeds no longer exist. One `address:port` a line, IPv6 in
-/// brackets. Best effort: the first failure is logged, and the peer continues without. Confined to
-/// the thread `gossip-join`, except for [#failure].
+/// brackets. A line `key HEX` has a tag of the key with which they were met; older peers skip it.
+///
+/// Best effort: the first failure is logged, and the peer continues without. Confined to the thread
+/// `gossip-join`, except for [#failure].
 public final class RememberedPeers {
     static final int MAX = 256;
 
     private static final System.Logger LOG = System.getLogger(RememberedPeers.class.getName());
     private static final int MAX_FILE_BYTES = 64 * 1_024;
+    private static final String KEY_LINE = "key ";
+    private static final byte[] TAGGED = "peers".getBytes(StandardCharsets.UTF_8);
 
     private final Path file;
 
     /// The addresses in the file.
     private Set<InetSocketAddress> stored = Set.of();
 
+    /// In hexadecimal; empty if the key is not known.
+    private String keyTag = "";
+
+    private String storedKeyTag = "";
     private boolean warned;
     private volatile Optional<IOException> failure = Optional.empty();
 
@@ -42,8 +53,16 @@ public final class RememberedPeers {
             if (Files.size(file) > MAX_FILE_BYTES) {
                 throw new IOException("larger than %d bytes".formatted(MAX_FILE_BYTES));
             }
+            List<String> lines = Files.readAllLines(file);
+            keyTag =
+                    lines.stream()
+                            .filter(it -> it.matches(KEY_LINE + "[0-9a-f]{64}"))
+                            .map(it -> it.substring(KEY_LINE.length()))
+                            .findFirst()
+                            .orElse("");
+            storedKeyTag = keyTag;
             List<InetSocketAddress> addresses =
-                    Files.readAllLines(file).stream()
+                    lines.stream()
                             .flatMap(line -> HostPort.parseAddress(line.strip()).stream())
                             .filter(it -> it.getPort() != 0)
                             .limit(MAX)
@@ -58,11 +77,24 @@ public final class RememberedPeers {
         }
     }
 
+    /// Whether the peers were met with an identity of this key file.
+    boolean wereMetWith(MeshKey key) {
+        return !keyTag.isEmpty() && key.made(HexFormat.of().parseHex(keyTag), TAGGED);
+    }
+
+    /// Notes for the next [#store] that other peers accept this key.
+    void metWith(MeshKey key) {
+        keyTag = HexFormat.of().formatHex(key.tag(TAGGED));
+    }
+
     /// Writes the addresses if they have changed. An empty list never replaces others.
     public void store(Set<InetSocketAddress> addresses) {
         try {
-            if (!addresses.isEmpty() && !addresses.equals(stored)) {
-                AtomicFile.write(file, text(addresses));
+            if (!addresses.isEmpty()
+                    && !(addresses.equals(stored) && keyTag.equals(storedKeyTag))) {
+                AtomicFile.write(
+                        file, text(addresses) + (keyTag.isEmpty() ? "" : KEY_LINE + keyTag + "\n"));
+                storedKeyTag = keyTag;
                 stored = addresses;
             }
             failure = Optional.empty();

@@ -1,18 +1,18 @@
 package io.epmesh.gossip.jgroups;
 
 import io.epmesh.base.threads.IoThread;
-import io.epmesh.gossip.Network;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.discovery.AddressBook;
 import io.epmesh.gossip.discovery.Beacon;
 import io.epmesh.gossip.discovery.Beacons;
-import io.epmesh.gossip.discovery.InitialDiscovery;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.JoinProblems;
 import io.epmesh.gossip.discovery.JoinTarget;
 import io.epmesh.gossip.discovery.JoinWarnings;
+import io.epmesh.gossip.discovery.MeshNetwork;
+import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.gossip.discovery.NetworkSettings;
-import io.epmesh.gossip.discovery.RememberedPeers;
+import io.epmesh.gossip.discovery.PeerSearch;
 import io.epmesh.gossip.discovery.Seeds;
 import io.epmesh.gossip.transport.GossipPort;
 import io.epmesh.gossip.transport.Hello;
@@ -24,27 +24,24 @@ import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 
-/// A [Network] over a JGroups channel ([GossipChannel]).
+/// The default network, over a JGroups channel with our own transport ([GossipChannel]).
 ///
 /// The thread `gossip-join` owns the channel from the first attempt to listen until it is closed.
 /// This thread and the event loop of the [GossipPort] call the listener, which may only enqueue.
-public final class JGroupsNetwork implements Network {
+public final class JGroupsNetwork implements MeshNetwork {
     /// Maximum size of a message in bytes. Longer ones are dropped and counted.
     public static final int MAX_MESSAGE_BYTES = 512 * 1_024;
 
@@ -87,11 +84,10 @@ public final class JGroupsNetwork implements Network {
     private final NetworkSettings settings;
     private final Consumer<InetSocketAddress> onBound;
     private final Consumer<MeshKey> onKey;
+    private final PeerSearch search;
     private final AddressBook book;
-    private final JoinProblems problems = new JoinProblems();
+    private final JoinProblems problems;
     private final Seeds seeds;
-    private final InitialDiscovery search;
-    private final Optional<RememberedPeers> memory;
     private final PortCounters counters = new PortCounters();
     private final LongAdder dropped = new LongAdder();
     private final LongAdder failedJoins = new LongAdder();
@@ -106,7 +102,6 @@ public final class JGroupsNetwork implements Network {
     private volatile @Nullable NettyTransport transport;
 
     private volatile List<InetAddress> extraAddresses = List.of();
-    private volatile List<InetAddress> rememberedHosts = List.of();
 
     private @Nullable KeyFile keyFile; // owned by the thread gossip-join
     private final JoinWarnings warnings = new JoinWarnings(); // owned by the thread gossip-join
@@ -134,12 +129,11 @@ public final class JGroupsNetwork implements Network {
         this.timing = timing;
         this.settings = settings;
         this.onBound = onBound;
-        this.onKey = onKey;
-        this.book = new AddressBook(settings.self(), System::nanoTime, new SplittableRandom());
-        this.seeds = new Seeds(settings.join().targets(), book, problems, timing.source());
-        this.search =
-                new InitialDiscovery(settings.join().targets(), seeds::answers, System::nanoTime);
-        this.memory = settings.join().remembered().map(RememberedPeers::new);
+        this.search = new PeerSearch(settings, timing.alone(), timing.source());
+        this.onKey = onKey.andThen(search::use);
+        this.book = search.book();
+        this.problems = search.problems();
+        this.seeds = search.seeds();
     }
 
     @Override
@@ -158,120 +152,57 @@ public final class JGroupsNetwork implements Network {
         return Optional.ofNullable(listening);
     }
 
-    /// Messages that were not sent since the start: they were too long, the peer's address was
-    /// unknown, or this peer did not listen yet. Later losses are not known.
-    ///
-    /// @return a count that only rises
+    @Override
     public long dropped() {
         return dropped.sum();
     }
 
+    @Override
     public PortCounters counters() {
         return counters;
     }
 
-    /// Failed attempts to join since the start.
-    ///
-    /// @return a count that only rises
+    @Override
     public long failedJoins() {
         return failedJoins.sum();
     }
 
-    /// Connections and frames that were refused since the last attempt to join.
-    ///
-    /// @return a count that restarts with each attempt to join
+    @Override
     public long refused() {
         NettyTransport now = transport;
         return now == null ? 0 : now.refused();
     }
 
-    /// The addresses of the hosts that `join` names, as far as they are resolved.
-    public List<InetAddress> namedHosts() {
-        return seeds
-                .of(it ->
-                        it instanceof JoinTarget.Peer
-                                || it instanceof JoinTarget.DnsName
-                                || it instanceof JoinTarget.Service)
-                .stream()
-                .map(InetSocketAddress::getAddress)
-                .toList();
+    @Override
+    public PeerSearch search() {
+        return search;
     }
 
-    /// The hosts that any target of `join` has given, including shared lists and multicast.
-    public List<InetAddress> foundHosts() {
-        return seeds.of(_ -> true).stream().map(InetSocketAddress::getAddress).toList();
-    }
-
-    /// The hosts where earlier runs met peers.
-    public List<InetAddress> rememberedHosts() {
-        return rememberedHosts;
-    }
-
-    /// Why the addresses of the peers that were met cannot be saved; empty if they can.
-    public Optional<IOException> rememberFailure() {
-        return memory.flatMap(RememberedPeers::failure);
-    }
-
-    /// Sets further addresses of this host at which peers may connect. It applies within seconds.
+    @Override
     public void alsoListenOn(List<InetAddress> addresses) {
         extraAddresses = List.copyOf(addresses);
     }
 
-    /// For each family, the address to which another peer connected first since the port was bound.
+    @Override
     public List<InetAddress> firstCalledAt() {
         return Optional.ofNullable(transport)
                 .map(it -> it.port().firstCalledAt())
                 .orElse(List.of());
     }
 
-    /// The sources and paths that fail and, while this peer is alone, why it meets no other.
-    public List<JoinProblem> problems() {
-        List<JoinProblem> all = new ArrayList<>(problems.ofSources());
-        all.addAll(problems.ofPaths());
-        if (book.living().isEmpty()) {
-            seeds.all()
-                    .forEach((target, addresses) ->
-                            all.addAll(problems.ofDials(target.label(), toReport(addresses))));
-        }
-        return all;
-    }
-
-    /// Leaves out this peer itself, and adds a seed's other port if something listens there.
-    private List<InetSocketAddress> toReport(List<InetSocketAddress> addresses) {
-        Stream<InetSocketAddress> others =
-                addresses.stream()
-                        .flatMap(it -> seeds.alternativeTo(it).stream())
-                        .filter(problems::failedAfterConnecting);
-        return Stream.concat(
-                        others,
-                        addresses.stream()
-                                .limit(AddressBook.MAX_PER_SOURCE)
-                                .filter(it -> !search.isSelf(it)))
-                .toList();
-    }
-
-    /// The number of addresses that the targets of `join` stand for.
-    int candidates() {
-        return seeds.of(_ -> true).size();
-    }
-
-    /// Adds an address that the mesh knows, since most peers have never contacted this one.
-    /// Thread-safe.
-    ///
-    /// @param incarnation of the run that was heard of
-    /// @param listens where it is dialled, resolved
-    public void learn(PeerId peer, long incarnation, InetSocketAddress listens) {
-        book.learn(peer, incarnation, listens);
+    @Override
+    public NetworkReport report() {
+        return search.report();
     }
 
     @Override
     public boolean mayStartAlone() {
-        return search.isOver();
+        return search.initial().isOver();
     }
 
     @Override
     public boolean isOnlySeed() {
-        return search.isOnlySeed();
+        return search.initial().isOnlySeed();
     }
 
     @Override
@@ -325,12 +256,8 @@ public final class JGroupsNetwork implements Network {
 
     /// Joins, again after each failure or change of address, until [#close].
     private void joinLoop(Listener listener) {
-        List<InetSocketAddress> known = memory.map(RememberedPeers::load).orElse(List.of());
-        book.remember(known);
-        search.remember(known);
-        rememberedHosts = known.stream().map(InetSocketAddress::getAddress).toList();
-        try (seeds) {
-            seeds.resolve();
+        try (search) {
+            search.start();
             while (closing.getCount() > 0) {
                 if (attempt(listener)) {
                     continue;
@@ -353,7 +280,6 @@ public final class JGroupsNetwork implements Network {
                 Beacons beacons = beacons(bottom.port())) {
             transport = bottom;
             listening = bottom.port().address();
-            book.listens(bottom.listens());
             search.listens(bottom.port().address(), bottom.listens());
             onBound.accept(bottom.listens());
             MembershipProtocol top = new MembershipProtocol(book, listener);
@@ -439,7 +365,6 @@ public final class JGroupsNetwork implements Network {
             throws InterruptedException, IOException {
         int round = 0;
         long poll = timing.poll().toMillis();
-        long lastPeerSeenAt = System.nanoTime();
         do {
             if (keyFile != null && keyFile.isChanged()) {
                 port.use(keyFile.key());
@@ -451,20 +376,12 @@ public final class JGroupsNetwork implements Network {
             }
             port.alsoListenOn(extraAddresses);
             channel.refresh();
-            if (!book.living().isEmpty()) {
-                lastPeerSeenAt = System.nanoTime();
-                problems.joined();
-            } else if (System.nanoTime() - lastPeerSeenAt > timing.alone().toNanos()) {
-                seeds.all()
-                        .forEach((target, found) ->
-                                problems.logDials(target.label(), toReport(found)));
-            }
-            memory.ifPresent(it -> it.store(book.met()));
+            search.review();
             round++;
         } while (!closing.await(
                         round < FIRST_POLLS ? Math.min(FIRST_POLL_MILLIS, poll) : poll,
                         TimeUnit.MILLISECONDS)
                 && settings.place().get().equals(place));
-        memory.ifPresent(it -> it.store(book.met()));
+        search.review();
     }
 }

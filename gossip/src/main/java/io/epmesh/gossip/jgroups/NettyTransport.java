@@ -272,5 +272,10 @@ final class NettyTransport extends TP implements AutoCloseable {
         public void rejected() {
             refused.increment();
         }
+
+        @Override
+        public void otherKey(InetAddress host) {
+            problems.otherKey(host);
+        }
     }
 }

@@ -375,6 +375,9 @@ final class Connections implements Connection.Owner {
         if (violation && connection.channel().remoteAddress() instanceof InetSocketAddress remote) {
             LOG.log(Level.DEBUG, "gossip: closed the connection with {0}: {1}", remote, cause);
             warnings.failed(remote.getAddress(), cause);
+            if (PeerWarnings.isOtherKey(cause)) {
+                listener.otherKey(remote.getAddress());
+            }
             if (connection.dialled == null && connection.other().isEmpty()) {
                 pendingHellos.misbehaved(remote.getAddress());
             }

@@ -13,19 +13,24 @@ public record DialFailure(Step step, String reason) {
     public enum Step {
         /// TCP connects.
         CONNECT,
-        /// Both sides prove the mesh's key.
+        /// Both sides speak TLS.
         TLS,
+        /// Both sides accept the other's key.
+        KEY,
         /// The called peer answers the hello. Older peers answer only on another connection.
         ANSWER
     }
 
-    static final DialFailure SILENCE = new DialFailure(Step.ANSWER, "it stays silent");
+    /// The other side has sent nothing.
+    public static final DialFailure SILENCE = new DialFailure(Step.ANSWER, "it stays silent");
 
-    static DialFailure of(Step step, Throwable cause) {
+    /// The failure that an exception stands for, if it came at this step.
+    public static DialFailure of(Step step, Throwable cause) {
         // In TLS 1.3 the caller hears that its key was refused only after its own handshake.
         boolean alert = cause.getCause() instanceof SSLException;
+        Step failed = alert ? Step.TLS : step;
         return new DialFailure(
-                alert ? Step.TLS : step,
+                PeerWarnings.isOtherKey(cause) ? Step.KEY : failed,
                 PeerWarnings.incompatibility(cause).map(it -> "it " + it).orElse(reason(cause)));
     }
 

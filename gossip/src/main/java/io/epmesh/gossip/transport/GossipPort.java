@@ -89,6 +89,9 @@ public final class GossipPort implements AutoCloseable {
 
         /// A connection was closed because of what it sent.
         void rejected();
+
+        /// A connection to or from a host failed, because that has another key.
+        void otherKey(InetAddress host);
     }
 
     private final IoThread loop;

@@ -13,10 +13,12 @@ import javax.net.ssl.SSLException;
 
 /// Warns about incompatible peers. Either their key is not this mesh's, usually because their host
 /// did not get the new key file, or they share no protocol version with this peer. Once an hour for
-/// each source. Owned by the event loop.
+/// each source. Thread-safe.
 public final class PeerWarnings {
     private static final System.Logger LOG = System.getLogger(PeerWarnings.class.getName());
     private static final String SAME_KEY = " (expected: the same key-file on all hosts)";
+    private static final String PRESENTS = "presents another mesh's key";
+    private static final String DISTRUSTS = "does not trust this mesh's key";
     private static final int MAX_SOURCES = 256;
 
     private final Cache<InetAddress, String> warned =
@@ -26,14 +28,14 @@ public final class PeerWarnings {
                     .executor(Runnable::run)
                     .build();
 
-    PeerWarnings() {}
+    public PeerWarnings() {}
 
     /// Warns if such a peer is why a connection failed.
-    void failed(InetAddress source, Throwable cause) {
+    public void failed(InetAddress source, Throwable cause) {
         incompatibility(cause)
                 .ifPresent(what -> {
                     if (warned.asMap().putIfAbsent(source, what) == null) {
-                        String expected = cause instanceof ForeignVersionException ? "" : SAME_KEY;
+                        String expected = isOtherKey(cause) ? SAME_KEY : "";
                         LOG.log(
                                 Level.WARNING,
                                 "gossip: {0} {1}",
@@ -43,19 +45,26 @@ public final class PeerWarnings {
                 });
     }
 
+    /// Whether a connection failed because either side refused the other's key.
+    public static boolean isOtherKey(Throwable cause) {
+        return incompatibility(cause)
+                .filter(it -> it.equals(PRESENTS) || it.equals(DISTRUSTS))
+                .isPresent();
+    }
+
     /// What the other peer does, if a failure shows that it is incompatible.
     static Optional<String> incompatibility(Throwable cause) {
         for (Throwable each = cause; each != null; each = each.getCause()) {
             String message = String.valueOf(each.getMessage());
             if (each instanceof ForeignKeyException) {
-                return Optional.of("presents another mesh's key");
+                return Optional.of(PRESENTS);
             }
             if (each instanceof ForeignVersionException) {
                 return Optional.of(message);
             }
             if (each instanceof SSLException
                     && message.toLowerCase(Locale.ROOT).contains("certificate_unknown")) {
-                return Optional.of("does not trust this mesh's key");
+                return Optional.of(DISTRUSTS);
             }
         }
         return Optional.empty();

@@ -22,7 +22,8 @@ class InitialDiscoveryTest {
 
     @Test
     void noJoin_isOver_evenIfThePortDoesNotOpen() {
-        InitialDiscovery search = new InitialDiscovery(List.of(), () -> answers, () -> now);
+        InitialDiscovery search =
+                new InitialDiscovery(List.of(), () -> answers, () -> false, () -> now);
         assertThat(search.isOver()).as("it may have been in a mesh").isFalse();
         search.remember(List.of());
         assertThat(search.isOver()).isTrue();
@@ -72,7 +73,8 @@ class InitialDiscoveryTest {
     }
 
     private InitialDiscovery listening(List<InetSocketAddress> remembered, JoinTarget... targets) {
-        InitialDiscovery search = new InitialDiscovery(List.of(targets), () -> answers, () -> now);
+        InitialDiscovery search =
+                new InitialDiscovery(List.of(targets), () -> answers, () -> false, () -> now);
         search.remember(remembered);
         search.listens(OWN, OWN);
         return search;

@@ -60,7 +60,7 @@ class FailingSourcesTest {
                 Waits.await().until(() -> count(log, url + "a", "no answer within 1 s") > 0);
                 Files.createDirectory(volume);
                 Waits.await().until(() -> count(log, "join file:" + volume, ": works again") > 0);
-                two.await("two problems", _ -> two.network.problems().size() == 2);
+                two.await("two problems", _ -> two.network.report().problems().size() == 2);
                 assertThat(count(log, url + "a", "")).isOne();
                 assertThat(count(log, url + "b", "other users can read it")).isOne();
                 assertThat(count(log, "join file:" + volume, "no such directory")).isOne();

@@ -267,7 +267,7 @@ class JGroupsNetworkTest {
     void send_tooLong_isDroppedAndCounted() throws Exception {
         try (TestPeer peer = TestPeer.start(1)) {
             peer.address();
-            peer.network.learn(new PeerId(9, 9), 1, peer.address());
+            peer.network.search().book().learn(new PeerId(9, 9), 1, peer.address());
             peer.network.send(new PeerId(9, 9), new byte[JGroupsNetwork.MAX_MESSAGE_BYTES + 1]);
             peer.awaitDropped(1);
         }

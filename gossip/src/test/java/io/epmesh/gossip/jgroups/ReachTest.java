@@ -60,7 +60,7 @@ class ReachTest {
             own.lead(peer.address());
             // The hub may dial that address too, so only this peer's dials count.
             long dials = peer.awaitMembers(2).network.counters().dials();
-            peer.network.learn(new PeerId(9, 9), 1, own.address());
+            peer.network.search().book().learn(new PeerId(9, 9), 1, own.address());
             for (String round : List.of("a", "b", "c")) {
                 peer.send(new PeerId(9, 9), "ghost");
                 hub.awaitReceived(round, () -> peer.send(hub.id, round));

@@ -129,7 +129,8 @@ class SeedsTest {
             }
             try (TestPeer two = TestPeer.start(found(2, LOOPBACK, 0, port, Optional.empty()))) {
                 two.awaitMembers(2);
-                assertThat(one.network.candidates()).isLessThanOrEqualTo(MAX_PLACES);
+                assertThat(one.network.search().foundHosts().size())
+                        .isLessThanOrEqualTo(MAX_PLACES);
             }
         }
     }

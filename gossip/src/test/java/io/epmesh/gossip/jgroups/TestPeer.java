@@ -104,12 +104,14 @@ final class TestPeer implements Network.Listener, AutoCloseable {
             List<String> words = List.of(line.split(" ", -1));
             PeerId peer = PeerId.parse(words.get(0));
             if (!peer.equals(id)) {
-                network.learn(
-                        peer,
-                        Long.parseLong(words.get(1)),
-                        new InetSocketAddress(
-                                InetAddress.ofLiteral(words.get(2)),
-                                Integer.parseInt(words.get(3))));
+                network.search()
+                        .book()
+                        .learn(
+                                peer,
+                                Long.parseLong(words.get(1)),
+                                new InetSocketAddress(
+                                        InetAddress.ofLiteral(words.get(2)),
+                                        Integer.parseInt(words.get(3))));
                 known.add(peer);
             }
         }
@@ -200,7 +202,9 @@ final class TestPeer implements Network.Listener, AutoCloseable {
     }
 
     void awaitProblem(String text) throws InterruptedException, TimeoutException {
-        await(text, _ -> network.problems().stream().anyMatch(it -> it.text().contains(text)));
+        await(
+                text,
+                _ -> network.report().problems().stream().anyMatch(it -> it.text().contains(text)));
     }
 
     /// Waits until it has used this many keys, the first one included.
@@ -351,7 +355,7 @@ final class TestPeer implements Network.Listener, AutoCloseable {
                                         Waits.HANG.toSeconds(),
                                         members,
                                         suspected,
-                                        network.problems()));
+                                        network.report().problems()));
             }
             wait(20); // some conditions change without a notification
         }

@@ -81,4 +81,7 @@ final class PortEvents implements GossipPort.Listener {
     public void rejected() {
         events.add("refused");
     }
+
+    @Override
+    public void otherKey(InetAddress host) {}
 }

@@ -1,7 +1,7 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.PeerId;
-import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.gossip.survey.Difference;
 import io.epmesh.gossip.survey.Reach;
 import io.epmesh.gossip.survey.Standing;
@@ -35,7 +35,7 @@ public final class Convergence {
 
     private final Supplier<NameTable> table;
     private final Surveys surveys;
-    private final Supplier<List<JoinProblem>> joinProblems;
+    private final Supplier<NetworkReport> network;
     private final AtomicReference<DivergenceTimes> divergence =
             new AtomicReference<>(DivergenceTimes.NONE);
 
@@ -45,17 +45,17 @@ public final class Convergence {
     }
 
     public Convergence(
-            Supplier<NameTable> table, Surveys surveys, Supplier<List<JoinProblem>> joinProblems) {
+            Supplier<NameTable> table, Surveys surveys, Supplier<NetworkReport> network) {
         this.table = table;
         this.surveys = surveys;
-        this.joinProblems = joinProblems;
+        this.network = network;
     }
 
     /// Asks all peers, which takes up to 1.5 s.
     CompletionStage<Status> ask() {
         return surveys.start(Reach.MESH)
                 .thenApplyAsync(
-                        standings -> status(withUnasked(standings)).with(joinProblems.get()),
+                        standings -> status(withUnasked(standings)).with(network.get()),
                         OFF_GOSSIP_THREAD);
     }
 

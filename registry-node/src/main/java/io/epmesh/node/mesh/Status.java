@@ -1,6 +1,7 @@
 package io.epmesh.node.mesh;
 
 import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.names.PeerEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,18 +18,22 @@ import java.util.Set;
 /// @param groups peers of equal digest, the group of the asking peer first
 /// @param silent peers believed alive that did not answer in time
 /// @param divergence how long peers have differed, as the asking peer has seen it
-/// @param joinProblems what keeps the asking peer from finding others
+/// @param network what the network of the asking peer reports
 public record Status(
         String self,
         boolean converged,
         List<Group> groups,
         List<PeerRef> silent,
         DivergenceTimes.Summary divergence,
-        List<JoinProblem> joinProblems) {
+        NetworkReport network) {
     public Status {
         groups = List.copyOf(groups);
         silent = List.copyOf(silent);
-        joinProblems = List.copyOf(joinProblems);
+    }
+
+    /// {@return what keeps the asking peer from finding others}
+    public List<JoinProblem> joinProblems() {
+        return network.problems();
     }
 
     /// The status of a peer that has no problems with `join`.
@@ -38,7 +43,7 @@ public record Status(
             List<Group> groups,
             List<PeerRef> silent,
             DivergenceTimes.Summary divergence) {
-        this(self, converged, groups, silent, divergence, List.of());
+        this(self, converged, groups, silent, divergence, NetworkReport.EMPTY);
     }
 
     /// {@return the dead peers} A survey does not ask them, so no status lists them.
@@ -64,15 +69,15 @@ public record Status(
                 all.add(ref(peer));
             }
         }
-        return new Status(self, converged && all.isEmpty(), groups, all, divergence, joinProblems);
+        return new Status(self, converged && all.isEmpty(), groups, all, divergence, network);
     }
 
     private static PeerRef ref(PeerEntry peer) {
         return new PeerRef(peer.id(), peer.hosts().stream().findFirst().orElse(""));
     }
 
-    Status with(List<JoinProblem> problems) {
-        return new Status(self, converged, groups, silent, divergence, problems);
+    Status with(NetworkReport report) {
+        return new Status(self, converged, groups, silent, divergence, report);
     }
 
     /// Peers with equal digests.

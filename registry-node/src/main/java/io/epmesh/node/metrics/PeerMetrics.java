@@ -2,7 +2,7 @@ package io.epmesh.node.metrics;
 
 import io.epmesh.epmd.EpmdStatistics;
 import io.epmesh.gossip.MembershipStatistics;
-import io.epmesh.gossip.jgroups.JGroupsNetwork;
+import io.epmesh.gossip.discovery.MeshNetwork;
 import io.epmesh.gossip.runtime.GossipStatistics;
 import io.epmesh.names.FullName;
 import io.epmesh.names.MappingEntry;
@@ -49,7 +49,7 @@ public final class PeerMetrics {
             MeshRules rules,
             Supplier<EpmdStatistics> epmd,
             Supplier<GossipStatistics> gossip,
-            Supplier<Optional<JGroupsNetwork>> network,
+            Supplier<Optional<MeshNetwork>> network,
             Supplier<Long> sessions,
             Supplier<DnsStatistics> dns) {}
 
@@ -290,7 +290,7 @@ public final class PeerMetrics {
         out.sample("_sum", syncs.sum().toNanos() / 1e9).sample("_count", sum);
     }
 
-    private static void network(Exposition out, JGroupsNetwork network) {
+    private static void network(Exposition out, MeshNetwork network) {
         out.metric(
                         "epmesh_gossip_unsent_total",
                         MetricType.COUNTER,

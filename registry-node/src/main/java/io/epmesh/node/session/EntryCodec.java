@@ -223,8 +223,8 @@ final class EntryCodec {
                 .optional(millis(status.divergence().differing()), FieldWriter::i64)
                 .u32(status.divergence().count())
                 .optional(millis(status.divergence().last()), FieldWriter::i64)
-                .optional(millis(status.divergence().p99()), FieldWriter::i64)
-                .list(status.joinProblems(), EntryCodec::problem);
+                .optional(millis(status.divergence().p99()), FieldWriter::i64);
+        NetworkCodec.report(out, status.network());
     }
 
     static void readiness(FieldWriter out, Readiness readiness) {
@@ -279,11 +279,11 @@ final class EntryCodec {
                                 f.string("effect")));
     }
 
-    private static void problem(FieldWriter out, JoinProblem problem) {
+    static void problem(FieldWriter out, JoinProblem problem) {
         out.record(f -> f.string(problem.target()).string(problem.text()).string(problem.advice()));
     }
 
-    private static JoinProblem problem(FieldReader in) {
+    static JoinProblem problem(FieldReader in) {
         return entry(
                 in,
                 "problem",
@@ -301,7 +301,7 @@ final class EntryCodec {
                 in.list("groups", EntryCodec::group),
                 in.list("silent", EntryCodec::ref),
                 in.hasMore() ? divergence(in) : DivergenceTimes.Summary.NONE,
-                in.hasMore() ? in.list("joinProblems", EntryCodec::problem) : List.of());
+                NetworkCodec.report(in));
     }
 
     private static DivergenceTimes.Summary divergence(FieldReader in) {
@@ -440,7 +440,7 @@ final class EntryCodec {
     }
 
     /// Reads a record, and reports values that its constructor rejects as malformed.
-    private static <T> T entry(FieldReader in, String what, Function<FieldReader, T> fields) {
+    static <T> T entry(FieldReader in, String what, Function<FieldReader, T> fields) {
         try {
             return in.record(what, fields);
         } catch (IllegalArgumentException e) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.epmesh.gossip.Digest;
 import io.epmesh.gossip.PeerId;
 import io.epmesh.gossip.Snapshot.Phase;
+import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.gossip.survey.Difference;
 import io.epmesh.gossip.survey.Reach;
 import io.epmesh.gossip.survey.Standing;
@@ -34,7 +35,7 @@ class ConvergenceTest {
                     _ -> {
                         throw new AssertionError("nobody asks");
                     },
-                    List::of);
+                    () -> NetworkReport.EMPTY);
 
     ConvergenceTest() {
         mesh.describe(1, "10.0.0.1", "h1");
@@ -130,7 +131,7 @@ class ConvergenceTest {
                             surveys.add(reach);
                             return CompletableFuture.completedStage(sick);
                         },
-                        List::of);
+                        () -> NetworkReport.EMPTY);
 
         assertThat(counted.ask().toCompletableFuture().get().converged()).isFalse();
 
@@ -143,7 +144,8 @@ class ConvergenceTest {
         mesh.phase(2, Phase.ORPHANED);
         mesh.phase(3, Phase.ORPHANED);
         var survey = new CompletableFuture<Map<PeerId, Optional<Standing>>>();
-        Convergence asking = new Convergence(() -> mesh.table(1), _ -> survey, List::of);
+        Convergence asking =
+                new Convergence(() -> mesh.table(1), _ -> survey, () -> NetworkReport.EMPTY);
         var all = asking.ask().toCompletableFuture();
 
         mesh.phase(2, Phase.LIVING);

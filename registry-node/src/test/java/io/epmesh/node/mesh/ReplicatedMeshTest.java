@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.epmesh.epmd.Registration;
 import io.epmesh.gossip.Snapshot.Phase;
 import io.epmesh.gossip.WriteOutcome;
+import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.names.EventHistory;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
@@ -337,7 +338,8 @@ class ReplicatedMeshTest {
     }
 
     private Convergence convergence(Supplier<NameTable> table) {
-        return new Convergence(table, reach -> replication.running().standings(reach), List::of);
+        return new Convergence(
+                table, reach -> replication.running().standings(reach), () -> NetworkReport.EMPTY);
     }
 
     private Optional<Integer> port(String node) {

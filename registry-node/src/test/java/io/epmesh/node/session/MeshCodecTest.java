@@ -30,6 +30,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,9 @@ class MeshCodecTest {
 
     /// The bytes at the end of a status that version 0.1 does not send.
     private static final int SPELLS_BYTES = 9 + 4 + 9 + 9 + 4;
+
+    /// An empty `otherKeys`, and no `stack`.
+    private static final int NETWORK_BYTES = Integer.BYTES + 1;
 
     private static final NameVersion VERSION =
             new NameVersion(0x8899aabbccddeeffL, 0x0102030405060708L);
@@ -297,8 +301,9 @@ class MeshCodecTest {
         Frame whole = MeshCodec.encodeAnswer(answered.requestType(), 1, answered.answer());
         for (int length = 0; length < whole.body().remaining(); length++) {
             int missing = whole.body().remaining() - length;
-            if (name.equals("status") && (missing == SPELLS_BYTES || missing == Integer.BYTES)) {
-                continue; // a whole status of version 0.1
+            if (name.equals("status")
+                    && Set.of(0, Integer.BYTES, SPELLS_BYTES).contains(missing - NETWORK_BYTES)) {
+                continue; // a whole status of an older peer
             }
             if (name.equals("rule") && missing == CableCodecTest.REPORT_BYTES) {
                 continue; // a whole answer of an older peer
@@ -335,6 +340,13 @@ class MeshCodecTest {
                                         bare,
                                         full.silent(),
                                         DivergenceTimes.Summary.NONE)));
+    }
+
+    @Test
+    void decodeAnswer_statusThatEndsBeforeOtherKeys_namesNone() throws IOException {
+        Frame frame = frame(golden("answer-status-0.4", new byte[0]));
+
+        assertThat(MeshCodec.decodeAnswer(frame)).isEqualTo(new Answer.StatusIs(Samples.DIVERGED));
     }
 
     private static Status.PeerRef bare(Status.PeerRef peer) {

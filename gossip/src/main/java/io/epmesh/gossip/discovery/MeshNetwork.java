@@ -1,0 +1,36 @@
+package io.epmesh.gossip.discovery;
+
+import io.epmesh.gossip.Network;
+import io.epmesh.gossip.transport.PortCounters;
+import java.net.InetAddress;
+import java.util.List;
+
+/// A [Network] between hosts, with what a peer needs to choose its address and to report on it.
+/// Thread-safe.
+public interface MeshNetwork extends Network {
+    /// What this network knows about the addresses of other peers.
+    PeerSearch search();
+
+    NetworkReport report();
+
+    PortCounters counters();
+
+    /// Messages that were not sent since the start: they were too long, the peer's address was
+    /// unknown, or this peer did not listen yet. Later losses are not known.
+    long dropped();
+
+    /// Failed attempts to join since the start.
+    long failedJoins();
+
+    /// Connections and frames that were refused since the last attempt to join.
+    long refused();
+
+    /// Sets further addresses of this host at which peers may connect. It applies within seconds. A
+    /// network that has only one address ignores them.
+    default void alsoListenOn(List<InetAddress> addresses) {}
+
+    /// For each family, the address to which another peer connected first since the port was bound.
+    default List<InetAddress> firstCalledAt() {
+        return List.of();
+    }
+}

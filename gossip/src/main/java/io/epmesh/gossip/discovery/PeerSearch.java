@@ -1,0 +1,196 @@
+package io.epmesh.gossip.discovery;
+
+import io.epmesh.gossip.transport.MeshKey;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/// A peer's search for the others, on any stack: where to look, what has failed there, and when to
+/// stop waiting. The thread `gossip-join` drives it; any thread may ask.
+public final class PeerSearch implements AutoCloseable {
+    /// Stands for the addresses that no item of `join` names.
+    private static final String OTHER_PEERS = "peers";
+
+    private final AddressBook book;
+    private final JoinProblems problems = new JoinProblems();
+    private final Seeds seeds;
+    private final InitialDiscovery initial;
+    private final Optional<RememberedPeers> memory;
+    private final Duration alone;
+    private final LongSupplier nanoTime;
+
+    private volatile List<InetSocketAddress> remembered = List.of();
+
+    /// Whether this peer has met others with its present key.
+    private volatile boolean isKeyProven;
+
+    private Optional<MeshKey> key = Optional.empty(); // owned by the thread gossip-join
+    private long lastPeerSeenAt; // owned by the thread gossip-join
+
+    /// A search that has not started.
+    ///
+    /// @param alone a peer that is alone for this long logs why
+    /// @param source a source that takes longer is reported as hanging
+    public PeerSearch(NetworkSettings settings, Duration alone, Duration source) {
+        this(settings, alone, source, System::nanoTime);
+    }
+
+    PeerSearch(NetworkSettings settings, Duration alone, Duration source, LongSupplier nanoTime) {
+        this.alone = alone;
+        this.nanoTime = nanoTime;
+        book = new AddressBook(settings.self(), nanoTime, new SplittableRandom());
+        seeds = new Seeds(settings.join().targets(), book, problems, source);
+        initial =
+                new InitialDiscovery(
+                        settings.join().targets(), seeds::answers, this::isKeyRefused, nanoTime);
+        memory = settings.join().remembered().map(RememberedPeers::new);
+    }
+
+    public AddressBook book() {
+        return book;
+    }
+
+    public Seeds seeds() {
+        return seeds;
+    }
+
+    public JoinProblems problems() {
+        return problems;
+    }
+
+    public InitialDiscovery initial() {
+        return initial;
+    }
+
+    /// Reads the addresses of earlier runs, and starts to resolve those of `join`.
+    public void start() throws InterruptedException {
+        remembered = memory.map(RememberedPeers::load).orElse(List.of());
+        book.remember(remembered);
+        initial.remember(remembered);
+        seeds.resolve();
+    }
+
+    /// This peer uses a key from now on.
+    public void use(MeshKey next) {
+        key = Optional.of(next);
+        isKeyProven = memory.filter(it -> it.wereMetWith(next)).isPresent();
+    }
+
+    /// The port is open, for the first time or at a new address.
+    public void listens(InetSocketAddress bound, InetSocketAddress advertised) {
+        book.listens(advertised);
+        initial.listens(bound, advertised);
+        lastPeerSeenAt = nanoTime.getAsLong();
+    }
+
+    /// Saves the addresses of the peers that were met, and logs why a peer stays alone. Call it
+    /// every few seconds.
+    public void review() {
+        if (!book.living().isEmpty()) {
+            lastPeerSeenAt = nanoTime.getAsLong();
+            problems.joined();
+            key.ifPresent(now -> memory.ifPresent(it -> it.metWith(now)));
+        } else if (nanoTime.getAsLong() - lastPeerSeenAt > alone.toNanos()) {
+            reported().forEach(problems::logDials);
+        }
+        memory.ifPresent(it -> it.store(book.met()));
+    }
+
+    /// Where earlier runs met peers.
+    public List<InetSocketAddress> remembered() {
+        return remembered;
+    }
+
+    /// The addresses of the hosts that `join` names, as far as they are resolved.
+    public List<InetAddress> namedHosts() {
+        return hosts(
+                seeds.of(it ->
+                        it instanceof JoinTarget.Peer
+                                || it instanceof JoinTarget.DnsName
+                                || it instanceof JoinTarget.Service));
+    }
+
+    /// The hosts that any target of `join` has given, including shared lists and multicast.
+    public List<InetAddress> foundHosts() {
+        return hosts(seeds.of(_ -> true));
+    }
+
+    /// The hosts where earlier runs met peers.
+    public List<InetAddress> rememberedHosts() {
+        return hosts(remembered);
+    }
+
+    private static List<InetAddress> hosts(List<InetSocketAddress> addresses) {
+        return addresses.stream().map(InetSocketAddress::getAddress).toList();
+    }
+
+    /// Why the addresses of the peers that were met cannot be saved; empty if they can.
+    public Optional<IOException> rememberFailure() {
+        return memory.flatMap(RememberedPeers::failure);
+    }
+
+    /// The sources and paths that fail and, while this peer is alone, why it meets no other.
+    public NetworkReport report() {
+        List<JoinProblem> all = new ArrayList<>(problems.ofSources());
+        all.addAll(problems.ofPaths());
+        if (book.living().isEmpty()) {
+            reported()
+                    .forEach(
+                            (target, addresses) -> all.addAll(problems.ofDials(target, addresses)));
+        }
+        return new NetworkReport(all, problems.otherKeys(), Optional.empty());
+    }
+
+    /// Whether the mesh runs, but with another key. Only this peer's own dials count, so callers
+    /// cannot hold it up. The address of a former peer may belong to a stranger by now, so it
+    /// counts only if this peer's key has changed since.
+    private boolean isKeyRefused() {
+        Set<InetSocketAddress> refusing = problems.refusingKey();
+        return reported().values().stream().flatMap(List::stream).anyMatch(refusing::contains);
+    }
+
+    /// The addresses whose failures matter, by the label of their target.
+    private Map<String, List<InetSocketAddress>> reported() {
+        Map<String, List<InetSocketAddress>> all = new LinkedHashMap<>();
+        seeds.all()
+                .forEach((target, found) ->
+                        all.computeIfAbsent(target.label(), _ -> new ArrayList<>())
+                                .addAll(toReport(found)));
+        if (!isKeyProven) {
+            Set<InetSocketAddress> others = new HashSet<>(problems.refusingKey());
+            all.values().forEach(named -> named.forEach(others::remove));
+            all.computeIfAbsent(OTHER_PEERS, _ -> new ArrayList<>()).addAll(others);
+        }
+        return all;
+    }
+
+    /// Leaves out this peer itself, and adds a seed's other port if something listens there.
+    private List<InetSocketAddress> toReport(List<InetSocketAddress> addresses) {
+        Stream<InetSocketAddress> others =
+                addresses.stream()
+                        .flatMap(it -> seeds.alternativeTo(it).stream())
+                        .filter(problems::failedAfterConnecting);
+        return Stream.concat(
+                        others,
+                        addresses.stream()
+                                .limit(AddressBook.MAX_PER_SOURCE)
+                                .filter(it -> !initial.isSelf(it)))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        seeds.close();
+    }
+}

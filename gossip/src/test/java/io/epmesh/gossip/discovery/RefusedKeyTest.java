@@ -1,0 +1,107 @@
+package io.epmesh.gossip.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.base.Waits;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.transport.DialFailure;
+import io.epmesh.gossip.transport.MeshKey;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A host of the mesh was deployed with a wrong key. Its peer counted the refusals as "nobody
+/// answers" and as joined, so its applications founded a second cluster.
+class RefusedKeyTest {
+    private static final InetSocketAddress OWN = new InetSocketAddress("192.0.2.1", 4370);
+    private static final InetSocketAddress OTHER = new InetSocketAddress("192.0.2.2", 4470);
+    private static final PeerId OTHER_ID = new PeerId(2, 2);
+    private static final DialFailure REFUSED = new DialFailure(DialFailure.Step.KEY, "another key");
+
+    @TempDir Path directory;
+    private long now;
+    private MeshKey right;
+
+    @BeforeEach
+    void meetAnotherPeer() throws Exception {
+        right = key("right");
+        PeerSearch earlier = start(right, OTHER);
+        earlier.book().learn(OTHER_ID, 1, OTHER);
+        earlier.book().view(Set.of(OTHER_ID));
+        earlier.review();
+    }
+
+    @Test
+    void seed_refusesTheKeyAndGoesDown_peerKeepsWaiting() throws Exception {
+        PeerSearch search = start(right, OTHER);
+        search.problems().failed(OTHER, REFUSED);
+        search.problems().failed(OTHER, new DialFailure(DialFailure.Step.CONNECT, "refused"));
+
+        assertThat(startsAlone(search)).isFalse();
+    }
+
+    @Test
+    void formerPeer_refusesANewKey_peerKeepsWaitingAndSaysWhy() throws Exception {
+        MeshKey wrong = key("wrong");
+        start(wrong, OWN).review();
+        PeerSearch search = start(wrong, OWN);
+        search.problems().failed(OTHER, REFUSED);
+
+        assertThat(startsAlone(search)).isFalse();
+        assertThat(search.report().problems())
+                .singleElement()
+                .asString()
+                .contains("192.0.2.2:4470 (another key)");
+    }
+
+    @Test
+    void stranger_atTheAddressOfAFormerPeer_holdsUpNobody() throws Exception {
+        PeerSearch search = start(right, OWN);
+        search.problems().failed(OTHER, REFUSED);
+
+        assertThat(startsAlone(search)).isTrue();
+        assertThat(search.report().problems()).isEmpty();
+    }
+
+    @Test
+    void stranger_thatCalls_isNamedAndHoldsUpNobody() throws Exception {
+        PeerSearch search = start(right, OTHER);
+        search.problems().otherKey(OTHER.getAddress());
+
+        assertThat(startsAlone(search)).isTrue();
+        assertThat(search.report().otherKeys()).containsExactly("192.0.2.2");
+    }
+
+    private boolean startsAlone(PeerSearch search) {
+        now += InitialDiscovery.REJOIN_NANOS;
+        return search.initial().isOver();
+    }
+
+    private MeshKey key(String name) throws IOException {
+        MeshKey.create(directory.resolve(name));
+        return MeshKey.read(directory.resolve(name));
+    }
+
+    /// With a literal address in `join`, a search has no thread to close.
+    private PeerSearch start(MeshKey key, InetSocketAddress seed) throws InterruptedException {
+        var join =
+                new NetworkSettings.Join(
+                        List.of(new JoinTarget.Peer(seed.getHostString(), seed.getPort())),
+                        Optional.of(directory.resolve("peers")));
+        var place = new NetworkSettings.Place(OWN.getAddress(), OWN.getPort(), Optional.empty());
+        var settings =
+                new NetworkSettings(
+                        "test", new PeerId(1, 1), 1, () -> place, join, Optional.empty());
+        PeerSearch search = new PeerSearch(settings, Waits.HANG, Waits.HANG, () -> now);
+        search.start();
+        search.use(key);
+        search.listens(OWN, OWN);
+        return search;
+    }
+}
