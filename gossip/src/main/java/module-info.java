@@ -20,6 +20,7 @@ module io.epmesh.gossip {
     exports io.epmesh.gossip.jgroups;
     exports io.epmesh.gossip.journal;
     exports io.epmesh.gossip.runtime;
+    exports io.epmesh.gossip.stack;
     exports io.epmesh.gossip.survey;
     exports io.epmesh.gossip.transport;
 }

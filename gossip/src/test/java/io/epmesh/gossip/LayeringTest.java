@@ -27,6 +27,7 @@ class LayeringTest {
         "entries, membership wire",
         "mappings, wire survey",
         "membership, wire",
+        "stack, jgroups discovery transport",
         "jgroups, discovery transport",
         "discovery, transport",
         "transport, ''",
@@ -67,10 +68,10 @@ class LayeringTest {
     }
 
     @Test
-    void jgroups_outsideItsPackage_isNotUsed() {
+    void jgroups_outsideItsPackages_isNotUsed() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.epmesh.gossip.jgroups")
+                .resideOutsideOfPackages("io.epmesh.gossip.jgroups", "io.epmesh.gossip.stack")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.jgroups..")

@@ -14,8 +14,8 @@ import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.gossip.discovery.MeshNetwork;
 import io.epmesh.gossip.discovery.NetworkReport;
 import io.epmesh.gossip.discovery.NetworkSettings;
-import io.epmesh.gossip.jgroups.JGroupsNetwork;
 import io.epmesh.gossip.journal.Identity;
+import io.epmesh.gossip.stack.Networks;
 import io.epmesh.gossip.transport.MeshKey;
 import io.epmesh.names.PeerDescription;
 import io.epmesh.node.config.Configuration;
@@ -118,17 +118,16 @@ final class PeerNetwork {
     /// @param onNewKey called when the key file has changed
     Network create(Identity identity, Consumer<MeshKey> onNewKey) {
         Configuration.Gossip gossip = configuration.gossip();
+        NetworkSettings settings =
+                new NetworkSettings(
+                        gossip.meshName(),
+                        identity.peer(),
+                        identity.incarnation(),
+                        () -> place(identity.peer()),
+                        new NetworkSettings.Join(gossip.join(), Optional.of(peersFile())),
+                        gossip.key());
         MeshNetwork created =
-                new JGroupsNetwork(
-                        new NetworkSettings(
-                                gossip.meshName(),
-                                identity.peer(),
-                                identity.incarnation(),
-                                () -> place(identity.peer()),
-                                new NetworkSettings.Join(gossip.join(), Optional.of(peersFile())),
-                                gossip.key()),
-                        this::gossipBound,
-                        onNewKey);
+                Networks.create(gossip.stack(), settings, this::gossipBound, onNewKey);
         network = Optional.of(created);
         return created;
     }

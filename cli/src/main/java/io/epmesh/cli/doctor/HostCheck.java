@@ -225,6 +225,9 @@ final class HostCheck {
 
     /// Finds a second peer on this host, or an epmd-port that is also the gossip-port.
     private void gossipPort() {
+        if (!configuration.gossip().dialsPeers()) {
+            return; // only the stack knows its ports
+        }
         int port = configuration.gossip().port();
         int epmd = configuration.epmd().port();
         Optional<String> other = inspector.otherListener(port, epmd);

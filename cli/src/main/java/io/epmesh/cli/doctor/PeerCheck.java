@@ -41,6 +41,9 @@ final class PeerCheck {
 
     /// Checks whether the peers in `join` would accept this one.
     void seeds() {
+        if (!configuration.gossip().dialsPeers()) {
+            return; // the peer reports what its stack finds
+        }
         Optional<Path> key = configuration.gossip().keyFile().filter(Files::isReadable);
         for (JoinTarget target : configuration.gossip().join()) {
             switch (target) {
@@ -164,9 +167,35 @@ final class PeerCheck {
                 peer.peers().stream()
                         .filter(each -> !each.self() && each.state() != PeerEntry.State.LEFT)
                         .toList();
+        StackCheck stack = new StackCheck(configuration.gossip(), peer, results);
+        stack.run();
         joinProblems(peer.status());
         List<InetSocketAddress> own = ownAddresses(peer);
-        // All at once, since each peer behind a firewall takes seconds.
+        if (configuration.gossip().dialsPeers()) {
+            checkReachable(others, own, peer.status());
+        } else {
+            others.forEach(stack::member);
+        }
+        OtherKeys.ofStrangers(others, peer.status(), results);
+        DuplicateHostNames.check(peer.peers(), results);
+        new PeerNetworks(inspector, results).check(peer.peers());
+        peer.peers().stream()
+                .filter(PeerEntry::self)
+                .forEach(self ->
+                        checkAdvertised(self, others.stream().anyMatch(PeerCheck::isRemote)));
+        if (others.isEmpty() && !configuration.gossip().dialsPeers()) {
+            stack.alone();
+        } else if (others.isEmpty()) {
+            alone(own);
+        } else {
+            convergence(peer.status());
+            clocks(peer.status());
+        }
+    }
+
+    /// All at once, since each peer behind a firewall takes seconds.
+    private void checkReachable(
+            List<PeerEntry> others, List<InetSocketAddress> own, Status status) {
         List<CompletableFuture<Optional<String>>> failures =
                 others.stream()
                         .map(it ->
@@ -177,20 +206,7 @@ final class PeerCheck {
                                         Thread::startVirtualThread))
                         .toList();
         for (int i = 0; i < others.size(); i++) {
-            checkReachable(others.get(i), failures.get(i).join(), peer.status());
-        }
-        OtherKeys.ofStrangers(others, peer.status(), results);
-        DuplicateHostNames.check(peer.peers(), results);
-        new PeerNetworks(inspector, results).check(peer.peers());
-        peer.peers().stream()
-                .filter(PeerEntry::self)
-                .forEach(self ->
-                        checkAdvertised(self, others.stream().anyMatch(PeerCheck::isRemote)));
-        if (others.isEmpty()) {
-            alone(own);
-        } else {
-            convergence(peer.status());
-            clocks(peer.status());
+            checkReachable(others.get(i), failures.get(i).join(), status);
         }
     }
 
@@ -228,7 +244,8 @@ final class PeerCheck {
         }
         for (JoinTarget target : configuration.gossip().join()) {
             String step = "join " + target.label();
-            if (results.all().stream().map(CheckResult::step).noneMatch(step::equals)) {
+            if (configuration.gossip().stack().isEmpty()
+                    && results.all().stream().map(CheckResult::step).noneMatch(step::equals)) {
                 ok(step, "the peer reports no problem");
             }
         }
@@ -239,10 +256,7 @@ final class PeerCheck {
         String host = other.hosts().isEmpty() ? other.id() : other.hosts().getFirst();
         String step = "peer " + host;
         if (other.state() == PeerEntry.State.QUARANTINED) {
-            wrong(
-                    step,
-                    "exceeds the limits for one peer",
-                    "see 'A peer is quarantined' in docs/troubleshooting.md");
+            StackCheck.quarantined(step, results);
             return;
         }
         boolean isSilent = status.silent().stream().anyMatch(it -> it.id().equals(other.id()));
@@ -307,6 +321,7 @@ final class PeerCheck {
                     });
         }
         HostPort.parseAddress(self.gossipAddress())
+                .filter(_ -> configuration.gossip().dialsPeers())
                 .ifPresent(it -> checkAdvertised("gossip-advertise", "this host's peer", it));
     }
 

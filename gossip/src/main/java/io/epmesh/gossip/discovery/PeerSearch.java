@@ -107,11 +107,6 @@ public final class PeerSearch implements AutoCloseable {
         memory.ifPresent(it -> it.store(book.met()));
     }
 
-    /// Where earlier runs met peers.
-    public List<InetSocketAddress> remembered() {
-        return remembered;
-    }
-
     /// The addresses of the hosts that `join` names, as far as they are resolved.
     public List<InetAddress> namedHosts() {
         return hosts(

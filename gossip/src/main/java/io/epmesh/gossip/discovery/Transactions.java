@@ -60,7 +60,7 @@ public final class Transactions {
     /// The launcher turns Java's trust store off to save memory, but the driver's
     /// `DefaultJavaSSLFactory` needs it. The mesh's own connections never use it. With a type, such
     /// as PKCS11, `NONE` is the operator's choice.
-    private static void restoreTrustStore() {
+    public static void restoreTrustStore() {
         if (System.getProperty(TRUST_STORE + "Type") == null) {
             System.getProperties().remove(TRUST_STORE, "NONE");
         }

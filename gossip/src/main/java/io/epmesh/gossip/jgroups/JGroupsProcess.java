@@ -8,7 +8,7 @@ import org.jgroups.logging.LogFactory;
 import org.jgroups.util.ExtendedUUID;
 
 /// Applies JGroups' process-wide settings: logging, deserialization, and how addresses are printed.
-final class JGroupsProcess {
+public final class JGroupsProcess {
     /// Minimum log levels. Configured levels stay.
     private static final Map<String, Level> LEVELS =
             Map.of(
@@ -23,7 +23,7 @@ final class JGroupsProcess {
     private JGroupsProcess() {}
 
     /// Applies the settings. Must be called before the first channel is made.
-    static void prepare() {
+    public static void prepare() {
         // Read once, when JGroups first deserializes a Java object, which our messages never are.
         System.setProperty("jgroups.deserialization.filter", "!*");
         LogFactory.useJdkLogger(true);

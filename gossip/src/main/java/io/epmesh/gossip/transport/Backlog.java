@@ -4,9 +4,9 @@ import io.epmesh.gossip.Limits;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Limits the bytes that wait to be sent, for all connections together. Thread-safe.
-final class Backlog {
+public final class Backlog {
     /// Frames of this size or more are bulk: full parts of a message.
-    static final int BULK_BYTES = Limits.PART_BYTES;
+    public static final int BULK_BYTES = Limits.PART_BYTES;
 
     /// Bulk leaves this much room, so that one slow reader cannot stop the probes of other peers.
     private static final long RESERVED_BYTES = 4 << 20;
@@ -14,12 +14,12 @@ final class Backlog {
     private final AtomicLong bytes = new AtomicLong();
     private final PortCounters counters;
 
-    Backlog(PortCounters counters) {
+    public Backlog(PortCounters counters) {
         this.counters = counters;
     }
 
     /// Takes room for a frame, until [#sent] or [#drop]. Otherwise counts it as dropped.
-    boolean admit(byte[] frame) {
+    public boolean admit(byte[] frame) {
         long limit = Limits.UNSENT_BYTES - (frame.length < BULK_BYTES ? 0 : RESERVED_BYTES);
         if (bytes.addAndGet(frame.length) > limit || frame.length > Connection.MAX_FRAME_BYTES) {
             drop(frame);
@@ -28,11 +28,11 @@ final class Backlog {
         return true;
     }
 
-    void sent(byte[] frame) {
+    public void sent(byte[] frame) {
         bytes.addAndGet(-frame.length);
     }
 
-    void drop(byte[] frame) {
+    public void drop(byte[] frame) {
         sent(frame);
         counters.droppedFrames.increment();
     }

@@ -21,8 +21,7 @@ public record DialFailure(Step step, String reason) {
         ANSWER
     }
 
-    /// The other side has sent nothing.
-    public static final DialFailure SILENCE = new DialFailure(Step.ANSWER, "it stays silent");
+    static final DialFailure SILENCE = new DialFailure(Step.ANSWER, "it stays silent");
 
     /// The failure that an exception stands for, if it came at this step.
     public static DialFailure of(Step step, Throwable cause) {

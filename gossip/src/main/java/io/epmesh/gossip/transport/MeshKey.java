@@ -37,6 +37,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ public final class MeshKey {
     public static final int TAG_LENGTH = 32;
 
     private static final String MAC = "HmacSHA256";
+    private static final String PROTOCOL = "TLSv1.3";
 
     /// Starts all tagged data, so that a tag means one thing only.
     private static final byte[] TAG_PURPOSE = "epmesh beacon\n".getBytes(UTF_8);
@@ -173,6 +175,13 @@ public final class MeshKey {
         return ((JdkSslContext) forClient(SslProvider.JDK)).context().getSocketFactory();
     }
 
+    /// Makes a socket of [#forSockets] as strict as the other connections, at either end.
+    public static void restrict(SSLSocket socket) {
+        socket.setEnabledProtocols(new String[] {PROTOCOL});
+        socket.setEnabledCipherSuites(SUITES.toArray(String[]::new));
+        socket.setNeedClientAuth(true);
+    }
+
     /// {@return why Java's own TLS is used, which is slower and takes more memory; empty if the
     /// native library is used}
     public static Optional<String> withoutNative() {
@@ -246,7 +255,7 @@ public final class MeshKey {
                 // Netty passes the key through a store in memory. PKCS #12 would derive a key from
                 // its empty password 10,000 times over, for each context.
                 .keyStoreType("JKS")
-                .protocols("TLSv1.3")
+                .protocols(PROTOCOL)
                 .ciphers(SUITES)
                 .trustManager(new Pinned())
                 .endpointIdentificationAlgorithm("")

@@ -11,6 +11,14 @@ public final class PortCounters {
 
     public PortCounters() {}
 
+    public void countDial() {
+        dials.increment();
+    }
+
+    public void countDeferredDial() {
+        deferredDials.increment();
+    }
+
     /// Connections that this peer has tried to open.
     public long dials() {
         return dials.sum();

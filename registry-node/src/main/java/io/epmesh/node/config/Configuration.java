@@ -2,6 +2,7 @@ package io.epmesh.node.config;
 
 import io.epmesh.epmd.PortInfo;
 import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.stack.StackSettings;
 import io.epmesh.gossip.transport.KeySource;
 import io.epmesh.relay.PortRange;
 import java.lang.System.Logger.Level;
@@ -107,6 +108,7 @@ public record Configuration(
     /// @param join where to look for peers; may be empty
     /// @param key the mesh's shared key; without it gossip is in clear text
     /// @param insecure whether clear text is allowed beyond loopback
+    /// @param stack empty for the default one
     public record Gossip(
             String meshName,
             InetAddress address,
@@ -115,14 +117,21 @@ public record Configuration(
             Optional<InetSocketAddress> advertised,
             List<JoinTarget> join,
             Optional<KeySource> key,
-            boolean insecure) {
+            boolean insecure,
+            Optional<StackSettings> stack) {
         /// {@return the file with the key; empty without a key, or if a variable or pipe has it}
         public Optional<Path> keyFile() {
             return key.flatMap(KeySource::file);
         }
 
+        /// {@return whether `join` names peers, and these accept connections at their gossip ports}
+        public boolean dialsPeers() {
+            return stack.isEmpty() || stack.get().dialsPeers();
+        }
+
         Gossip withAddress(InetAddress moved) {
-            return new Gossip(meshName, moved, follows, port, advertised, join, key, insecure);
+            return new Gossip(
+                    meshName, moved, follows, port, advertised, join, key, insecure, stack);
         }
     }
 

@@ -39,6 +39,8 @@ public enum ConfigurationKey {
             "ADDRESS[:PORT]",
             null,
             "where other peers reach this one, behind NAT or in containers"),
+    GOSSIP_STACK("NAME", null, "JGroups stack for gossip: default, tcp, udp, tunnel, or a file"),
+    GOSSIP_PLUGINS("DIRECTORY", null, "jars with JGroups plug-ins for gossip-stack"),
     JOIN("LIST", null, "peers to join: HOST[:PORT],…, dns:, srv:, file:, jdbc: or multicast"),
     JOIN_PASSWORD_FILE("FILE", null, "the password for a database in join"),
     KEY_FILE("FILE", null, "the mesh's shared key, made by 'epmesh keys new'"),
@@ -119,6 +121,8 @@ public enum ConfigurationKey {
     public Group group() {
         return switch (this) {
             case MESH_NAME,
+                    GOSSIP_STACK,
+                    GOSSIP_PLUGINS,
                     JOIN,
                     JOIN_PASSWORD_FILE,
                     KEY_FILE,

@@ -7,6 +7,7 @@ import io.epmesh.base.system.AddressPreference;
 import io.epmesh.base.system.HostsLine;
 import io.epmesh.base.system.OwnAddresses;
 import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.stack.StackSettings;
 import io.epmesh.gossip.transport.KeySource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -106,10 +108,11 @@ final class ConfigurationReader {
                 value(ConfigurationKey.JOIN, Syntax.NONE, Syntax.join(port, base, password));
         Optional<KeySource> key = key();
         boolean insecure = value(ConfigurationKey.INSECURE_GOSSIP, "false", Syntax.BOOLEAN);
+        Optional<StackSettings> stack = stack(insecure);
         boolean mayUseNetwork = insecure || key.isPresent();
         boolean loopbackOnly =
                 mayUseNetwork
-                        ? join.isEmpty() && key.isEmpty()
+                        ? join.isEmpty() && key.isEmpty() && stack.isEmpty()
                         : join.stream().allMatch(ConfigurationReader::isLoopback);
         InetAddress byDefault =
                 loopbackOnly ? loopback : facts.addresses().stream().findFirst().orElse(loopback);
@@ -153,7 +156,24 @@ final class ConfigurationReader {
                         .stream()
                         .findFirst();
         return new Configuration.Gossip(
-                mesh, address, follows, port, advertised, join, key, insecure);
+                mesh, address, follows, port, advertised, join, key, insecure, stack);
+    }
+
+    /// Reads no file: a bad stack must not cost the host its port mapper.
+    private Optional<StackSettings> stack(boolean insecure) throws ConfigurationException {
+        Optional<Path> plugins = file(ConfigurationKey.GOSSIP_PLUGINS);
+        ConfigurationKey key = ConfigurationKey.GOSSIP_STACK;
+        String name = sources.value(key, Syntax.DEFAULT, Syntax.STACK);
+        settings.add(new Setting(key.key(), name, sources.setting(key, name).origin()));
+        if (name.equals(Syntax.DEFAULT)) {
+            return Optional.empty();
+        }
+        Set<String> given =
+                Stream.of(ConfigurationKey.values())
+                        .filter(sources::has)
+                        .map(ConfigurationKey::key)
+                        .collect(Collectors.toSet());
+        return Optional.of(new StackSettings(name, plugins, insecure, given));
     }
 
     /// Whether a target is loopback, as with several peers on one host. The host's own name does

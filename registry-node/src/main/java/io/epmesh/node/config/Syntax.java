@@ -3,6 +3,7 @@ package io.epmesh.node.config;
 import io.epmesh.base.network.Addresses;
 import io.epmesh.base.network.HostPort;
 import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.stack.StackSettings;
 import io.epmesh.names.FullName;
 import io.epmesh.names.Glob;
 import io.epmesh.relay.PortRange;
@@ -32,6 +33,8 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
 
     /// The text for a value that is not set.
     public static final String NONE = "none";
+
+    static final String DEFAULT = "default";
 
     static final String GOSSIP_ADDRESS = "gossip-address";
 
@@ -106,6 +109,10 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
                             Optional.of(text)
                                     .filter(t -> !t.isEmpty())
                                     .map(t -> Path.of(t).toAbsolutePath().normalize()));
+
+    /// The name of a JGroups stack, or an absolute path.
+    static final Syntax<String> STACK =
+            new Syntax<>("default, tcp, udp, tunnel, or a file", Syntax::stack);
 
     /// An absolute path, or an empty list for `none`.
     public static final Syntax<List<Path>> FILE =
@@ -281,6 +288,14 @@ public record Syntax<T>(String expected, Function<String, Optional<T>> reader) {
 
     private static Optional<String> hostPart(String text) {
         return Optional.of(new FullName("x", text).host());
+    }
+
+    private static Optional<String> stack(String text) {
+        String name = text.toLowerCase(Locale.ROOT);
+        if (name.equals(DEFAULT) || StackSettings.SHIPPED.contains(name)) {
+            return Optional.of(name);
+        }
+        return DIRECTORY.read(text).map(Path::toString);
     }
 
     private static Optional<Duration> time(String text) {

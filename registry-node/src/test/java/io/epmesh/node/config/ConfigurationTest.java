@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.stack.StackSettings;
 import io.epmesh.gossip.transport.KeySource;
 import io.epmesh.names.FullName;
 import io.epmesh.relay.PortRange;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +61,8 @@ class ConfigurationTest {
         defaults.put(ConfigurationKey.GOSSIP_PORT, "4370");
         defaults.put(ConfigurationKey.PORT_BASE, "4370");
         defaults.put(ConfigurationKey.GOSSIP_ADVERTISE, "gossip-address");
+        defaults.put(ConfigurationKey.GOSSIP_STACK, "default");
+        defaults.put(ConfigurationKey.GOSSIP_PLUGINS, "none");
         defaults.put(ConfigurationKey.JOIN, "none");
         defaults.put(ConfigurationKey.JOIN_PASSWORD_FILE, "none");
         defaults.put(ConfigurationKey.KEY_FILE, "none");
@@ -120,7 +124,8 @@ class ConfigurationTest {
                                         Optional.empty(),
                                         List.of(),
                                         Optional.empty(),
-                                        false),
+                                        false,
+                                        Optional.empty()),
                                 false,
                                 false,
                                 Optional.empty(),
@@ -164,6 +169,8 @@ class ConfigurationTest {
                         port-base = 24370
                         gossip-port = 14370
                         gossip-advertise = 192.0.2.8:4000
+                        gossip-stack = TCP
+                        gossip-plugins = /opt/plugins
                         join = h2, h3:99, [2001:db8::3]:98, dns:peers.test, multicast
                         key-file = /etc/epmesh/mesh.pem
                         node-tls = true
@@ -224,7 +231,15 @@ class ConfigurationTest {
                                         new JoinTarget.DnsName("peers.test", 14370),
                                         new JoinTarget.Multicast(4370)),
                                 Optional.of(KeySource.of(Path.of("/etc/epmesh/mesh.pem"))),
-                                true));
+                                true,
+                                Optional.of(
+                                        new StackSettings(
+                                                "tcp",
+                                                Optional.of(Path.of("/opt/plugins")),
+                                                true,
+                                                Stream.of(ConfigurationKey.values())
+                                                        .map(ConfigurationKey::key)
+                                                        .collect(Collectors.toSet())))));
         assertThat(configuration.leavesOnStop()).isTrue();
         assertThat(configuration.operatorFile()).contains(Path.of("/etc/epmesh/operator"));
         assertThat(configuration.dataDir()).isEqualTo(Path.of("/var/tmp/peer"));

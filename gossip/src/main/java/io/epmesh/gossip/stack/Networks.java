@@ -1,0 +1,28 @@
+package io.epmesh.gossip.stack;
+
+import io.epmesh.gossip.discovery.MeshNetwork;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.jgroups.JGroupsNetwork;
+import io.epmesh.gossip.transport.MeshKey;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Chooses a peer's network.
+public final class Networks {
+    private Networks() {}
+
+    /// A network that does nothing before it is started. The callbacks are those of
+    /// [JGroupsNetwork].
+    ///
+    /// @param stack empty for the default one
+    public static MeshNetwork create(
+            Optional<StackSettings> stack,
+            NetworkSettings settings,
+            Consumer<InetSocketAddress> onBound,
+            Consumer<MeshKey> onKey) {
+        return stack.isEmpty()
+                ? new JGroupsNetwork(settings, onBound, onKey)
+                : new StackNetwork(stack.get(), settings, onBound, onKey);
+    }
+}

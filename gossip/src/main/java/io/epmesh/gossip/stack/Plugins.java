@@ -1,0 +1,58 @@
+package io.epmesh.gossip.stack;
+
+import io.epmesh.base.files.FileErrors;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+
+/// Loads the jars of `gossip-plugins`. A plug-in registers its ids with JGroups once for the whole
+/// process, so a directory keeps its first loader.
+final class Plugins {
+    private static final Map<Path, ClassLoader> LOADERS = new ConcurrentHashMap<>();
+
+    private Plugins() {}
+
+    /// Lets JGroups find the plug-ins from this thread, and from those that it starts.
+    static void install(Path directory) throws StackException {
+        List<URL> jars = new ArrayList<>();
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path jar : files.filter(it -> it.toString().endsWith(".jar")).sorted().toList()) {
+                check(jar);
+                jars.add(jar.toUri().toURL());
+            }
+        } catch (StackException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new StackException(
+                    "cannot read the directory %s (%s)".formatted(directory, FileErrors.reason(e)),
+                    "correct gossip-plugins");
+        }
+        Thread.currentThread()
+                .setContextClassLoader(
+                        LOADERS.computeIfAbsent(
+                                directory,
+                                _ ->
+                                        new URLClassLoader(
+                                                jars.toArray(URL[]::new),
+                                                Plugins.class.getClassLoader())));
+    }
+
+    /// A class loader skips a bad jar without a word.
+    private static void check(Path jar) throws StackException {
+        try {
+            new JarFile(jar.toFile()).close();
+        } catch (IOException e) {
+            throw new StackException(
+                    "cannot read %s (%s)".formatted(jar, FileErrors.reason(e)),
+                    "make it readable for the peer's user, or download it again");
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.epmesh.gossip.stack;
+
+import io.epmesh.gossip.Network;
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.JoinProblems;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.jgroups.JGroupsNetwork;
+import io.epmesh.gossip.transport.PortCounters;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+import org.jgroups.Address;
+import org.jgroups.BytesMessage;
+import org.jgroups.Event;
+import org.jgroups.JChannel;
+import org.jgroups.Message;
+import org.jgroups.Message.Flag;
+import org.jgroups.Receiver;
+import org.jgroups.View;
+import org.jgroups.protocols.FailureDetection;
+import org.jgroups.protocols.NoBundler;
+import org.jgroups.protocols.TCP;
+import org.jgroups.protocols.TCPPING;
+import org.jgroups.protocols.TP;
+import org.jgroups.protocols.VERIFY_SUSPECT;
+import org.jgroups.protocols.VERIFY_SUSPECT2;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.stack.IpAddress;
+import org.jgroups.stack.Protocol;
+import org.jgroups.stack.ProtocolStack;
+import org.jgroups.util.MessageBatch;
+
+/// A JGroups channel with the operator's stack. It carries messages, and turns JGroups' views and
+/// suspicions into hints. The thread `gossip-join` connects and closes it; any thread may send.
+///
+/// Messages bypass JGroups' reliable protocols, so they also flow between peers whose views differ.
+final class StackChannel implements AutoCloseable {
+    /// Vacant addresses that are tried in one turn.
+    private static final int MAX_ATTEMPTS = 3;
+
+    private final StackPlan plan;
+    private final Network.Listener listener;
+    private final PeerId self;
+    private final Address own;
+    private final Group group = new Group();
+    private final StackSockets sockets;
+    private final Senders senders;
+    private final JChannel channel;
+    private final TP transport;
+
+    StackChannel(
+            StackPlan plan,
+            StackSettings stack,
+            NetworkSettings settings,
+            JoinProblems problems,
+            PortCounters counters,
+            Network.Listener listener)
+            throws Exception {
+        this.plan = plan;
+        this.listener = listener;
+        self = settings.self();
+        own = Run.newAddress(self, settings.incarnation());
+        Events events = new Events();
+        sockets = new StackSockets(problems, counters, events);
+        senders = new Senders(counters, this::transmit);
+        channel = plan.newChannel(StackSocketFactory.of(sockets, stack));
+        transport = channel.getProtocolStack().getTransport();
+        channel.name(self.toString()).addAddressGenerator(() -> own).setReceiver(events);
+    }
+
+    /// Opens the ports, and joins the group or founds one. That may take many seconds.
+    ///
+    /// @param onBound gets the transport's port as soon as messages can flow
+    void connect(String mesh, IntConsumer onBound) throws Exception {
+        ProtocolStack protocols = channel.getProtocolStack();
+        if (protocols.findProtocol(FailureDetection.class) instanceof FailureDetection heartbeats) {
+            sockets.limitSilence(heartbeats.getTimeout() + 2 * heartbeats.getInterval());
+        }
+        Protocol judge = transport;
+        while (!(judge instanceof VERIFY_SUSPECT
+                || judge instanceof VERIFY_SUSPECT2
+                || judge instanceof GMS)) {
+            judge = judge.getUpProtocol();
+        }
+        protocols.insertProtocolInStack(
+                new Suspicions(onBound), judge, ProtocolStack.Position.BELOW);
+        channel.connect(mesh);
+    }
+
+    StackPlan plan() {
+        return plan;
+    }
+
+    Group group() {
+        return group;
+    }
+
+    StackSockets sockets() {
+        return sockets;
+    }
+
+    /// Sets where `TCPPING` asks.
+    void discoverAt(List<InetSocketAddress> hosts) {
+        channel.getProtocolStack().<TCPPING>findProtocol(TCPPING.class).setInitialHosts(hosts);
+    }
+
+    /// Starts a discovery, whose answers go into the transport's cache.
+    void discoverNow() {
+        channel.getProtocolStack()
+                .<TCPPING>findProtocol(TCPPING.class)
+                .findMembers(null, false, true, 0)
+                .done();
+    }
+
+    /// Returns whether the peer has an address.
+    boolean send(PeerId to, byte[] message) {
+        if (group.isUnreachable(to)) {
+            listener.unreachable(to);
+        }
+        return send(group.find(to), message);
+    }
+
+    /// Returns whether that run has an address.
+    boolean send(PeerId to, long incarnation, byte[] message) {
+        return send(group.find(to, incarnation), message);
+    }
+
+    private boolean send(Optional<Address> to, byte[] message) {
+        to.filter(it -> !it.equals(own)).ifPresent(it -> senders.send(it, message));
+        return to.isPresent();
+    }
+
+    /// Sends to a few members that are not among the living. Discovery fills the transport's cache
+    /// long before views merge, and also if they never do.
+    void sendToVacant(Set<PeerId> living, byte[] message) {
+        Set<Address> vacant = new HashSet<>(group.view());
+        vacant.addAll(transport.getLogicalAddressCache().contents(true).keySet());
+        vacant.remove(own);
+        living.forEach(peer -> group.find(peer).ifPresent(vacant::remove));
+        List<Address> shuffled = new ArrayList<>(vacant);
+        Collections.shuffle(shuffled);
+        shuffled.stream().limit(MAX_ATTEMPTS).forEach(it -> senders.send(it, message));
+    }
+
+    /// A state is of use only if all its parts arrive. Unless TCP itself holds the sender back,
+    /// they need the stack's flow control and retransmission.
+    private void transmit(Address to, byte[] bytes) {
+        boolean isHeldBack =
+                transport instanceof TCP && transport.getBundler() instanceof NoBundler;
+        Message message = new BytesMessage(to, bytes);
+        if (isHeldBack || !Senders.isBulk(bytes) || !group.view().contains(to)) {
+            message.setFlag(Flag.NO_RELIABILITY, Flag.NO_FC);
+        }
+        channel.down(message);
+    }
+
+    @Override
+    public void close() {
+        try (sockets) {
+            channel.close();
+        }
+    }
+
+    private Stream<Run> others(List<Run> runs) {
+        return runs.stream().filter(it -> !it.peer().equals(self));
+    }
+
+    private void probe(List<Run> suspects) {
+        others(suspects).forEach(it -> listener.disconnected(it.peer()));
+    }
+
+    /// Runs on JGroups' threads, and only enqueues.
+    private final class Events implements Receiver, StackSockets.Listener {
+        @Override
+        public void receive(Message message) {
+            Optional<Run> sender = Run.at(message.getSrc());
+            if (sender.isPresent()
+                    && message instanceof BytesMessage
+                    && message.getArray() != null
+                    && message.getLength() <= JGroupsNetwork.MAX_MESSAGE_BYTES) {
+                group.heard(sender.get());
+                int offset = message.getOffset();
+                listener.received(
+                        Arrays.copyOfRange(
+                                message.getArray(), offset, offset + message.getLength()));
+            }
+        }
+
+        @Override
+        public void viewAccepted(View view) {
+            probe(group.install(view.getMembers()));
+        }
+
+        @Override
+        public void unreachable(InetSocketAddress address) {
+            probe(suspectAt(address));
+        }
+
+        @Override
+        public void refused(InetSocketAddress address) {
+            others(suspectAt(address))
+                    .forEach(it -> listener.connectionRefused(it.peer(), it.incarnation()));
+        }
+
+        private List<Run> suspectAt(InetSocketAddress address) {
+            Address physical = new IpAddress(address);
+            return group.suspect(it -> physical.equals(transport.getPhysicalAddressFromCache(it)));
+        }
+    }
+
+    /// Sees suspicions before JGroups verifies them. Our membership does its own verifying.
+    private final class Suspicions extends Protocol {
+        private final IntConsumer onBound;
+
+        Suspicions(IntConsumer onBound) {
+            this.onBound = onBound;
+        }
+
+        /// Protocols start from the bottom, so the transport is bound.
+        @Override
+        public void start() {
+            onBound.accept(
+                    transport.localPhysicalAddress() instanceof IpAddress bound
+                            ? bound.getPort()
+                            : 0);
+        }
+
+        @Override
+        public Object up(Event event) {
+            if (event.getType() == Event.SUSPECT
+                    && event.getArg() instanceof Collection<?> suspects) {
+                probe(group.suspect(suspects::contains));
+            }
+            return up_prot.up(event);
+        }
+
+        @Override
+        public void up(MessageBatch batch) {
+            up_prot.up(batch);
+        }
+    }
+}

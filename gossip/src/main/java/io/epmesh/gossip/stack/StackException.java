@@ -1,0 +1,59 @@
+package io.epmesh.gossip.stack;
+
+import io.epmesh.gossip.discovery.JoinProblem;
+import java.io.IOException;
+import java.net.BindException;
+import java.util.Objects;
+
+/// Why a stack cannot run, with what to do about it.
+final class StackException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    /// The target of all problems with a stack.
+    static final String SETTING = "gossip-stack";
+
+    private final String text;
+    private final String advice;
+
+    StackException(String text, String advice) {
+        super(text);
+        this.text = text;
+        this.advice = advice;
+    }
+
+    /// Puts a failure of JGroups or of a plug-in into one sentence.
+    static JoinProblem explain(String stack, Throwable failure) {
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof StackException ours) {
+                return new JoinProblem(SETTING, ours.text, ours.advice);
+            }
+            if (each instanceof NoClassDefFoundError) {
+                return new JoinProblem(
+                        SETTING,
+                        "%s needs the class %s".formatted(stack, each.getMessage()),
+                        "put all jars that the plug-in needs into gossip-plugins, and restart the peer");
+            }
+            if (each instanceof BindException) {
+                return new JoinProblem(
+                        SETTING,
+                        "%s cannot open a port (%s)".formatted(stack, each.getMessage()),
+                        "stop the program that has it, or correct gossip-port or gossip-address");
+            }
+        }
+        return new JoinProblem(
+                SETTING,
+                "%s does not start (%s)".formatted(stack, messages(failure)),
+                "correct that; the peer tries again every few seconds");
+    }
+
+    /// JGroups names the attribute in the outer exception, and the reason in the innermost.
+    static String messages(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        String outer = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        String inner = Objects.requireNonNullElse(root.getMessage(), root.toString());
+        return outer.contains(inner) ? outer : outer + ": " + inner;
+    }
+}

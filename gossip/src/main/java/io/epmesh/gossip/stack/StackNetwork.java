@@ -1,0 +1,349 @@
+package io.epmesh.gossip.stack;
+
+import io.epmesh.gossip.PeerId;
+import io.epmesh.gossip.discovery.AddressBook;
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.MeshNetwork;
+import io.epmesh.gossip.discovery.NetworkReport;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.discovery.PeerSearch;
+import io.epmesh.gossip.discovery.Transactions;
+import io.epmesh.gossip.jgroups.JGroupsProcess;
+import io.epmesh.gossip.stack.StackPlan.JoinRole;
+import io.epmesh.gossip.transport.Destination;
+import io.epmesh.gossip.transport.KeyFile;
+import io.epmesh.gossip.transport.MeshKey;
+import io.epmesh.gossip.transport.PortCounters;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A network over the JGroups stack that the operator names.
+///
+/// The thread `gossip-join` reads the stack, and connects and closes its [StackChannel]. No other
+/// caller waits for JGroups. A stack that cannot run is reported, and read again every few seconds.
+final class StackNetwork implements MeshNetwork {
+    private static final System.Logger LOG = System.getLogger(StackNetwork.class.getName());
+
+    /// Between two checks of the key file, the other peers and this peer's address.
+    private static final Duration POLL = Duration.ofSeconds(1);
+
+    private static final Duration RETRY = Duration.ofSeconds(3);
+
+    private static final Duration ALONE = Duration.ofSeconds(5);
+    private static final Duration SOURCE = Duration.ofSeconds(8);
+    private static final Duration CLOSE = Duration.ofSeconds(2);
+
+    /// A peer that is alone at its router for this many checks is the first. Others need that long
+    /// to return to a router that has restarted.
+    private static final int POLLS_AT_ROUTER = 4;
+
+    private final StackSettings stack;
+    private final NetworkSettings settings;
+    private final Consumer<InetSocketAddress> onBound;
+    private final Consumer<MeshKey> onKey;
+    private final PeerSearch search;
+    private final PortCounters counters = new PortCounters();
+    private final LongAdder dropped = new LongAdder();
+    private final LongAdder failedJoins = new LongAdder();
+    private final CountDownLatch closing = new CountDownLatch(1);
+
+    private volatile Optional<StackChannel> channel = Optional.empty();
+
+    /// Why the stack does not run, or finds nobody.
+    private volatile Optional<JoinProblem> problem = Optional.empty();
+
+    private volatile boolean isOnlySeed;
+    private List<JoinProblem> ignored = List.of(); // owned by the thread gossip-join
+    private int pollsAtRouter; // owned by the thread gossip-join
+    private @Nullable Thread join; // guarded by this
+
+    StackNetwork(
+            StackSettings stack,
+            NetworkSettings settings,
+            Consumer<InetSocketAddress> onBound,
+            Consumer<MeshKey> onKey) {
+        this.stack = stack;
+        this.settings = settings;
+        this.onBound = onBound;
+        this.search = new PeerSearch(settings, ALONE, SOURCE);
+        this.onKey = onKey.andThen(search::use);
+    }
+
+    @Override
+    public synchronized void start(Listener listener) {
+        if (join != null) {
+            throw new IllegalStateException("already started");
+        }
+        JGroupsProcess.prepare();
+        Transactions.restoreTrustStore(); // discovery may use HTTPS or a database
+        join = Thread.ofPlatform().daemon().name("gossip-join").start(() -> joinLoop(listener));
+    }
+
+    @Override
+    public void send(PeerId to, byte[] message) {
+        if (channel.filter(it -> it.send(to, message)).isEmpty()) {
+            dropped.increment();
+        }
+    }
+
+    @Override
+    public void send(PeerId to, long incarnation, byte[] message) {
+        if (channel.filter(it -> it.send(to, incarnation, message)).isEmpty()) {
+            dropped.increment();
+        }
+    }
+
+    @Override
+    public void sendToVacantAddresses(byte[] message) {
+        channel.ifPresent(it -> it.sendToVacant(search.book().living(), message));
+    }
+
+    @Override
+    public void view(Set<PeerId> living) {
+        search.book().view(living);
+    }
+
+    @Override
+    public boolean mayStartAlone() {
+        return search.initial().remembersOthers() ? search.initial().isOver() : isOnlySeed;
+    }
+
+    @Override
+    public boolean isOnlySeed() {
+        return isOnlySeed;
+    }
+
+    @Override
+    public PeerSearch search() {
+        return search;
+    }
+
+    @Override
+    public NetworkReport report() {
+        NetworkReport found = search.report();
+        return new NetworkReport(
+                Stream.concat(problem.stream(), found.problems().stream()).toList(),
+                found.otherKeys(),
+                channel.map(StackNetwork::describe));
+    }
+
+    private static NetworkReport.Stack describe(StackChannel running) {
+        List<String> view =
+                running.group().view().stream()
+                        .map(it ->
+                                Run.at(it)
+                                        .map(run -> run.peer().toString())
+                                        .orElseGet(it::toString))
+                        .toList();
+        return new NetworkReport.Stack(running.plan().protocols(), view, running.plan().ignored());
+    }
+
+    @Override
+    public PortCounters counters() {
+        return counters;
+    }
+
+    @Override
+    public long dropped() {
+        return dropped.sum();
+    }
+
+    @Override
+    public long failedJoins() {
+        return failedJoins.sum();
+    }
+
+    @Override
+    public long refused() {
+        return channel.map(it -> it.sockets().rejectedCount()).orElse(0L);
+    }
+
+    @Override
+    public synchronized void close() {
+        closing.countDown();
+        try {
+            if (join != null
+                    && !join.join(CLOSE)) { // the coordinator is gone, or a protocol blocks
+                channel.ifPresent(it -> it.sockets().close());
+                join.interrupt();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void joinLoop(Listener listener) {
+        try (search;
+                StackLog log = new StackLog()) {
+            search.start();
+            boolean hasRun;
+            do {
+                hasRun = attempt(listener, log);
+            } while (!closing.await(hasRun ? 0 : RETRY.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Returns whether the stack has run. It has stopped by then.
+    private boolean attempt(Listener listener, StackLog log) throws InterruptedException {
+        try {
+            run(listener, log);
+            return true;
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception
+                | LinkageError
+                | ServiceConfigurationError e) { // plug-ins throw any of them
+            failedJoins.increment();
+            Optional<JoinProblem> found = Optional.of(StackException.explain(stack.name(), e));
+            if (!found.equals(problem) && closing.getCount() > 0) {
+                warn(found.get());
+            }
+            problem = found;
+            return false;
+        } finally {
+            channel = Optional.empty();
+        }
+    }
+
+    /// Runs the stack until [#close], or until this peer's address or its routers change.
+    private void run(Listener listener, StackLog log) throws Exception {
+        NetworkSettings.Place place = settings.place().get();
+        List<InetSocketAddress> seeds = seeds();
+        KeyFile key = settings.key().isPresent() ? KeyFile.open(settings.key().get()) : null;
+        StackPlan plan = plan(place, seeds);
+        try (StackChannel opened =
+                new StackChannel(plan, stack, settings, search.problems(), counters, listener)) {
+            if (key != null) {
+                use(key.key(), opened);
+            }
+            discover(opened);
+            opened.connect(
+                    settings.meshName(),
+                    port -> {
+                        onBound.accept(place.listens(bound(place, plan, port)));
+                        channel = Optional.of(opened);
+                        listener.listening();
+                    });
+            InetSocketAddress own =
+                    new InetSocketAddress(place.address(), plan.isTunnel() ? 0 : place.port());
+            search.listens(own, plan.isTunnel() ? own : place.listens(own));
+            problem = Optional.empty();
+            pollsAtRouter = 0;
+            do {
+                if (key != null && key.isChanged()) {
+                    use(key.key(), opened);
+                    LOG.log(Level.INFO, "gossip: the key file has changed; using the new key");
+                }
+                if (discover(opened)) {
+                    opened.discoverNow();
+                }
+                review(opened, log);
+            } while (!closing.await(POLL.toMillis(), TimeUnit.MILLISECONDS)
+                    && settings.place().get().equals(place)
+                    && (plan.joinRole() != JoinRole.ROUTERS || seeds.containsAll(seeds())));
+            search.review();
+        }
+    }
+
+    private StackPlan plan(NetworkSettings.Place place, List<InetSocketAddress> seeds)
+            throws StackException {
+        if (stack.plugins().isPresent()) {
+            Plugins.install(stack.plugins().get());
+        }
+        StackPlan plan = new StackPlan(stack, settings, place, seeds);
+        if (!plan.ignored().equals(ignored)) {
+            ignored = plan.ignored();
+            ignored.forEach(StackNetwork::warn);
+        }
+        return plan;
+    }
+
+    /// Other peers find this one's relay at its gossip address, so a tunnel needs one too.
+    private static InetSocketAddress bound(NetworkSettings.Place place, StackPlan plan, int port) {
+        return new InetSocketAddress(place.address(), plan.isTunnel() ? place.port() : port);
+    }
+
+    private void use(MeshKey key, StackChannel running) throws IOException {
+        if (running.plan().hasTls()) {
+            running.sockets().use(key);
+        }
+        onKey.accept(key);
+    }
+
+    private List<InetSocketAddress> seeds() {
+        return search.seeds().of(_ -> true);
+    }
+
+    /// Gives `TCPPING` its hosts. It dials all of them every few seconds, and keeps those that
+    /// answer. So it gets former peers only while this one is alone.
+    ///
+    /// Returns whether gossip knows peers that JGroups has not found. Until it has, they depend on
+    /// the peer that introduced them.
+    private boolean discover(StackChannel running) {
+        if (running.plan().joinRole() != JoinRole.PEERS) {
+            return false;
+        }
+        AddressBook book = search.book();
+        List<InetSocketAddress> unfound =
+                book.living().stream()
+                        .filter(it -> running.group().find(it).isEmpty())
+                        .flatMap(it -> book.find(it).stream())
+                        .map(Destination::listens)
+                        .toList();
+        List<InetSocketAddress> hosts = new ArrayList<>(seeds());
+        hosts.addAll(unfound);
+        if (book.living().isEmpty()) {
+            hosts.addAll(book.met());
+            seeds().forEach(it -> search.seeds().alternativeTo(it).ifPresent(hosts::add));
+        }
+        running.discoverAt(
+                hosts.stream()
+                        .distinct()
+                        .filter(it -> !search.initial().isSelf(it))
+                        .limit(AddressBook.MAX_PER_SOURCE)
+                        .toList());
+        return !unfound.isEmpty();
+    }
+
+    /// JGroups does not tell a failed discovery from an empty one. So a new peer is the first of
+    /// its mesh only if `join` or a router says so.
+    private void review(StackChannel running, StackLog log) {
+        search.review();
+        boolean isAlone = running.group().view().size() == 1;
+        pollsAtRouter =
+                isAlone && running.plan().isTunnel() && running.sockets().isAnswered()
+                        ? pollsAtRouter + 1
+                        : 0;
+        if (pollsAtRouter >= POLLS_AT_ROUTER
+                || (running.plan().joinRole() == JoinRole.PEERS && search.initial().isOnlySeed())) {
+            isOnlySeed = true;
+        }
+        if (!isAlone) {
+            log.clear();
+        }
+        Optional<JoinProblem> complaint = log.complaint();
+        if (problem.isEmpty()) {
+            complaint.ifPresent(StackNetwork::warn);
+        }
+        problem = complaint;
+    }
+
+    private static void warn(JoinProblem problem) {
+        LOG.log(Level.WARNING, "{0}: {1}: {2}", problem.target(), problem.text(), problem.advice());
+    }
+}

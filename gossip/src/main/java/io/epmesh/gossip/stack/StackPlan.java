@@ -1,0 +1,254 @@
+package io.epmesh.gossip.stack;
+
+import io.epmesh.gossip.discovery.JoinProblem;
+import io.epmesh.gossip.discovery.JoinTarget;
+import io.epmesh.gossip.discovery.NetworkSettings;
+import io.epmesh.gossip.stack.StackFile.Layer;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jgroups.JChannel;
+import org.jgroups.conf.ProtocolConfiguration;
+import org.jgroups.conf.ProtocolStackConfigurator;
+import org.jgroups.protocols.BPING;
+import org.jgroups.protocols.FD_SOCK;
+import org.jgroups.protocols.FD_SOCK2;
+import org.jgroups.protocols.MPING;
+import org.jgroups.protocols.TCP;
+import org.jgroups.protocols.TCPPING;
+import org.jgroups.protocols.TP;
+import org.jgroups.protocols.TUNNEL;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.protocols.relay.RELAY;
+import org.jgroups.stack.Protocol;
+import org.jgroups.util.SocketFactory;
+
+/// Fits a stack to a peer. The peer's settings fill in what the file leaves open, and whatever
+/// would let a stranger past the mesh's key is removed or refused. It does not change once it is
+/// made.
+final class StackPlan {
+    private static final String ALLOW =
+            "or set insecure-gossip = true if you trust the whole network";
+
+    /// What the hosts of `join` are to a stack.
+    enum JoinRole {
+        PEERS,
+        ROUTERS,
+        NONE
+    }
+
+    private final StackSettings stack;
+    private final List<Layer> layers;
+    private final Layer transport;
+    private final List<JoinProblem> ignored = new ArrayList<>();
+    private final boolean hasTls;
+    private final JoinRole joinRole;
+
+    /// @param seeds the addresses of `join`
+    StackPlan(
+            StackSettings stack,
+            NetworkSettings settings,
+            NetworkSettings.Place place,
+            List<InetSocketAddress> seeds)
+            throws StackException {
+        this.stack = stack;
+        layers = StackFile.read(stack.name());
+        transport = layers.getFirst();
+        hasTls = settings.key().isPresent() && takesSockets();
+        if (!stack.insecure()) {
+            secure(settings.key().isPresent());
+        } else if (settings.key().isPresent() && !hasTls) {
+            ignore(
+                    "key-file",
+                    "does not protect gossip over " + transport.name(),
+                    "use TCP or TUNNEL to encrypt it");
+        }
+        bind(place);
+        joinRole = join(settings.join().targets(), seeds);
+        // JGroups' diagnostics let any caller invoke methods, and the banner would go to stdout.
+        transport.attributes().put("diag.enabled", "false");
+        layers.stream()
+                .filter(it -> it.is(GMS.class))
+                .forEach(it -> it.attributes().put("print_local_addr", "false"));
+    }
+
+    /// Whether the transport gets all its connections from JGroups' socket factory.
+    private boolean takesSockets() {
+        return (transport.is(TCP.class) || transport.is(TUNNEL.class))
+                && bypass(transport).isEmpty();
+    }
+
+    boolean hasTls() {
+        return hasTls;
+    }
+
+    boolean isTunnel() {
+        return transport.is(TUNNEL.class);
+    }
+
+    JoinRole joinRole() {
+        return joinRole;
+    }
+
+    List<String> protocols() {
+        return layers.stream().map(Layer::name).toList();
+    }
+
+    List<JoinProblem> ignored() {
+        return List.copyOf(ignored);
+    }
+
+    private void secure(boolean hasKey) throws StackException {
+        if (!transport.is(TCP.class) && !isTunnel()) {
+            throw new StackException(
+                    "the mesh's key cannot protect gossip over " + transport.name(),
+                    "use TCP or TUNNEL, " + ALLOW);
+        }
+        if (!hasKey) {
+            throw new StackException(
+                    "gossip is neither encrypted nor authenticated without a key",
+                    "set key-file, " + ALLOW);
+        }
+        for (Layer layer : List.copyOf(layers)) {
+            Optional<String> bypass = bypass(layer);
+            if (bypass.isPresent()) {
+                throw bypassing(bypass.get());
+            }
+            // Most stacks have one, and the transport's own connections give the same hint.
+            if (watchesSockets(layer)) {
+                layers.remove(layer);
+                ignore(
+                        layer.name(),
+                        "is left out, since its port would have no TLS",
+                        "remove it from the file");
+            }
+        }
+    }
+
+    private static boolean watchesSockets(Layer layer) {
+        return layer.is(FD_SOCK.class) || layer.is(FD_SOCK2.class);
+    }
+
+    static StackException bypassing(String what) {
+        return new StackException(
+                what + " would bypass the mesh's key", "remove it from the stack, " + ALLOW);
+    }
+
+    /// What takes in messages without the socket factory's TLS.
+    private static Optional<String> bypass(Layer layer) {
+        if (layer.is(MPING.class) || layer.is(BPING.class) || layer.is(RELAY.class)) {
+            return Optional.of(layer.name());
+        }
+        return Stream.concat(
+                        Stream.of("use_nio", "tls.enabled").filter(layer::isOn),
+                        Stream.of("local_transport_class").filter(layer.attributes()::containsKey))
+                .findFirst()
+                .map(it -> it + " of " + layer.name());
+    }
+
+    private void bind(NetworkSettings.Place place) {
+        fill("bind_addr", "gossip-address", place.address().getHostAddress());
+        layers.stream()
+                .filter(StackPlan::watchesSockets)
+                .forEach(it ->
+                        it.attributes()
+                                .putIfAbsent("bind_addr", transport.attributes().get("bind_addr")));
+        transport.attributes().putIfAbsent("port_range", "0"); // others would not find a later port
+        if (isTunnel()) {
+            return; // it listens nowhere
+        }
+        fill("bind_port", "gossip-port", Integer.toString(place.port()));
+        place.advertised()
+                .ifPresent(it -> {
+                    fill("external_addr", "gossip-advertise", it.getAddress().getHostAddress());
+                    fill("external_port", "gossip-advertise", Integer.toString(it.getPort()));
+                });
+    }
+
+    private void fill(String attribute, String setting, String value) {
+        String own = transport.attributes().putIfAbsent(attribute, value);
+        if (own != null && !own.equals(value) && stack.given().contains(setting)) {
+            ignore(
+                    setting,
+                    "is ignored by the stack, which has %s=\"%s\"".formatted(attribute, own),
+                    "remove one of them");
+        }
+    }
+
+    private JoinRole join(List<JoinTarget> targets, List<InetSocketAddress> seeds)
+            throws StackException {
+        JoinRole role = JoinRole.NONE;
+        if (isTunnel() && !transport.attributes().containsKey("gossip_router_hosts")) {
+            if (seeds.isEmpty()) {
+                throw new StackException(
+                        "TUNNEL has no router",
+                        "set join to the HOST:PORT of a GossipRouter, with a name that resolves");
+            }
+            transport
+                    .attributes()
+                    .put(
+                            "gossip_router_hosts",
+                            seeds.stream()
+                                    .map(it ->
+                                            "%s[%d]"
+                                                    .formatted(
+                                                            it.getAddress().getHostAddress(),
+                                                            it.getPort()))
+                                    .collect(Collectors.joining(",")));
+            role = JoinRole.ROUTERS;
+        } else if (layers.stream().anyMatch(StackPlan::lacksHosts)) {
+            role = JoinRole.PEERS;
+        }
+        for (JoinTarget target : targets) {
+            if (role == JoinRole.NONE) {
+                ignore(
+                        "join " + target.label(),
+                        "is ignored, since the stack finds its peers by itself",
+                        "remove it");
+            } else if (!(target instanceof JoinTarget.Peer
+                    || target instanceof JoinTarget.DnsName)) {
+                ignore(
+                        "join " + target.label(),
+                        "is ignored, since the stack takes only hosts and dns:",
+                        "name hosts, or use a file with JGroups' protocol for that source");
+            }
+        }
+        return role;
+    }
+
+    private static boolean lacksHosts(Layer layer) {
+        return layer.is(TCPPING.class)
+                && !layer.attributes().containsKey("initial_hosts")
+                && !layer.attributes().containsKey("initial_hosts_file");
+    }
+
+    private void ignore(String subject, String text, String advice) {
+        ignored.add(new JoinProblem(StackException.SETTING, subject + " " + text, advice));
+    }
+
+    /// Creates the protocols. None has started yet.
+    JChannel newChannel(SocketFactory sockets) throws Exception {
+        return new JChannel(
+                new ProtocolStackConfigurator() {
+                    @Override
+                    public List<ProtocolConfiguration> getProtocolStack() {
+                        return layers.stream().map(Layer::configuration).toList();
+                    }
+
+                    @Override
+                    public String getProtocolStackString() {
+                        return String.join(":", protocols()); // attributes may be passwords
+                    }
+
+                    @Override
+                    public void afterCreation(Protocol protocol) {
+                        if (protocol instanceof TP && takesSockets()) {
+                            protocol.setSocketFactory(sockets);
+                        }
+                    }
+                });
+    }
+}

@@ -1,0 +1,29 @@
+package io.epmesh.gossip.stack;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// The JGroups stack that an operator has chosen.
+///
+/// @param name one of [#SHIPPED], or the absolute path of a file
+/// @param plugins a directory of jars with more protocols
+/// @param insecure whether the stack may run without TLS
+/// @param given the configuration keys that have no default value; a stack reports those that it
+///   ignores
+public record StackSettings(
+        String name, Optional<Path> plugins, boolean insecure, Set<String> given) {
+    /// The stacks that need no file.
+    public static final List<String> SHIPPED = List.of("tcp", "udp", "tunnel");
+
+    public StackSettings {
+        given = Set.copyOf(given);
+    }
+
+    /// Whether peers are known to accept connections at their gossip addresses, and `join` to name
+    /// peers.
+    public boolean dialsPeers() {
+        return name.equals("tcp");
+    }
+}

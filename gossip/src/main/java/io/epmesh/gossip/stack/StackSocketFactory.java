@@ -1,0 +1,60 @@
+package io.epmesh.gossip.stack;
+
+import io.epmesh.base.system.OwnAddresses;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.net.DatagramSocket;
+import java.net.ServerSocket;
+import java.net.Socket;
+import org.jgroups.util.DefaultSocketFactory;
+import org.jgroups.util.SocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/// JGroups' socket factory for `TCP` and `TUNNEL`. It hands out the two kinds of socket that they
+/// use, which speak the mesh's TLS. Without `insecure-gossip` it refuses all other kinds. It is a
+/// proxy so that this also holds for the kinds that a later JGroups adds.
+final class StackSocketFactory implements InvocationHandler {
+    /// `TUNNEL` wants a UDP port as a unique number, and never reads it.
+    private static final String TUNNEL_NUMBER = "jgroups.tunnel.ucast_sock";
+
+    private final SocketFactory plain = new DefaultSocketFactory();
+    private final StackSockets sockets;
+    private final StackSettings settings;
+
+    private StackSocketFactory(StackSockets sockets, StackSettings settings) {
+        this.sockets = sockets;
+        this.settings = settings;
+    }
+
+    static SocketFactory of(StackSockets sockets, StackSettings settings) {
+        return (SocketFactory)
+                Proxy.newProxyInstance(
+                        SocketFactory.class.getClassLoader(),
+                        new Class<?>[] {SocketFactory.class},
+                        new StackSocketFactory(sockets, settings));
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments)
+            throws Throwable {
+        if (method.getName().startsWith("create")) {
+            Class<?> kind = method.getReturnType();
+            if (kind == Socket.class && arguments.length == 1) {
+                return new StackSocket(sockets);
+            } else if (kind == ServerSocket.class && arguments.length == 1) {
+                return sockets.newPort();
+            } else if (TUNNEL_NUMBER.equals(arguments[0])) {
+                return new DatagramSocket(0, OwnAddresses.loopback());
+            } else if (!settings.insecure()) {
+                throw StackPlan.bypassing("the socket " + arguments[0]);
+            }
+        }
+        try {
+            return method.invoke(plain, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+}
