@@ -95,7 +95,11 @@ class DocumentsTest {
         // Kubernetes sets the latter itself, and a recipe warns of it.
         Set<String> variables =
                 new TreeSet<>(Set.of("EPMESH_PEER", "EPMESH_VIA", "EPMESH_SERVICE_HOST"));
-        variables.addAll(Set.of("EPMESH_AUTO_CONNECT", "EPMESH_WAIT_SECONDS")); // the client's
+        variables.addAll(
+                Set.of(
+                        "EPMESH_AUTO_CONNECT",
+                        "EPMESH_WAIT_SECONDS",
+                        "EPMESH_RESUME")); // the client's
         variables.add("EPMESH_JAVA_OPTIONS"); // read by the launcher
         variables.add("EPMESH_KEY"); // a secret, and so no key of the configuration
         for (ConfigurationKey key : ConfigurationKey.values()) {

@@ -19,7 +19,12 @@ import java.util.regex.Pattern;
 public final class Sources {
     /// Variables that have our prefix but configure clients, not peers.
     private static final List<String> CLIENT_VARIABLES =
-            List.of("EPMESH_PEER", "EPMESH_VIA", "EPMESH_AUTO_CONNECT", "EPMESH_WAIT_SECONDS");
+            List.of(
+                    "EPMESH_PEER",
+                    "EPMESH_VIA",
+                    "EPMESH_AUTO_CONNECT",
+                    "EPMESH_WAIT_SECONDS",
+                    "EPMESH_RESUME");
 
     /// The launcher reads this variable, and does not pass it on.
     private static final String LAUNCHER_VARIABLE = "EPMESH_JAVA_OPTIONS";
