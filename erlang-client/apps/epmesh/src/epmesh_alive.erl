@@ -1,7 +1,7 @@
 %% Encodes and decodes EPMD's registration, see docs/internals/epmd-protocol.md.
 -module(epmesh_alive).
 
--export([request/1, request/2, reply/1]).
+-export([request/1, request/2, replaceable/1, reply/1]).
 
 -type own() :: #{
     node := binary(), port := inet:port_number(), highest := 5..6, lowest := 5..6, _ => _
@@ -20,6 +20,18 @@ request(#{node := Node, port := Port, highest := Highest, lowest := Lowest}, Ext
         (byte_size(Extra)):16, Extra/binary
     >>,
     <<(byte_size(Body)):16, Body/binary>>.
+
+%% A request with a new secret, by which a session can replace this registration. Without a source
+%% of random numbers there is none, and the node can have no streams either.
+-spec replaceable(own()) -> {Request :: binary(), Secret :: binary() | undefined}.
+replaceable(Own) ->
+    case epmesh_opening:random() of
+        {ok, <<Random:128>>} ->
+            Secret = iolist_to_binary(io_lib:format("~32.16.0b", [Random])),
+            {request(Own, <<"epmesh-resume:", Secret/binary>>), Secret};
+        error ->
+            {request(Own), undefined}
+    end.
 
 -spec reply(binary()) ->
     {ok, Creation :: non_neg_integer()} | taken | more | {error, {garbage_from_epmd, binary()}}.

@@ -29,6 +29,7 @@
 -define(CONNECT_THROUGH_PEER, 2).
 -define(RULES, 8).
 -define(STREAMS, 16).
+-define(REPLACES_PLAIN, 32).
 
 %% EPMD's NodeType of Erlang nodes, including hidden ones.
 -define(NORMAL, 77).
@@ -146,7 +147,8 @@
     ask_for_routes := boolean(),
     through_peer := boolean(),
     rules := boolean(),
-    streams := boolean()
+    streams := boolean(),
+    replaces_plain := boolean()
 }.
 
 %% What a peer may lack. unreached: a host name of each such peer, or its id.
@@ -283,7 +285,8 @@ message(?ANSWER, 0, Body) ->
         ask_for_routes => Features band ?ASK_FOR_ROUTES =/= 0,
         through_peer => Features band ?CONNECT_THROUGH_PEER =/= 0,
         rules => Features band ?RULES =/= 0,
-        streams => Features band ?STREAMS =/= 0
+        streams => Features band ?STREAMS =/= 0,
+        replaces_plain => Features band ?REPLACES_PLAIN =/= 0
     }};
 message(254, _Number, Body) ->
     {CaughtUp, B1} = bool(Body),

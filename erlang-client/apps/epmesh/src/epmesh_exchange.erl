@@ -79,7 +79,7 @@ any_peer(_Welcome) -> ok.
 
 exchange(Own, Token, Request, Check, Timeout) ->
     {Result, Warnings} = open(Own, Token, Request, Check, Timeout),
-    lists:foreach(fun({warning, Text, _Lag}) -> epmesh_session:warn(Text) end, Warnings),
+    lists:foreach(fun({warning, Text, _Lag}) -> epmesh_answer:warn(Text) end, Warnings),
     Result.
 
 %% Returns the result and the peer's warnings. The socket stays open only if the request succeeds.
@@ -147,7 +147,7 @@ answer(Socket, Received, Parts, Deadline) ->
             {Result, Later} = answer(Socket, Rest, Parts, Deadline),
             {Result, [Warning | Later]};
         {{answer, 1, Answer}, Rest} ->
-            {ok, Result} = epmesh_session:result(Answer, Parts),
+            {ok, Result} = epmesh_answer:result(Answer, Parts),
             {{ok, Result, Rest}, []};
         {{error, _, Code, Text}, _} ->
             {{error, {Code, Text}}, []};

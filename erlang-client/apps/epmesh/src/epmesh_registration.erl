@@ -1,5 +1,6 @@
 %% Registers this node's name: in the session if there is one, otherwise over plain EPMD, and again
-%% after either breaks. The first registration that succeeds is kept as long as it holds.
+%% after either breaks. A plain registration has neither the full name nor a port for streams, so it
+%% moves into the session as soon as there is one. The peer does that in one step.
 %%
 %% net_kernel calls register/4 while the node starts, and gets its answer within ?BOOT_MS. Without a
 %% peer the node starts with a creation of its own, and registers when a peer appears.
@@ -44,7 +45,8 @@
     | session
     | {connecting, Monitor :: reference()}
     | {sent, gen_tcp:socket(), Received :: binary(), Timer :: reference()}
-    | {epmd, gen_tcp:socket()}.
+    | {epmd, gen_tcp:socket()}
+    | {replacing, Tag :: reference(), gen_tcp:socket()}.
 
 -spec start_link() -> {ok, pid()} | {error, term()}.
 start_link() ->
@@ -120,6 +122,7 @@ boot_ms(_) -> ?BOOT_MS.
 
 registered(#state{way = session}) -> mesh;
 registered(#state{way = {epmd, _}}) -> epmd;
+registered(#state{way = {replacing, _, _}}) -> epmd;
 registered(#state{refusal = undefined}) -> no;
 registered(#state{refusal = Refusal}) -> {no, Refusal}.
 
@@ -130,16 +133,24 @@ handle_cast({link, Link}, #state{way = Way} = State) ->
         up when Way =:= none, Now#state.is_second ->
             {noreply, retry_after(?HOLDER_MS, duplicate_name, Now)};
         _ when Way =:= none -> {noreply, try_now(Now)};
-        _ -> {noreply, Now}
+        _ -> {noreply, replace(Now)}
     end.
 
 handle_info({Tag, Answer}, #state{way = {asking, Tag}} = State) ->
     {noreply, asked(Answer, State#state{way = none})};
+handle_info({Tag, {ok, _} = Answer}, #state{way = {replacing, Tag, Socket}} = State) ->
+    ok = gen_tcp:close(Socket),
+    {noreply, asked(Answer, State)};
+handle_info({Tag, {error, Reason}}, #state{way = {replacing, Tag, Socket}} = State) ->
+    {noreply, retry_later(Reason, State#state{way = {epmd, Socket}})};
+handle_info({tcp_closed, Socket}, #state{way = {replacing, Tag, Socket}} = State) ->
+    {noreply, State#state{way = {asking, Tag}}};
 handle_info({'DOWN', Mon, process, _, Result}, #state{way = {connecting, Mon}} = State) ->
     {noreply, connected(Result, State#state{way = none})};
 handle_info({'DOWN', Mon, process, _, _}, #state{session = Mon, way = Way} = State) ->
     Now = State#state{session = undefined, link = {down, crashed}},
     case Way of
+        {replacing, _, Socket} -> {noreply, Now#state{way = {epmd, Socket}}};
         {asking, _} -> {noreply, try_now(Now#state{way = none})};
         _ when Way =:= session; Way =:= none -> {noreply, try_now(Now#state{way = none})};
         _ -> {noreply, Now}
@@ -162,6 +173,8 @@ handle_info({timeout, Timer, no_reply}, #state{way = {sent, Socket, _, Timer}} =
     {noreply, retry_later(no_reg_reply_from_epmd, State#state{way = none})};
 handle_info({timeout, Timer, retry}, #state{retry = Timer, way = none} = State) ->
     {noreply, try_now(State#state{retry = undefined})};
+handle_info({timeout, Timer, retry}, #state{retry = Timer} = State) ->
+    {noreply, replace(State#state{retry = undefined})};
 handle_info({timeout, _, {boot, From}}, #state{from = From} = State) ->
     {noreply, answer({ok, -1}, State)};
 handle_info(_, State) ->
@@ -175,10 +188,7 @@ terminate(Reason, _State) ->
 try_now(#state{own = undefined} = State) ->
     State;
 try_now(#state{link = up, own = Own} = State) ->
-    Streams = epmesh_streams:listen(epmesh_names:get(stream_address, undefined)),
-    Register = {register, Own#{creation := creation(), streams => Streams}},
-    Tag = epmesh_session:request_async(Register, ?REPLY_MS),
-    State#state{way = {asking, Tag}};
+    State#state{way = {asking, ask(Own)}};
 try_now(#state{link = connecting} = State) ->
     State;
 try_now(#state{link = {down, starting}} = State) ->
@@ -189,13 +199,13 @@ try_now(#state{link = {down, {lost, _}}} = State) ->
 try_now(#state{link = {down, hangs}, own = #{resume := Resume}} = State) when
     is_binary(Resume); State#state.is_second
 ->
-    %% The peer is slow to restart. A plain registration would stay, without the full name.
+    %% The peer is slow to restart. It will answer a session as soon as a plain request.
     State;
 try_now(#state{link = {down, {unreachable, _} = Reason}} = State) ->
     %% Nothing listens, so there is nothing to wait for. Tried again when the link changes.
     answer({ok, -1}, State#state{refusal = Reason});
 try_now(#state{link = {down, _}, family = Family} = State) ->
-    %% A plain registration would stay, and has no port for streams.
+    %% A plain registration has no port for streams, and an older peer cannot replace it.
     case epmesh_streams:exist() of
         true ->
             State;
@@ -204,9 +214,27 @@ try_now(#state{link = {down, _}, family = Family} = State) ->
             State#state{way = {connecting, Mon}}
     end.
 
-creation() ->
+replace(#state{way = {epmd, Socket}, own = Own} = State) ->
+    Secret = epmesh_names:get(plain_secret, undefined),
+    case can_replace(State) andalso is_binary(Secret) of
+        true -> State#state{way = {replacing, ask(Own#{resume := Secret}), Socket}};
+        false -> State
+    end;
+replace(State) ->
+    State.
+
+can_replace(#state{link = Link}) ->
+    Link =:= up andalso epmesh_names:get(replaces_plain, false).
+
+ask(Own) ->
+    Streams = epmesh_streams:listen(epmesh_names:get(stream_address, undefined)),
+    Register = {register, Own#{creation := creation(Own), streams => Streams}},
+    epmesh_session:request_async(Register, ?REPLY_MS).
+
+creation(#{creation := Given}) ->
     case {is_alive(), epmesh_own:listener()} of
         {true, _} -> erlang:system_info(creation);
+        {false, _} when is_integer(Given) -> Given;
         {false, #{creation := Chosen}} -> Chosen;
         {false, _} -> undefined
     end.
@@ -224,7 +252,9 @@ asked({error, Reason}, State) ->
     retry_later(Reason, State).
 
 connected({connected, Socket}, #state{own = Own} = State) ->
-    case gen_tcp:send(Socket, epmesh_alive:request(Own)) of
+    {Request, Secret} = epmesh_alive:replaceable(Own),
+    ok = epmesh_names:set(plain_secret, Secret),
+    case gen_tcp:send(Socket, Request) of
         ok ->
             _ = inet:setopts(Socket, [{active, true}]),
             Timer = erlang:start_timer(?REPLY_MS, self(), no_reply),
@@ -240,16 +270,28 @@ connected(Crash, State) ->
 
 epmd_says(more, Socket, Received, Timer, State) ->
     State#state{way = {sent, Socket, Received, Timer}};
-epmd_says({ok, Creation}, Socket, _, Timer, #state{own = Own} = State) ->
+epmd_says({ok, Creation}, Socket, _, Timer, State) ->
     _ = erlang:cancel_timer(Timer),
-    kept(Own, {epmd, Socket}, Creation, State);
+    _ = may_be_a_peer(State) andalso epmesh_session:retry(),
+    replace(kept(starting_with(Creation, State), {epmd, Socket}, Creation, State));
 epmd_says(Refusal, Socket, _, Timer, State) ->
     _ = erlang:cancel_timer(Timer),
     ok = gen_tcp:close(Socket),
-    case Refusal of
-        taken -> taken(State#state{way = none});
-        {error, Reason} -> retry_later(Reason, State#state{way = none})
+    case {Refusal, can_replace(State)} of
+        %% Another container may have only the short name, which is no obstacle in a session.
+        {taken, true} -> try_now(State#state{way = none});
+        {taken, false} -> taken(State#state{way = none});
+        {{error, Reason}, _} -> retry_later(Reason, State#state{way = none})
     end.
+
+%% Erlang's epmd closes a session, and logs that. A port that is forwarded to a starting peer closes
+%% it too, but also the registration that follows.
+may_be_a_peer(#state{link = {down, plain_epmd}, refusal = Before}) -> Before =:= epmd_close;
+may_be_a_peer(_State) -> true.
+
+%% A node that still waits for the answer takes the creation from it.
+starting_with(_Creation, #state{own = Own, from = undefined}) -> Own;
+starting_with(Creation, #state{own = Own}) -> Own#{creation := Creation}.
 
 kept(Own, Way, Creation, #state{family = Family} = State) ->
     ok = epmesh_names:set(registration, {Own, Family}),
@@ -267,6 +309,10 @@ taken(State) ->
 withdraw(#state{way = Way} = State) ->
     case Way of
         session -> ok = epmesh_session:reconnect();
+        {asking, _} -> ok = epmesh_session:reconnect();
+        {replacing, _, Socket} ->
+            ok = gen_tcp:close(Socket),
+            ok = epmesh_session:reconnect();
         {epmd, Socket} -> ok = gen_tcp:close(Socket);
         {sent, Socket, _, _} -> ok = gen_tcp:close(Socket);
         _ -> ok

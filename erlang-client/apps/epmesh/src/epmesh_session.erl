@@ -8,7 +8,7 @@
 -behaviour(gen_server).
 
 -export([start_link/0, request/2, request_async/2, announce/0, retry/0, reconnect/0, info/0]).
--export([subscribe/1, unsubscribe/1, result/2, warn/1, own_name/0, has_joined/0, hurry/0]).
+-export([subscribe/1, unsubscribe/1, own_name/0, has_joined/0, hurry/0]).
 -export([init/1, handle_continue/2, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -export_type([link/0, failure/0]).
@@ -32,8 +32,6 @@
 -define(PLAIN_KEEP_MS, epmesh_deadline:ms(keep, 60000)).
 %% Most requests that may wait for answers.
 -define(MOST_REQUESTS, 1000).
-
--define(REPEAT_WARNING_MS, 10000).
 
 -type link() :: up | connecting | {down, Reason :: term()}.
 
@@ -288,6 +286,7 @@ welcome(Welcome, #state{link = {greeting, Socket}, forget = Forget} = State) ->
     _ = is_reference(Forget) andalso erlang:cancel_timer(Forget),
     ok = epmesh_names:set(ask_for_routes, maps:get(ask_for_routes, Welcome)),
     ok = epmesh_names:set(through_peer, maps:get(through_peer, Welcome)),
+    ok = epmesh_names:set(replaces_plain, maps:get(replaces_plain, Welcome)),
     ok = epmesh_names:set(stream_address, epmesh_streams:address(Welcome, Socket)),
     Up = State#state{
         link = {up, Socket},
@@ -443,7 +442,7 @@ message({error, Number, Code, Text}, #state{watch = Watch} = State) ->
     Failed = State#state{watch = epmesh_watch:failed(Number, Code, Watch)},
     answer(Number, {error, {Code, Text}}, Failed);
 message({warning, Text, _Lag}, State) ->
-    ok = warn(Text),
+    ok = epmesh_answer:warn(Text),
     State;
 message(_Unknown, State) ->
     %% From a later version, which lets clients skip it.
@@ -470,31 +469,10 @@ answer(Number, Answer, #state{requests = Requests} = State) ->
                 _ ->
                     #{timer := Timer} = Request,
                     _ = erlang:cancel_timer(Timer),
-                    reply(Request, result(Answer, Parts)),
+                    reply(Request, epmesh_answer:result(Answer, Parts)),
                     State#state{requests = Others}
             end;
         error ->
             %% It has already timed out.
             State
     end.
-
-%% Logs that the peer may be behind. A process logs the same text only once in a while, since a
-%% program may list or write in a loop.
--spec warn(binary()) -> ok.
-warn(Text) ->
-    Now = erlang:monotonic_time(millisecond),
-    case get(epmesh_warning) of
-        {Text, At} when Now - At < ?REPEAT_WARNING_MS ->
-            ok;
-        _ ->
-            put(epmesh_warning, {binary:copy(Text), Now}),
-            logger:warning("epmesh: ~ts", [Text])
-    end.
-
-%% The caller's result, from the last answer and the parts before it, latest first.
--spec result(epmesh_codec:answer() | {error, failure()}, [list()]) ->
-    {ok, term()} | {error, failure()}.
-result({error, _} = Error, _) -> Error;
-result({part, false, Part}, Parts) -> {ok, lists:append(lists:reverse([Part | Parts]))};
-result({found, Node}, _) -> {ok, Node};
-result(Answer, _) -> {ok, Answer}.

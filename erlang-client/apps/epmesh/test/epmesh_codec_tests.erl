@@ -94,7 +94,8 @@ welcome_isRead_test() ->
             ask_for_routes => false,
             through_peer => false,
             rules => false,
-            streams => false
+            streams => false,
+            replaces_plain => false
         }},
         decoded("welcome")
     ).

@@ -55,7 +55,7 @@ outages(Config, LookUp, Notice) ->
     LookUp(Nodes),
     Again = epmesh_world:peer(Dir, Port),
     LookUp(Nodes),
-    all_registered(Nodes, [mesh, epmd]),
+    all_registered(Nodes, [mesh]),
     all_known(Nodes),
 
     ct:pal("stopped"),
@@ -65,7 +65,7 @@ outages(Config, LookUp, Notice) ->
     Notice(Nodes),
     LookUp(Nodes),
     ok = epmesh_world:signal(Again, "CONT"),
-    all_registered(Nodes, [mesh, epmd]),
+    all_registered(Nodes, [mesh]),
     all_known(Nodes),
 
     ct:pal("replaced by a C epmd"),
@@ -75,7 +75,7 @@ outages(Config, LookUp, Notice) ->
     LookUp(Nodes),
     epmesh_world:stop_epmd(Epmd),
     _ = epmesh_world:peer(Dir, Port),
-    all_registered(Nodes, [mesh, epmd]),
+    all_registered(Nodes, [mesh]),
     all_known(Nodes),
 
     ?assertEqual([], lists:flatmap(fun epmesh_world:crashes/1, Nodes)),
@@ -96,9 +96,12 @@ boot_besideAStoppedPeer_registersLater(Config) ->
     ok = epmesh_world:signal(Peer, "STOP"),
     Deadlines = #{boot => 2 * ?SHORT, welcome => ?SHORT},
     Node = epmesh_world:node(Dir, a, #{port => Port, deadlines => Deadlines}),
+    %% Without a welcome, the node has sent a plain registration.
+    Outage = fun() -> maps:get(outage, epmesh_world:call(Node, {epmesh, info, []})) end,
+    epmesh_world:until(fun() -> Outage() =:= hangs end),
     true = epmesh_world:give_deadlines(Node, #{}),
     ok = epmesh_world:signal(Peer, "CONT"),
-    epmesh_world:until(fun() -> is_registered(Node, [mesh, epmd]) end),
+    epmesh_world:until(fun() -> is_registered(Node, [mesh]) end),
     ?assertEqual([], epmesh_world:crashes(Node)).
 
 %% A restarted peer takes a node with another creation for another node.

@@ -25,6 +25,7 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
 
     private final ChannelHandlerContext request;
     private final Alive2 alive;
+    private final Optional<ResumeSecret> secret;
     private final Optional<String> host;
     private final Claims claims;
     private final RequestCounters counters;
@@ -41,7 +42,11 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
             Claims claims,
             RequestCounters counters) {
         this.request = request;
-        this.alive = alive;
+        this.secret = ResumeSecret.in(alive.info().extra());
+        this.alive =
+                secret.isEmpty()
+                        ? alive
+                        : new Alive2(alive.name(), alive.info().withExtra(Extra.NONE));
         this.host = host;
         this.claims = claims;
         this.counters = counters;
@@ -59,7 +64,7 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
             RequestCounters counters) {
         AliveHandler handler = new AliveHandler(caller, alive, host, claims, counters);
         caller.pipeline().replace(caller.handler(), null, handler);
-        claims.claim(alive, source, handler);
+        claims.claim(handler.alive, source, handler);
         // Last, so that bytes after the request come after its reply.
         Pipelines.removeFrameDecoder(caller.pipeline());
     }
@@ -111,6 +116,14 @@ final class AliveHandler extends ChannelInboundHandlerAdapter implements Registr
     @Override
     public boolean hasHungUp() {
         return Transport.hasHungUp(request.channel());
+    }
+
+    @Override
+    public void contested(Alive2 claim, InetAddress source, RegistrationHolder newcomer) {
+        if (registration != null && secret.filter(it -> it.isKnownTo(newcomer)).isPresent()) {
+            claims.replace(registration, claim, source, newcomer);
+            end();
+        }
     }
 
     @Override

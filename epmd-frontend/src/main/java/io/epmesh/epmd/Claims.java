@@ -145,6 +145,23 @@ final class Claims {
         newcomer.granted(successor);
     }
 
+    /// Gives a name to a waiting newcomer that has proved to be its holder. The name is never free,
+    /// so neither the directory nor those that have waited longer see a gap.
+    void replace(Registration held, Alive2 claim, InetAddress source, RegistrationHolder newcomer) {
+        if (closed || !registrations.release(held)) {
+            return;
+        }
+        withdraw(held.name(), newcomer);
+        Registration successor = registrations.claimFreed(claim, source, newcomer, held.since());
+        if (tell(successor)) {
+            newcomer.granted(successor);
+        } else {
+            registrations.release(successor);
+            directory.unregistered(held);
+            newcomer.refused(Refusal.FULL);
+        }
+    }
+
     /// See [Registrar#withdraw].
     void withdraw(NodeName name, RegistrationHolder owner) {
         boolean _ = endWait(name, owner);

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletionStage;
 /// called on the event loop `epmd`, must not block, and answers from memory. An exception is a bug:
 /// it is logged, and the connection is closed.
 public interface Directory {
-    /// A node has registered. Called before the node gets its reply.
+    /// A node has registered. Called before the node gets its reply. If the name is registered
+    /// already, this registration replaces that one, which gets no [#unregistered].
     ///
     /// @return false if there is no room for it: the node is refused, and nothing was stored
     boolean registered(Registration registration);

@@ -74,6 +74,11 @@ public interface RegistrationHolder {
         return Optional.empty();
     }
 
+    /// {@return the secret of the registration that this owner wants to continue, if any}
+    default Optional<String> resume() {
+        return Optional.empty();
+    }
+
     /// {@return whether the node can continue its connections after a restart of the peer}
     default boolean takesStreams() {
         return false;

@@ -101,6 +101,11 @@ final class SessionRegistration implements RegistrationHolder {
     }
 
     @Override
+    public Optional<String> resume() {
+        return request.resume();
+    }
+
+    @Override
     public boolean takesStreams() {
         return streamPort.isPresent();
     }

@@ -6,7 +6,8 @@ package io.epmesh.node.session;
 /// @param peer id of the peer, 32 hexadecimal digits
 /// @param mesh name of its mesh
 /// @param software its software version
-/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER], [#RULE_IDS] and [#STREAMS]
+/// @param features bits: [#ASK_FOR_ROUTES], [#CONNECT_THROUGH_PEER], [#RULE_IDS], [#STREAMS] and
+///   [#REPLACES_PLAIN]
 public record Welcome(int version, String peer, String mesh, String software, long features) {
     /// Nodes on the peer's host must send [Request.Route] before they connect to another node,
     /// because the relay may apply.
@@ -21,9 +22,12 @@ public record Welcome(int version, String peer, String mesh, String software, lo
     /// The peer takes stream ports, and every [Request.Connect.Mode].
     static final long STREAMS = 16;
 
+    /// A [Request.Register] can replace the client's plain registration.
+    static final long REPLACES_PLAIN = 32;
+
     /// {@return the welcome of this protocol version, with the features of every session}
     public static Welcome of(String peer, String mesh, String software) {
-        return new Welcome(MeshCodec.VERSION, peer, mesh, software, RULE_IDS);
+        return new Welcome(MeshCodec.VERSION, peer, mesh, software, RULE_IDS | REPLACES_PLAIN);
     }
 
     /// A copy with one more feature bit.
