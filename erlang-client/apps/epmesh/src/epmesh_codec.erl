@@ -23,6 +23,7 @@
 
 %% Features in the hello.
 -define(WARNINGS, 1).
+-define(STOP_QUESTION, 2).
 
 %% Features in the welcome.
 -define(ASK_FOR_ROUTES, 1).
@@ -52,6 +53,7 @@
     | {connect, Node :: binary()}
     | {connect, Node :: binary(), mode(), Ticket :: binary() | undefined}
     | {register, registration()}
+    | {stopping, boolean()}
     | epmesh_cable_codec:request().
 
 %% What a stream wants of the peer, and what it gets. ask: only whether a rule resets the pair.
@@ -160,6 +162,7 @@
     | {error, Request :: non_neg_integer(), Code :: atom() | integer(), Text :: binary()}
     %% Before the answer of a peer that may be behind.
     | {warning, Text :: binary(), lag()}
+    | stop_question
     | {unknown, Type :: byte()}.
 
 -type answer() ::
@@ -183,7 +186,7 @@ hello(Node, Token) ->
         ?VERSION:16,
         (string(Node))/binary,
         (string(Token))/binary,
-        ?WARNINGS:32
+        (?WARNINGS bor ?STOP_QUESTION):32
     >>,
     <<(byte_size(Body)):16, Body/binary>>.
 
@@ -237,6 +240,10 @@ body({register, #{node := Node, port := Port, highest := Highest, lowest := Lowe
         (optional_string(Resume))/binary,
         (stream_port(Own))/binary
     >>};
+body({stopping, false}) ->
+    {41, <<0>>};
+body({stopping, true}) ->
+    {41, <<1>>};
 body(Request) ->
     epmesh_cable_codec:body(Request).
 
@@ -288,6 +295,8 @@ message(?ANSWER, 0, Body) ->
         streams => Features band ?STREAMS =/= 0,
         replaces_plain => Features band ?REPLACES_PLAIN =/= 0
     }};
+message(253, 0, _Body) ->
+    stop_question;
 message(254, _Number, Body) ->
     {CaughtUp, B1} = bool(Body),
     {Unreached, B2} = list(B1, fun epmesh_fields:string_field/1),
@@ -342,7 +351,7 @@ answer(53, Body) when Body =/= <<>> ->
     {cable, Outcome};
 answer(Done, _) when Done =:= 5; Done =:= 6; Done =:= 11; Done =:= 33; Done =:= 53 ->
     ok;
-answer(Late, _) when Late =:= 14; Late =:= 15 ->
+answer(Done, _) when Done =:= 14; Done =:= 15; Done =:= 41 ->
     ok;
 answer(_, _) ->
     unknown.

@@ -444,6 +444,8 @@ message({error, Number, Code, Text}, #state{watch = Watch} = State) ->
 message({warning, Text, _Lag}, State) ->
     ok = epmesh_answer:warn(Text),
     State;
+message(stop_question, State) ->
+    tell({stopping, epmesh_own:is_stopping()}, State);
 message(_Unknown, State) ->
     %% From a later version, which lets clients skip it.
     State.

@@ -38,7 +38,7 @@ post_end_per_group(_Suite, Group, _Config, Result, Before) ->
 %% A node's own flags come after ERL_AFLAGS, and so win.
 patient() ->
     Kernel = ["-kernel net_setuptime ", ?HANG div 1000, " -kernel net_ticktime ", ?CASE_SECONDS],
-    OfPeers = ["-Depmesh.test.deadlines=disk=", ?HANG, ",stop=", ?HANG],
+    OfPeers = ["-Depmesh.test.deadlines=disk=", ?HANG, ",stop=", ?HANG, ",stay=", ?HANG],
     [
         epmesh_world:deadlines(#{all => ?HANG}),
         {"EPMESH_JAVA_OPTIONS", lists:concat(OfPeers)},

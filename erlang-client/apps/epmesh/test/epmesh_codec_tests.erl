@@ -74,7 +74,7 @@ hello_hasTheGoldenFields_test() ->
     %% The golden hello offers versions 1 to 3, and has features.
     <<Length:16, 77, 1:16, 3:16, Node:6/binary, Token:8/binary, 5:32>> = golden("hello"),
     ?assertEqual(
-        <<Length:16, 77, 1:16, 1:16, Node/binary, Token/binary, 1:32>>,
+        <<Length:16, 77, 1:16, 1:16, Node/binary, Token/binary, 3:32>>,
         epmesh_codec:hello(<<"a@h1">>, <<"secret">>)
     ).
 
@@ -83,6 +83,10 @@ warning_isRead_test() ->
     {warning, Text, Lag} = epmesh_codec:decode(Frame),
     ?assertMatch(#{unreached := [<<"h2">>, <<"h3">>]}, Lag),
     ?assertMatch(<<"this peer cannot reach h2, h3. ", _/bits>>, Text).
+
+stopQuestion_andItsAnswer_areGolden_test() ->
+    ?assertEqual(stop_question, decoded("stop-question")),
+    ?assertEqual(golden("request-stopping"), epmesh_codec:request(?NUMBER, {stopping, true})).
 
 welcome_isRead_test() ->
     ?assertEqual(

@@ -7,7 +7,7 @@
 -behaviour(application).
 -behaviour(supervisor).
 
--export([start_application/1, apply_in_stop/1, belongs_in_stop/0]).
+-export([start_application/1, apply_in_stop/1, belongs_in_stop/0, hold/1]).
 -export([start/2, stop/1, init/1]).
 
 %% Starts an application that makes this call in its stop/1.
@@ -37,6 +37,14 @@ belongs_in_stop() ->
         epmesh_standing:belongs()
     end,
     apply_in_stop({erlang, apply, [Ask, []]}).
+
+%% Keeps a stop from ending until this name gets the message go.
+-spec hold(atom()) -> ok.
+hold(Name) ->
+    true = register(Name, self()),
+    receive
+        go -> ok
+    end.
 
 start(_Type, State) ->
     {ok, Supervisor} = supervisor:start_link(?MODULE, []),

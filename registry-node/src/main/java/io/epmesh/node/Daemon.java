@@ -303,7 +303,7 @@ public final class Daemon {
         } catch (IOException e) {
             return failed(e, List.of(epmd));
         }
-        lifetime.onSignal(configuration.leavesOnStop() ? this::leave : lifetime::stop);
+        lifetime.onSignal(this::signalled);
         epmd.ready();
 
         replication.start();
@@ -322,6 +322,15 @@ public final class Daemon {
                 replication.identity().peer());
         up.accept(new Ports(epmd.port(), http.address()));
         return lifetime.await(() -> close(List.of(http, epmd)));
+    }
+
+    private void signalled() {
+        sessions.awaitStoppingNodes(deadlines);
+        if (configuration.leavesOnStop()) {
+            leave();
+        } else {
+            lifetime.stop();
+        }
     }
 
     /// Ends the cables first, or each other peer would end its own when it hears of the leave.

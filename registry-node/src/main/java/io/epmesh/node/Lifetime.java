@@ -54,9 +54,6 @@ final class Lifetime {
     /// Leaves the mesh, which stops the peer once the others are notified. After a failure or
     /// timeout the peer stops anyway.
     void leave(Mesh mesh) {
-        if (exitCode.isDone()) {
-            return; // not a signal: the JVM runs its hooks at every exit
-        }
         LOG.log(Level.INFO, "leave-on-stop: leaving the mesh");
         long millis = deadlines.of("stop", LEAVE_TIMEOUT).toMillis();
         var _ = exitCode.completeOnTimeout(0, millis, TimeUnit.MILLISECONDS);
@@ -90,7 +87,9 @@ final class Lifetime {
     }
 
     private void endAndWait(Runnable end) {
-        end.run();
+        if (!exitCode.isDone()) { // otherwise not a signal: the JVM runs its hooks at every exit
+            end.run();
+        }
         Duration timeout = deadlines.of("stop", CLOSE_TIMEOUT);
         try {
             if (!closed.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -107,6 +107,10 @@ final class MeshCodec {
                 fields.u32("features"));
     }
 
+    static Frame encodeStopQuestion() {
+        return new Frame(MessageType.STOP_QUESTION, 0, ByteBuffer.allocate(0));
+    }
+
     static Frame encodeRequest(long number, Request request) {
         FieldWriter body = new FieldWriter();
         switch (request) {
@@ -155,6 +159,7 @@ final class MeshCodec {
                         .optional(register.resume(), FieldWriter::string);
                 register.streams().ifPresent(it -> body.u16(it.port()).string(it.ticket()));
             }
+            case Request.Stopping(boolean isStopping) -> body.bool(isStopping);
             case Request.Cut cut -> CableCodec.cut(body, cut);
             case Request.Fix(var sides) -> body.optional(sides, CableCodec::sides);
             case Request.Slow slow -> CableCodec.slow(body, slow);
@@ -238,6 +243,7 @@ final class MeshCodec {
                                     fields.optional("creation", f -> f.u32("creation")),
                                     fields.optional("resume", f -> f.string("resume")),
                                     streams(fields));
+                    case MessageType.STOPPING -> new Request.Stopping(fields.bool("stopping"));
                     case MessageType.CUT -> CableCodec.cut(fields);
                     case MessageType.FIX ->
                             new Request.Fix(fields.optional("sides", CableCodec::sides));
@@ -380,6 +386,7 @@ final class MeshCodec {
                     MessageType.ANSWER + MessageType.FORGET,
                     MessageType.ANSWER + MessageType.LEAVE,
                     MessageType.ANSWER + MessageType.PING,
+                    MessageType.ANSWER + MessageType.STOPPING,
                     MessageType.ANSWER + MessageType.UNWATCH ->
                     new Answer.Done();
             case MessageType.ANSWER + MessageType.REMOVE_MAPPING ->
@@ -422,6 +429,7 @@ final class MeshCodec {
             case Request.Events _ -> MessageType.EVENTS;
             case Request.Unwatch _ -> MessageType.UNWATCH;
             case Request.Register _ -> MessageType.REGISTER;
+            case Request.Stopping _ -> MessageType.STOPPING;
             case Request.Cut _ -> MessageType.CUT;
             case Request.Fix _ -> MessageType.FIX;
             case Request.Slow _ -> MessageType.SLOW;

@@ -260,6 +260,7 @@ final class MeshSessionHandler extends ByteToMessageDecoder {
                 output.write(frame, new Answer.Done());
             }
             case Request.Register register -> register(frame, register, ctx);
+            case Request.Report report -> output.write(frame, nodes.reports().take(report));
             case Request.Route(String node, var family) ->
                     await(ctx, frame, nodes.endpoint(node, family, hasTicket()), Answer.Route::new);
             case Request.Connect connect -> connect(ctx, frame, connect);

@@ -1,6 +1,7 @@
 package io.epmesh.node.session;
 
 import io.epmesh.base.bytes.MalformedException;
+import io.epmesh.base.threads.Deadlines;
 import io.epmesh.epmd.Registrar;
 import io.epmesh.epmd.SourceShares;
 import io.epmesh.names.FullName;
@@ -75,6 +76,7 @@ public final class MeshSessions {
     private final SendScheduler remoteScheduler = new SendScheduler(MAX_UNREAD_REMOTE);
     private final ChannelGroup remote = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final RefusedNodes refused = new RefusedNodes(System::nanoTime);
+    private final StoppingNodes stopping = new StoppingNodes();
     private int localSessions;
 
     /// @param relay empty if this peer never makes cables
@@ -158,7 +160,8 @@ public final class MeshSessions {
                         source,
                         hello.node(),
                         release,
-                        refused);
+                        refused,
+                        new SessionReports(channel, hello, stopping));
         channel.pipeline()
                 .addLast(
                         new WriteStallTimeout(),
@@ -205,6 +208,18 @@ public final class MeshSessions {
 
     private static InetAddress source(Channel channel) {
         return ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    }
+
+    /// Blocks for some seconds at most, until the relay has delivered the ends of the nodes that
+    /// stop with this peer. Must not be called on an event loop.
+    public void awaitStoppingNodes(Deadlines deadlines) {
+        try {
+            if (relay.isPresent()) {
+                new JointStop(stopping, relay.get(), deadlines).await();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /// {@return the number of open sessions} Any thread may call this.

@@ -21,6 +21,7 @@ final class MessageType {
     static final int UNWATCH = 33;
     static final int EVENTS = 34;
     static final int REGISTER = 40;
+    static final int STOPPING = 41;
     static final int CUT = 48;
     static final int FIX = 49;
     static final int SLOW = 50;
@@ -32,6 +33,7 @@ final class MessageType {
 
     static final int ANSWER = 128;
     static final int WELCOME = 128;
+    static final int STOP_QUESTION = 253;
     static final int WARNING = 254;
     static final int ERROR = 255;
 

@@ -31,7 +31,8 @@ record NodeAccess(
         InetAddress remote,
         String client,
         Runnable release,
-        RefusedNodes refused) {
+        RefusedNodes refused,
+        SessionReports reports) {
     /// Where a client is. Only one on this host reaches the relay's listeners on loopback.
     enum Origin {
         THIS_HOST,

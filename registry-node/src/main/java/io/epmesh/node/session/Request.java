@@ -113,6 +113,12 @@ sealed interface Request {
         record Streams(int port, String ticket) {}
     }
 
+    /// What a client says about its own node.
+    sealed interface Report extends Request {}
+
+    /// Answers a stopping peer's question whether the node stops too.
+    record Stopping(boolean isStopping) implements Report {}
+
     /// A request that makes or ends rules.
     sealed interface ForRules extends Request {}
 
@@ -211,6 +217,7 @@ sealed interface Request {
                     GetStatus _,
                     GetReadiness _,
                     Ping _,
+                    Report _,
                     Watch _,
                     Events _,
                     Unwatch _,
@@ -242,6 +249,7 @@ sealed interface Request {
                     Leave _,
                     ShowConfig _,
                     Ping _,
+                    Report _,
                     Watch _,
                     Events _,
                     Unwatch _,
@@ -269,6 +277,7 @@ sealed interface Request {
                     GetReadiness _,
                     ShowConfig _,
                     Ping _,
+                    Report _,
                     Watch _,
                     Events _,
                     Unwatch _,

@@ -6,10 +6,13 @@ package io.epmesh.node.session;
 /// @param maxVersion highest protocol version that it speaks, 0..65535
 /// @param node its full node name; empty: not a node
 /// @param token proof that it may write; empty: none
-/// @param features bits: [#WARNINGS]
+/// @param features bits: [#WARNINGS] and [#STOP_QUESTION]
 record SessionHello(int minVersion, int maxVersion, String node, String token, long features) {
     /// The client reads frames with an [Answer.Warning].
     private static final long WARNINGS = 1;
+
+    /// The client answers a stopping peer with [Request.Stopping].
+    private static final long STOP_QUESTION = 2;
 
     static SessionHello of(String token) {
         return new SessionHello(MeshCodec.VERSION, MeshCodec.VERSION, "", token, WARNINGS);
@@ -17,6 +20,10 @@ record SessionHello(int minVersion, int maxVersion, String node, String token, l
 
     boolean takesWarnings() {
         return (features & WARNINGS) != 0;
+    }
+
+    boolean answersStopQuestion() {
+        return (features & STOP_QUESTION) != 0;
     }
 
     /// Without the token, which is a secret.

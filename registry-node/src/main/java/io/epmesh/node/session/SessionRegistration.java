@@ -125,6 +125,7 @@ final class SessionRegistration implements RegistrationHolder {
                             .streamPorts()
                             .add(request.node(), request.port(), streamPort.get());
         }
+        nodes.reports().registered(request.node());
         long creation = granted.ownCreation().orElse(granted.creation());
         client.answered(new Answer.Registered(creation, secret));
     }

@@ -1,0 +1,73 @@
+%% A host that shuts down signals its peer and its nodes at once. The peer once ended first, so the
+%% nodes of other hosts waited for its return until they missed their ticks. Here that would take
+%% longer than any wait.
+-module(epmesh_shutdown_SUITE).
+
+-include_lib("common_test/include/ct.hrl").
+-include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
+
+-compile([export_all, nowarn_export_all]).
+
+-import(epmesh_world, [call/2, until/1]).
+
+all() ->
+    [node_stopsWithItsPeer_isServedToItsEnd, node_stopsTooSlowly_countsAsEnded].
+
+suite() ->
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
+
+init_per_suite(Config) ->
+    Gossip = integer_to_list(epmesh_world:free_port()),
+    {Keeper, Peer} = epmesh_world:keep(fun() -> peer(["--gossip-port", Gossip], [], Config) end),
+    [{keeper, Keeper}, {other, Peer}, {seed, "127.0.0.1:" ++ Gossip} | Config].
+
+end_per_suite(Config) ->
+    epmesh_world:release(?config(keeper, Config)).
+
+end_per_testcase(_Case, _Config) ->
+    epmesh_world:stop_all().
+
+node_stopsWithItsPeer_isServedToItsEnd(Config) ->
+    shut_down(?HANG, Config, fun(Peer, Observer, Stopping) ->
+        _ = epmesh_world:said_until(Peer, "waiting for nodes that stop too"),
+        ?assertEqual(pong, call(Observer, {net_adm, ping, [Stopping]})),
+        go = call(Observer, {erlang, send, [{?MODULE, Stopping}, go]})
+    end).
+
+node_stopsTooSlowly_countsAsEnded(Config) ->
+    shut_down(?SHORT, Config, fun(_Peer, _Observer, _Stopping) -> ok end).
+
+%% The node that keeps running neither holds up the peer nor loses its connection.
+shut_down(StayMs, Config, Meanwhile) ->
+    Options = ["EPMESH_JAVA_OPTIONS=", os:getenv("EPMESH_JAVA_OPTIONS"), ",stay=", StayMs],
+    Join = ["--gossip-port", "0", "--join", ?config(seed, Config)],
+    Peer = peer(Join, ["env", lists:concat(Options)], Config),
+    [Observer, #{node := Name} = Stopping, #{node := Running}] =
+        [node(Its, Config) || Its <- [?config(other, Config), Peer, Peer]],
+    [connect(Observer, Node) || Node <- [Name, Running]],
+    ok = call(Stopping, {epmesh_stopping, start_application, [{epmesh_stopping, hold, [?MODULE]}]}),
+    unlink(maps:get(control, Stopping)),
+    ok = epmesh_world:signal(Stopping, "TERM"),
+    until(fun() -> is_pid(call(Stopping, {erlang, whereis, [?MODULE]})) end),
+    ok = epmesh_world:signal(Peer, "TERM"),
+    Meanwhile(Peer, Observer, Name),
+    ok = epmesh_world:gone(Peer),
+    until(fun() -> call(Observer, {erlang, nodes, []}) =:= [Running] end).
+
+peer(Flags, By, Config) ->
+    Port = epmesh_world:free_port(),
+    Relay = ["--relay", "module", "--relay-port", "0", "--gossip-address", "127.0.0.1"],
+    All = ["--host-name", host(Port) | Relay ++ Flags],
+    epmesh_world:peer(?config(priv_dir, Config), Port, All, By).
+
+node(#{port := Port}, Config) ->
+    Name = list_to_atom("n" ++ integer_to_list(erlang:unique_integer([positive]))),
+    Options = #{port => Port, host => host(Port), args => ["-connect_all", "false"]},
+    epmesh_world:node(?config(priv_dir, Config), Name, Options).
+
+host(Port) -> "h" ++ integer_to_list(Port).
+
+connect(From, To) ->
+    ok = epmesh_world:await_full_name(From, To),
+    ?assertEqual(pong, call(From, {net_adm, ping, [To]})).
