@@ -32,6 +32,10 @@
     patterns :: epmesh_pattern:patterns(),
     dialler :: epmesh_dial:dialler(),
     targets = #{} :: #{Listed :: binary() => #target{}},
+    %% The start waits for the peer, and then for the first attempts. No callback waits, because a
+    %% purge of old code would kill it.
+    phase = peer :: peer | {attempts, [reference()]} | running,
+    awaiting = [] :: [gen_server:from()],
     subscribed = false :: boolean(),
     %% Whether the log says that no peer answers.
     warned = false :: boolean()
@@ -96,12 +100,15 @@ init(State) ->
     {ok, State, {continue, start}}.
 
 handle_continue(start, State) ->
-    _ = is_alive() andalso await_peer(),
-    Deadline = now_ms() + ?START_MS,
-    {noreply, await_attempts(Deadline, tick(refresh(State)))}.
+    case is_alive() of
+        true -> {noreply, await_peer(State)};
+        false -> {noreply, begin_attempts(State)}
+    end.
 
-handle_call(await, _From, State) ->
-    {reply, ok, State}.
+handle_call(await, _From, #state{phase = running} = State) ->
+    {reply, ok, State};
+handle_call(await, From, #state{awaiting = Others} = State) ->
+    {noreply, State#state{awaiting = [From | Others]}}.
 
 handle_cast(_, State) ->
     {noreply, State}.
@@ -117,7 +124,13 @@ handle_info({epmesh, _, {_, #{node := Node} = Entry}}, #state{targets = Targets}
     Changed = dial_due(targets([Entry], Due, State), State#state.dialler),
     {noreply, State#state{targets = maps:merge(maps:remove(Node, Targets), Changed)}};
 handle_info({'DOWN', Monitor, process, _, Result}, State) ->
-    {noreply, attempted(Monitor, Result, State)};
+    {noreply, await_attempts([Monitor], attempted(Monitor, Result, State))};
+handle_info({polled, _IsReady = true, _Deadline}, State) ->
+    {noreply, begin_attempts(State)};
+handle_info({polled, false, Deadline}, State) ->
+    {noreply, poll_peer(Deadline, State)};
+handle_info(start_over, State) ->
+    {noreply, run(State)};
 handle_info(tick, State) ->
     {noreply, tick(State)};
 handle_info(refresh, State) ->
@@ -130,21 +143,24 @@ terminate(Reason, _State) ->
 
 %% The wait for the peer.
 
-await_peer() ->
+await_peer(State) ->
     {Validity, Seconds} = wait_seconds(),
     ok = report_setting(Validity),
-    is_ready() orelse await_peer(now_ms() + 1000 * Seconds).
+    case is_ready() of
+        true -> begin_attempts(State);
+        false -> poll_peer(now_ms() + 1000 * Seconds, State)
+    end.
 
-await_peer(Deadline) ->
+poll_peer(Deadline, State) ->
     case now_ms() < Deadline of
         true ->
             ok = epmesh_session:retry(),
-            IsReady = is_ready(),
             %% Also lets the names of a peer that has just joined arrive.
-            timer:sleep(?POLL_MS),
-            IsReady orelse await_peer(Deadline);
+            _ = erlang:send_after(?POLL_MS, self(), {polled, is_ready(), Deadline}),
+            State;
         false ->
-            report_unjoined(epmesh_session:info())
+            _ = report_unjoined(epmesh_session:info()),
+            begin_attempts(State)
     end.
 
 %% No peer is about to start where Erlang's epmd has the host's port. But a port that a container
@@ -255,17 +271,23 @@ schedule(Result, #target{refusals = Before} = Target) ->
         end,
     Target#target{next = now_ms() + epmesh_dial:pause_ms(Refusals), refusals = Refusals}.
 
-await_attempts(Deadline, #state{targets = Targets} = State) ->
-    case [Next || #target{next = Next} <- maps:values(Targets), is_reference(Next)] of
-        [] ->
-            State;
-        _ ->
-            receive
-                {'DOWN', Monitor, process, _, Result} ->
-                    await_attempts(Deadline, attempted(Monitor, Result, State))
-            after max(0, Deadline - now_ms()) -> State
-            end
-    end.
+begin_attempts(State) ->
+    _ = erlang:send_after(?START_MS, self(), start_over),
+    #state{targets = Targets} = Begun = tick(refresh(State)),
+    Attempts = [Next || #target{next = Next} <- maps:values(Targets), is_reference(Next)],
+    await_attempts([], Begun#state{phase = {attempts, Attempts}}).
+
+await_attempts(Ended, #state{phase = {attempts, Attempts}} = State) ->
+    case Attempts -- Ended of
+        [] -> run(State);
+        Left -> State#state{phase = {attempts, Left}}
+    end;
+await_attempts(_Ended, State) ->
+    State.
+
+run(#state{awaiting = Awaiting} = State) ->
+    lists:foreach(fun(From) -> gen_server:reply(From, ok) end, Awaiting),
+    State#state{phase = running, awaiting = []}.
 
 report_link(#{outage := Reason}, #state{warned = false} = State) when Reason =/= undefined ->
     logger:warning(
