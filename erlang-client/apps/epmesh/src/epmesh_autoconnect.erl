@@ -31,6 +31,7 @@
 -record(state, {
     patterns :: epmesh_pattern:patterns(),
     dialler :: epmesh_dial:dialler(),
+    search :: epmesh_mistakes:search(),
     targets = #{} :: #{Listed :: binary() => #target{}},
     %% The start waits for the peer, and then for the first attempts. No callback waits, because a
     %% purge of old code would kill it.
@@ -94,7 +95,8 @@ start_supervised(Given, Dialler) ->
 
 -spec start_link(epmesh_pattern:patterns(), epmesh_dial:dialler()) -> {ok, pid()} | {error, term()}.
 start_link(Patterns, Dialler) ->
-    gen_server:start_link(?MODULE, #state{patterns = Patterns, dialler = Dialler}, []).
+    State = #state{patterns = Patterns, dialler = Dialler, search = epmesh_mistakes:new(Patterns)},
+    gen_server:start_link(?MODULE, State, []).
 
 init(State) ->
     {ok, State, {continue, start}}.
@@ -114,7 +116,8 @@ handle_cast(_, State) ->
     {noreply, State}.
 
 handle_info({epmesh, _, {down, #{node := Node}}}, #state{targets = Targets} = State) ->
-    {noreply, State#state{targets = maps:remove(Node, Targets)}};
+    Search = epmesh_mistakes:gone(Node, State#state.search),
+    {noreply, State#state{targets = maps:remove(Node, Targets), search = Search}};
 handle_info({epmesh, _, {_, #{node := Node} = Entry}}, #state{targets = Targets} = State) ->
     Due =
         case epmesh_candidates:is_assumed(Entry) of
@@ -122,9 +125,13 @@ handle_info({epmesh, _, {_, #{node := Node} = Entry}}, #state{targets = Targets}
             false -> now_ms()
         end,
     Changed = dial_due(targets([Entry], Due, State), State#state.dialler),
-    {noreply, State#state{targets = maps:merge(maps:remove(Node, Targets), Changed)}};
+    {noreply, State#state{
+        targets = maps:merge(maps:remove(Node, Targets), Changed),
+        search = epmesh_mistakes:changed(Entry, State#state.search)
+    }};
 handle_info({'DOWN', Monitor, process, _, Result}, State) ->
-    {noreply, await_attempts([Monitor], attempted(Monitor, Result, State))};
+    Search = epmesh_mistakes:diagnosed(Monitor, Result, State#state.search),
+    {noreply, await_attempts([Monitor], attempted(Monitor, Result, State#state{search = Search}))};
 handle_info({polled, _IsReady = true, _Deadline}, State) ->
     {noreply, begin_attempts(State)};
 handle_info({polled, false, Deadline}, State) ->
@@ -132,7 +139,7 @@ handle_info({polled, false, Deadline}, State) ->
 handle_info(start_over, State) ->
     {noreply, run(State)};
 handle_info(tick, State) ->
-    {noreply, tick(State)};
+    {noreply, review(tick(State))};
 handle_info(refresh, State) ->
     {noreply, refresh(State)};
 handle_info(_, State) ->
@@ -209,8 +216,11 @@ refresh(#state{subscribed = Subscribed} = State) ->
     _ = erlang:send_after(?REFRESH_MS, self(), refresh),
     Now = State#state{subscribed = Subscribed orelse epmesh:subscribe() =/= {error, no_peer}},
     case epmesh:names() of
-        {error, _} -> Now;
-        Entries -> Now#state{targets = targets(Entries, now_ms(), Now)}
+        {error, _} ->
+            Now;
+        Entries ->
+            Search = epmesh_mistakes:listed(Entries, State#state.search),
+            Now#state{targets = targets(Entries, now_ms(), Now), search = Search}
     end.
 
 %% Only names that match become atoms.
@@ -288,6 +298,12 @@ await_attempts(_Ended, State) ->
 run(#state{awaiting = Awaiting} = State) ->
     lists:foreach(fun(From) -> gen_server:reply(From, ok) end, Awaiting),
     State#state{phase = running, awaiting = []}.
+
+%% What to report.
+
+review(#state{targets = Targets, dialler = Dialler, search = Search} = State) ->
+    Tried = [{N, E, R} || #target{names = N, entry = E, refusals = R} <- maps:values(Targets)],
+    State#state{search = epmesh_mistakes:review(Tried, epmesh_dial:connected(Dialler), Search)}.
 
 report_link(#{outage := Reason}, #state{warned = false} = State) when Reason =/= undefined ->
     logger:warning(

@@ -130,11 +130,7 @@ await_kernel(Kernel) ->
 start_child() ->
     case skips(epmesh_session:own_name()) of
         true ->
-            logger:warning(
-                "epmesh: ~ts has a loopback name, which other hosts cannot find, so "
-                "EPMESH_AUTO_CONNECT leaves it out. Put the container's host name after the @.",
-                [node()]
-            ),
+            ok = epmesh_mistakes:report_loopback_name(),
             ignore;
         false ->
             start_autoconnect()

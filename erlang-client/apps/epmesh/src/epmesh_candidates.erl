@@ -5,7 +5,7 @@
 %% named alike, so the best guess has the form of this node's own host part.
 -module(epmesh_candidates).
 
--export([caller/1, names/2, is_assumed/1]).
+-export([caller/1, names/2, is_assumed/1, is_other_kind/1]).
 
 -export_type([caller/0]).
 
@@ -42,6 +42,12 @@ caller(Entries) ->
 -spec is_assumed(epmesh:entry()) -> boolean().
 is_assumed(#{host_is := HostIs, source := Source}) ->
     HostIs =:= assumed andalso (Source =:= live orelse Source =:= adopted).
+
+%% Whether the name is known to be short while this node uses long ones, or the reverse.
+-spec is_other_kind(epmesh:entry()) -> boolean().
+is_other_kind(#{node := Node} = Entry) ->
+    [_, Host] = split(Node),
+    not is_assumed(Entry) andalso not is_legal(Host, net_kernel:longnames() =:= true).
 
 %% The likeliest name comes first. There is none for the caller itself, and none that its
 %% distribution would call illegal.

@@ -54,6 +54,7 @@
     | {connect, Node :: binary(), mode(), Ticket :: binary() | undefined}
     | {register, registration()}
     | {stopping, boolean()}
+    | {mistakes, Node :: binary(), [epmesh_mistakes:mistake()]}
     | epmesh_cable_codec:request().
 
 %% What a stream wants of the peer, and what it gets. ask: only whether a rule resets the pair.
@@ -244,8 +245,14 @@ body({stopping, false}) ->
     {41, <<0>>};
 body({stopping, true}) ->
     {41, <<1>>};
+body({mistakes, Node, Mistakes}) ->
+    {42, iolist_to_binary([<<(length(Mistakes)):32>> | [mistake(Node, O) || O <- Mistakes]])};
 body(Request) ->
     epmesh_cable_codec:body(Request).
+
+mistake(Node, {Cause, Text, Advice}) ->
+    Fields = [string(Field) || Field <- [Node, atom_to_binary(Cause, utf8), Text, Advice]],
+    [<<(iolist_size(Fields)):32>> | Fields].
 
 mode(open) -> 1;
 mode(resume) -> 2;
@@ -351,7 +358,7 @@ answer(53, Body) when Body =/= <<>> ->
     {cable, Outcome};
 answer(Done, _) when Done =:= 5; Done =:= 6; Done =:= 11; Done =:= 33; Done =:= 53 ->
     ok;
-answer(Done, _) when Done =:= 14; Done =:= 15; Done =:= 41 ->
+answer(Done, _) when Done =:= 14; Done =:= 15; Done =:= 41; Done =:= 42 ->
     ok;
 answer(_, _) ->
     unknown.

@@ -2,7 +2,7 @@
 %% order, with this node's epmd module and protocol, and stops at the first that fails.
 -module(epmesh_diagnosis).
 
--export([run/1]).
+-export([run/1, start/1, own_name_kind/0]).
 
 -export_type([result/0]).
 
@@ -15,11 +15,17 @@
 %% Runs in its own process, so that no socket or message is left to the caller.
 -spec run(Node :: binary()) -> result().
 run(Node) ->
-    {Pid, Monitor} = spawn_monitor(fun() -> exit({result, examine(Node)}) end),
+    Monitor = start(Node),
     receive
-        {'DOWN', Monitor, process, Pid, {result, Result}} -> Result;
-        {'DOWN', Monitor, process, Pid, Reason} -> error(Reason)
+        {'DOWN', Monitor, process, _, {result, Result}} -> Result;
+        {'DOWN', Monitor, process, _, Reason} -> error(Reason)
     end.
+
+%% The same without waiting. The exit reason is {result, result()}.
+-spec start(Node :: binary()) -> Monitor :: reference().
+start(Node) ->
+    {_, Monitor} = spawn_monitor(fun() -> exit({result, examine(Node)}) end),
+    Monitor.
 
 examine(Node) ->
     try
@@ -129,6 +135,7 @@ check_ipv6_address(Host, Family) ->
         _ -> ok
     end.
 
+-spec own_name_kind() -> long | short.
 own_name_kind() ->
     case net_kernel:longnames() of
         true -> long;

@@ -1,12 +1,12 @@
 %% Patterns of full node names: * is any characters, ? is one.
 -module(epmesh_pattern).
 
--export([compile/1, matches/2]).
+-export([compile/1, matches/2, texts/1]).
 
 -export_type([patterns/0]).
 
-%% Compiled regular expressions, whose type older releases do not export.
--opaque patterns() :: [tuple()].
+%% Each text with its compiled regular expression, whose type older releases do not export.
+-opaque patterns() :: [{binary(), tuple()}].
 
 %% Takes a string or a binary, or a list of these.
 -spec compile(term()) -> {ok, patterns()} | error.
@@ -28,10 +28,14 @@ expression(Text) when is_binary(Text) ->
     Any = re:replace(Escaped, "\\*", ".*", [global, unicode]),
     One = re:replace(Any, "\\?", ".", [global, unicode]),
     {ok, Compiled} = re:compile(["^", One, "$"], [unicode, dotall]),
-    Compiled;
+    {Text, Compiled};
 expression(_NotUnicode) ->
     error(badarg).
 
 -spec matches(Node :: binary(), patterns()) -> boolean().
 matches(Node, Patterns) ->
-    lists:any(fun(Pattern) -> re:run(Node, Pattern, [{capture, none}]) =:= match end, Patterns).
+    lists:any(fun({_, Each}) -> re:run(Node, Each, [{capture, none}]) =:= match end, Patterns).
+
+-spec texts(patterns()) -> [binary()].
+texts(Patterns) ->
+    [Text || {Text, _} <- Patterns].

@@ -1,4 +1,5 @@
-%% Knows whether this node holds its name in the mesh, and logs when that changes.
+%% Knows whether this node holds its name in the mesh, and logs when that changes. It also tells the
+%% peer what else keeps the node from connecting.
 %%
 %% A node without its name must not connect by itself: the others would take it for a restart of
 %% its namesake, and drop that one.
@@ -6,7 +7,7 @@
 
 -behaviour(gen_server).
 
--export([start_link/0, belongs/0]).
+-export([start_link/0, belongs/0, set_mistakes/2]).
 -export([init/1, handle_call/3, handle_cast/2, handle_info/2, terminate/2]).
 
 -define(CHECK_MS, 1000).
@@ -34,6 +35,11 @@ belongs() ->
         exit:_ -> false
     end.
 
+%% Replaces the mistakes of a process. They end with it.
+-spec set_mistakes(Owner :: pid() | undefined, [epmesh_mistakes:mistake()]) -> ok.
+set_mistakes(Owner, Mistakes) ->
+    gen_server:cast(?MODULE, {mistakes, Owner, Mistakes}).
+
 init([]) ->
     _ = erlang:send_after(?CHECK_MS, self(), check),
     {ok, booting}.
@@ -41,6 +47,10 @@ init([]) ->
 handle_call(belongs, _From, State) ->
     {reply, check(epmesh_own:listener()), State}.
 
+handle_cast({mistakes, Owner, Mistakes}, State) when is_pid(Owner) ->
+    Others = lists:keydelete(Owner, 1, epmesh_names:get(mistakes, [])),
+    ok = epmesh_names:set(mistakes, [{Owner, Mistakes} | Others]),
+    {noreply, State};
 handle_cast(_, State) ->
     {noreply, State}.
 
@@ -49,6 +59,7 @@ handle_info(check, State) ->
     case State =:= running orelse epmesh_boot:is_kernel_started() of
         true ->
             _ = check(epmesh_own:listener()),
+            ok = tell_mistakes(epmesh_names:get(mistakes, [])),
             {noreply, running};
         false ->
             {noreply, booting}
@@ -58,6 +69,16 @@ handle_info(_, State) ->
 
 terminate(Reason, _State) ->
     epmesh_restarter:exit_quietly(Reason).
+
+%% Repeated, because the peer forgets them with the session. So its answer does not matter either.
+tell_mistakes([]) ->
+    ok;
+tell_mistakes(ByOwner) ->
+    Left = [Each || {Owner, [_ | _]} = Each <- ByOwner, is_alive(), is_process_alive(Owner)],
+    Mistakes = lists:ukeysort(1, [Mistake || {_, Its} <- Left, Mistake <- Its]),
+    Request = {mistakes, atom_to_binary(node(), utf8), Mistakes},
+    _ = epmesh_session:request_async(Request, ?CHECK_MS),
+    epmesh_names:set(mistakes, Left).
 
 check(undefined) ->
     true;

@@ -88,6 +88,10 @@ stopQuestion_andItsAnswer_areGolden_test() ->
     ?assertEqual(stop_question, decoded("stop-question")),
     ?assertEqual(golden("request-stopping"), epmesh_codec:request(?NUMBER, {stopping, true})).
 
+mistakes_areGolden_test() ->
+    Request = {mistakes, <<"a@b">>, [{cookie, <<"no">>, <<"do">>}]},
+    ?assertEqual(golden("request-mistakes"), epmesh_codec:request(?NUMBER, Request)).
+
 welcome_isRead_test() ->
     ?assertEqual(
         {welcome, #{

@@ -12,6 +12,7 @@ import {warning} from '/warning.js';
 import {path, place, tagPlace, routeLinks} from '/layout.js';
 import {anyRelay, mesh} from '/mesh.js';
 import {sharedPanel} from '/shared.js';
+import {mistakes} from '/mistakes.js';
 import {unwritten} from '/unwritten.js';
 
 const PAUSE_MILLIS = 250;
@@ -24,10 +25,11 @@ export function mapView() {
   const join = joining();
   const behind = warning();
   const files = unwritten();
+  const apart = mistakes();
   const drawing = h('div', {});
   const shared = sharedPanel(highlight);
   const cables = cablesPanel(sides, choose, onRelay);
-  const element = [join.element, behind.element, files.element, h('div', {class: 'columns'},
+  const element = [join.element, behind.element, files.element, apart.element, h('div', {class: 'columns'},
     h('section', {'aria-label': 'Map'}, drawing),
     h('aside', {class: 'panel', 'aria-label': 'Cables and names'}, cables.element, shared.element))];
   // The map is drawn in the screen's own pixels, so that its text keeps its size on a phone.
@@ -81,6 +83,7 @@ export function mapView() {
     join.update();
     behind.update(mesh.cables);
     files.update();
+    apart.update();
     shared.update();
     const choice = anyRelay() && !mesh.readOnly ? {sides, choose} : null;
     if (!choice) sides.clear();

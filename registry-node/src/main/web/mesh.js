@@ -312,6 +312,10 @@ export const anyRelay = () => mesh.peers.some(hasRelay);
 export const seesCables = () => mesh.peers.some((peer) => peer.self && hasRelay(peer));
 export const unwrittenFiles = () => mesh.status?.unwritten ?? [];
 
+export const nodeMistakes = () => mesh.status?.mistakes ?? [];
+
+export const mistakenNodes = () => new Set(nodeMistakes().map((it) => it.node)).size;
+
 export const hasLoopbackHost = (name) => /@(localhost$|localhost\.|127\.|::1$)/.test(name);
 
 /** The other peer on whose loopback the node of an event runs, if so. Here its name means another node. */

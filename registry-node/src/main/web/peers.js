@@ -5,12 +5,14 @@ import {bytes, count, duration, plural} from '/format.js';
 import {joining} from '/joining.js';
 import {differing, hostOf, mesh} from '/mesh.js';
 import {compare} from '/order.js';
+import {mistakes} from '/mistakes.js';
 import {unwritten} from '/unwritten.js';
 import {peerState} from '/words.js';
 
 export function peersView() {
   const join = joining();
   const files = unwritten();
+  const apart = mistakes();
   const table = h('section', {'aria-label': 'Peers'});
   const agreement = h('section', {'aria-label': 'Agreement'});
   const own = h('section', {'aria-label': 'This peer'});
@@ -19,13 +21,14 @@ export function peersView() {
     if (['all', 'peers', 'status'].some((it) => parts.has(it))) {
       join.update();
       files.update();
+      apart.update();
       show(table, h('div', {class: 'bar'}, h('h1', {}, 'Peers')), peers());
     }
     if (['all', 'status', 'time'].some((it) => parts.has(it))) showAgreement(agreement);
     if (['all', 'metrics'].some((it) => parts.has(it)) && mesh.metrics) show(own, figures());
   }
 
-  return {element: [join.element, files.element, table, agreement, own], update};
+  return {element: [join.element, files.element, apart.element, table, agreement, own], update};
 }
 
 /** Each peer's latest answer, with the digest of its group. */

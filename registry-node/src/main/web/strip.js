@@ -3,7 +3,7 @@
 import {cableCount, cutCount} from '/counts.js';
 import {h, show} from '/dom.js';
 import {age, count, duration, plural, rate} from '/format.js';
-import {anyRelay, differing, mesh, seesCables, unwrittenFiles} from '/mesh.js';
+import {anyRelay, differing, mesh, mistakenNodes, seesCables, unwrittenFiles} from '/mesh.js';
 import {predicateOf, subjectOf} from '/words.js';
 
 let last = '';
@@ -14,8 +14,8 @@ export function strip(element, parts) {
     conflicts = 0;
     for (const node of mesh.names.values()) if (node.conflicting) conflicts++;
   }
-  const figures = [hosts(), names(), mappings(), agreement(), files(), cuts(), cables(), lookups(), change()]
-    .filter(Boolean);
+  const figures = [hosts(), names(), mappings(), agreement(), files(), apart(), cuts(), cables(), lookups(),
+    change()].filter(Boolean);
   const text = JSON.stringify(figures);
   if (text === last) return;
   last = text;
@@ -74,6 +74,12 @@ function files() {
   const {length} = unwrittenFiles();
   return length > 0 && {title: 'Disk', value: `◆ ${plural(length, 'file')}`, note: 'cannot be written',
     alarm: true, href: '#/peers', tip: 'Files that the peer that serves this page cannot write'};
+}
+
+function apart() {
+  const nodes = mistakenNodes();
+  return nodes > 0 && {title: 'Nodes', value: `◆ ${count(nodes)}`, note: 'cannot connect',
+    alarm: true, href: '#/peers', tip: 'Nodes of this host that report a wrong pattern, name or cookie'};
 }
 
 function cuts() {

@@ -5,6 +5,7 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.http.StatusJson;
 import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.Mistake;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.Status;
 import io.epmesh.node.mesh.Status.Lag;
@@ -35,21 +36,27 @@ final class StatusCommand implements Command {
             Optional<Readiness> own = client.readiness(Optional.empty());
             boolean joined = own.map(Readiness::joined).orElse(true);
             List<UnwrittenFile> unwritten = own.map(Readiness::unwritten).orElse(List.of());
+            List<Mistake> mistakes = own.map(Readiness::mistakes).orElse(List.of());
             List<PeerEntry> peers = client.peers();
             Status status = surveyed.withUnasked(peers);
             List<PeerRef> orphaned = Status.orphaned(peers.iterator());
             switch (peer.format) {
-                case TABLE -> print(status, joined, orphaned, unwritten);
+                case TABLE -> print(status, joined, orphaned, unwritten, mistakes);
                 case JSON ->
-                        peer.json(
-                                out -> StatusJson.write(out, status, joined, orphaned, unwritten));
+                        peer.json(out ->
+                                StatusJson.write(
+                                        out, status, joined, orphaned, unwritten, mistakes));
             }
             return status.converged() ? ExitCode.OK : ExitCode.NO;
         });
     }
 
     private void print(
-            Status status, boolean joined, List<PeerRef> orphaned, List<UnwrittenFile> unwritten) {
+            Status status,
+            boolean joined,
+            List<PeerRef> orphaned,
+            List<UnwrittenFile> unwritten,
+            List<Mistake> mistakes) {
         PeerNames names = new PeerNames(status, orphaned);
         Table groups = new Table("DIGEST", "PEERS");
         status.groups().forEach(group -> groups.row(group.digest(), names.of(group.peers())));
@@ -74,6 +81,7 @@ final class StatusCommand implements Command {
         }
         status.joinProblems().forEach(problem -> printLine(problem.sentence()));
         unwritten.forEach(file -> printLine(file.sentence()));
+        mistakes.forEach(mistake -> printLine(mistake.sentence()));
         printLine(
                 joined
                         ? summary(status, orphaned, names)

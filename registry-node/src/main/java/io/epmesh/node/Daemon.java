@@ -22,6 +22,7 @@ import io.epmesh.node.mesh.DataDirectory;
 import io.epmesh.node.mesh.Introduction;
 import io.epmesh.node.mesh.OrphanVerification;
 import io.epmesh.node.mesh.PendingNames;
+import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.ReplicatedMesh;
 import io.epmesh.node.mesh.Replication;
 import io.epmesh.node.metrics.PeerMetrics;
@@ -43,6 +44,7 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Runs one peer from start to end. It answers EPMD first, and joins the mesh afterwards.
 public final class Daemon {
@@ -147,7 +149,7 @@ public final class Daemon {
         cables = CableParts.of(configuration, registry, lookups.resolver(), onBug, deadlines);
         dns = new PeerDns(configuration, registry.replication(), lookups.aliases(), onBug);
         introduction = registry.introduction(dns, System::nanoTime);
-        mesh = mesh(registry, lookups, dns, introduction, this::left, this::stopSoon, deadlines);
+        mesh = mesh(registry, lookups, this::readiness, this::left, this::stopSoon, deadlines);
         sessions = sessions(configuration, operator, registry, lookups, cables, dns, mesh);
         rights = new RightsReview(lookups.peers(), sessions, cables.relay());
         epmdStarter =
@@ -164,8 +166,7 @@ public final class Daemon {
     private static ReplicatedMesh mesh(
             RegistryParts registry,
             LookupParts lookups,
-            PeerDns dns,
-            Introduction introduction,
+            Function<Optional<String>, Readiness> readiness,
             Runnable onLeft,
             Runnable stop,
             Deadlines deadlines) {
@@ -183,7 +184,7 @@ public final class Daemon {
                         registry.network()::report),
                 new ReplicatedMesh.ThisPeer(
                         task -> Thread.ofVirtual().name("resolve").start(task),
-                        host -> registry.readiness(dns, introduction, host),
+                        readiness,
                         pending::await,
                         onLeft,
                         stop));
@@ -322,6 +323,10 @@ public final class Daemon {
                 replication.identity().peer());
         up.accept(new Ports(epmd.port(), http.address()));
         return lifetime.await(() -> close(List.of(http, epmd)));
+    }
+
+    private Readiness readiness(Optional<String> host) {
+        return registry.readiness(dns, introduction, host).withMistakes(sessions.mistakes());
     }
 
     private void signalled() {

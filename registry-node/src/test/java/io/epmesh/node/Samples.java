@@ -226,7 +226,8 @@ public final class Samples {
                     0x0102,
                     List.of(new UnwrittenFile("inetrc", "/i", "full", "old")),
                     List.of(new RefusedNode("a@b", "::1", true)),
-                    false);
+                    false,
+                    List.of());
 
     private Samples() {}
 

@@ -76,6 +76,9 @@ final class HostCheck {
             results.attempt(
                     "files",
                     new UnwrittenFiles(configuration.epmd().port(), inspector, results)::run);
+            results.attempt(
+                    NodeMistakes.STEP,
+                    new NodeMistakes(configuration.epmd().port(), inspector, results)::run);
             results.attempt("networks", this::namespaces);
         }
         return results.all();

@@ -220,8 +220,9 @@ final class Api {
         mesh.peers().forEachRemaining(peers::add);
         Status status = surveyed.withUnasked(peers);
         List<Status.PeerRef> orphaned = Status.orphaned(peers.iterator());
-        return Reply.ok(
-                out -> StatusJson.write(out, status, own.joined(), orphaned, own.unwritten()));
+        return Reply.ok(out ->
+                StatusJson.write(
+                        out, status, own.joined(), orphaned, own.unwritten(), own.mistakes()));
     }
 
     private Reply names(Map<String, List<String>> query) {

@@ -38,6 +38,7 @@ final class Dashboard {
                     Map.entry("/joining.js", SCRIPT),
                     Map.entry("/warning.js", SCRIPT),
                     Map.entry("/unwritten.js", SCRIPT),
+                    Map.entry("/mistakes.js", SCRIPT),
                     Map.entry("/counts.js", SCRIPT),
                     Map.entry("/words.js", SCRIPT),
                     Map.entry("/histogram.js", SCRIPT),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.epmesh.gossip.discovery.JoinProblem;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.Mistake;
 import io.epmesh.node.mesh.Status;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,12 +22,14 @@ public final class StatusJson {
     /// @param joined whether the queried peer has joined its mesh
     /// @param orphaned see [Status#orphaned]
     /// @param unwritten left out if empty, since an older peer does not say whether it has any
+    /// @param mistakes likewise
     public static void write(
             OutputStream out,
             Status status,
             boolean joined,
             List<Status.PeerRef> orphaned,
-            List<UnwrittenFile> unwritten)
+            List<UnwrittenFile> unwritten,
+            List<Mistake> mistakes)
             throws IOException {
         try (JsonGenerator json = MeshJson.generator(out)) {
             json.writeStartObject();
@@ -41,6 +44,9 @@ public final class StatusJson {
             if (!unwritten.isEmpty()) {
                 MeshJson.array(json, "unwritten", unwritten, StatusJson::file);
             }
+            if (!mistakes.isEmpty()) {
+                MeshJson.array(json, "mistakes", mistakes, StatusJson::mistake);
+            }
             json.writeEndObject();
         }
     }
@@ -51,6 +57,15 @@ public final class StatusJson {
         json.writeStringField("path", file.path());
         json.writeStringField("reason", file.reason());
         json.writeStringField("effect", file.effect());
+        json.writeEndObject();
+    }
+
+    private static void mistake(JsonGenerator json, Mistake mistake) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("node", mistake.node());
+        json.writeStringField("cause", mistake.cause());
+        json.writeStringField("text", mistake.text());
+        json.writeStringField("advice", mistake.advice());
         json.writeEndObject();
     }
 

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 /// @param refused the nodes that it has just refused; older peers name none
 /// @param hostIsNew whether the nodes of other hosts may not resolve this host yet: see
 ///   [Introduction]. Older peers say no
+/// @param mistakes what keeps its nodes from connecting; older peers name none
 public record Readiness(
         boolean joined,
         List<JoinProblem> problems,
@@ -23,11 +24,13 @@ public record Readiness(
         int hostsOmitted,
         List<UnwrittenFile> unwritten,
         List<RefusedNode> refused,
-        boolean hostIsNew) {
+        boolean hostIsNew,
+        List<Mistake> mistakes) {
     public Readiness {
         problems = List.copyOf(problems);
         unwritten = List.copyOf(unwritten);
         refused = List.copyOf(refused);
+        mistakes = List.copyOf(mistakes);
     }
 
     /// The readiness of a peer on a known host that names no refused node.
@@ -37,7 +40,7 @@ public record Readiness(
             boolean hostsPending,
             int hostsOmitted,
             List<UnwrittenFile> unwritten) {
-        this(joined, problems, hostsPending, hostsOmitted, unwritten, List.of(), false);
+        this(joined, problems, hostsPending, hostsOmitted, unwritten, List.of(), false, List.of());
     }
 
     /// The readiness of a peer that names no unwritten file.
@@ -49,13 +52,33 @@ public record Readiness(
     /// {@return this readiness with these refused nodes}
     public Readiness with(List<RefusedNode> nodes) {
         return new Readiness(
-                joined, problems, hostsPending, hostsOmitted, unwritten, nodes, hostIsNew);
+                joined,
+                problems,
+                hostsPending,
+                hostsOmitted,
+                unwritten,
+                nodes,
+                hostIsNew,
+                mistakes);
+    }
+
+    /// {@return this readiness with these mistakes}
+    public Readiness withMistakes(List<Mistake> reported) {
+        return new Readiness(
+                joined,
+                problems,
+                hostsPending,
+                hostsOmitted,
+                unwritten,
+                refused,
+                hostIsNew,
+                reported);
     }
 
     /// {@return this readiness, for a host that is new to the mesh}
     public Readiness onNewHost() {
         return new Readiness(
-                joined, problems, hostsPending, hostsOmitted, unwritten, refused, true);
+                joined, problems, hostsPending, hostsOmitted, unwritten, refused, true, mistakes);
     }
 
     /// {@return whether the peer has joined, and the nodes of other hosts can resolve its host}

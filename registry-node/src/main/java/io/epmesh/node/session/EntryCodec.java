@@ -15,6 +15,7 @@ import io.epmesh.names.PeerEntry;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.disk.UnwrittenFile;
 import io.epmesh.node.mesh.DivergenceTimes;
+import io.epmesh.node.mesh.Mistake;
 import io.epmesh.node.mesh.Readiness;
 import io.epmesh.node.mesh.RefusedNode;
 import io.epmesh.node.mesh.Status;
@@ -235,6 +236,9 @@ final class EntryCodec {
                 .list(readiness.unwritten(), EntryCodec::unwritten)
                 .list(readiness.refused(), EntryCodec::refused)
                 .bool(readiness.hostIsNew());
+        if (!readiness.mistakes().isEmpty()) {
+            out.list(readiness.mistakes(), EntryCodec::mistake);
+        }
     }
 
     static Readiness readiness(FieldReader in) {
@@ -245,7 +249,25 @@ final class EntryCodec {
                 (int) in.u32("hostsOmitted"),
                 in.hasMore() ? in.list("unwritten", EntryCodec::unwritten) : List.of(),
                 in.hasMore() ? in.list("refused", EntryCodec::refused) : List.of(),
-                in.hasMore() && in.bool("hostIsNew"));
+                in.hasMore() && in.bool("hostIsNew"),
+                in.hasMore() ? in.list("mistakes", EntryCodec::mistake) : List.of());
+    }
+
+    static void mistake(FieldWriter out, Mistake it) {
+        out.record(
+                f -> f.string(it.node()).string(it.cause()).string(it.text()).string(it.advice()));
+    }
+
+    static Mistake mistake(FieldReader in) {
+        return entry(
+                in,
+                "mistake",
+                f ->
+                        new Mistake(
+                                f.string("node"),
+                                f.string("cause"),
+                                f.string("text"),
+                                f.string("advice")));
     }
 
     private static void refused(FieldWriter out, RefusedNode node) {

@@ -160,6 +160,7 @@ final class MeshCodec {
                 register.streams().ifPresent(it -> body.u16(it.port()).string(it.ticket()));
             }
             case Request.Stopping(boolean isStopping) -> body.bool(isStopping);
+            case Request.Mistakes(var all) -> body.list(all, EntryCodec::mistake);
             case Request.Cut cut -> CableCodec.cut(body, cut);
             case Request.Fix(var sides) -> body.optional(sides, CableCodec::sides);
             case Request.Slow slow -> CableCodec.slow(body, slow);
@@ -244,6 +245,8 @@ final class MeshCodec {
                                     fields.optional("resume", f -> f.string("resume")),
                                     streams(fields));
                     case MessageType.STOPPING -> new Request.Stopping(fields.bool("stopping"));
+                    case MessageType.MISTAKES ->
+                            new Request.Mistakes(fields.list("mistakes", EntryCodec::mistake));
                     case MessageType.CUT -> CableCodec.cut(fields);
                     case MessageType.FIX ->
                             new Request.Fix(fields.optional("sides", CableCodec::sides));
@@ -387,6 +390,7 @@ final class MeshCodec {
                     MessageType.ANSWER + MessageType.LEAVE,
                     MessageType.ANSWER + MessageType.PING,
                     MessageType.ANSWER + MessageType.STOPPING,
+                    MessageType.ANSWER + MessageType.MISTAKES,
                     MessageType.ANSWER + MessageType.UNWATCH ->
                     new Answer.Done();
             case MessageType.ANSWER + MessageType.REMOVE_MAPPING ->
@@ -430,6 +434,7 @@ final class MeshCodec {
             case Request.Unwatch _ -> MessageType.UNWATCH;
             case Request.Register _ -> MessageType.REGISTER;
             case Request.Stopping _ -> MessageType.STOPPING;
+            case Request.Mistakes _ -> MessageType.MISTAKES;
             case Request.Cut _ -> MessageType.CUT;
             case Request.Fix _ -> MessageType.FIX;
             case Request.Slow _ -> MessageType.SLOW;

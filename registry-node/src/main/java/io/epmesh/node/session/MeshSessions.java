@@ -9,6 +9,7 @@ import io.epmesh.node.cables.PeerRelay;
 import io.epmesh.node.cables.Rules;
 import io.epmesh.node.config.Setting;
 import io.epmesh.node.mesh.Mesh;
+import io.epmesh.node.mesh.Mistake;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -77,6 +78,7 @@ public final class MeshSessions {
     private final ChannelGroup remote = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final RefusedNodes refused = new RefusedNodes(System::nanoTime);
     private final StoppingNodes stopping = new StoppingNodes();
+    private final ReportedMistakes mistakes = new ReportedMistakes();
     private int localSessions;
 
     /// @param relay empty if this peer never makes cables
@@ -161,7 +163,7 @@ public final class MeshSessions {
                         hello.node(),
                         release,
                         refused,
-                        new SessionReports(channel, hello, stopping));
+                        new SessionReports(channel, hello, stopping, mistakes, registrar));
         channel.pipeline()
                 .addLast(
                         new WriteStallTimeout(),
@@ -220,6 +222,11 @@ public final class MeshSessions {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// {@return what keeps this peer's nodes from connecting} Any thread may call this.
+    public List<Mistake> mistakes() {
+        return mistakes.list();
     }
 
     /// {@return the number of open sessions} Any thread may call this.

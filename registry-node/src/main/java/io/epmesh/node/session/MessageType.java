@@ -22,6 +22,7 @@ final class MessageType {
     static final int EVENTS = 34;
     static final int REGISTER = 40;
     static final int STOPPING = 41;
+    static final int MISTAKES = 42;
     static final int CUT = 48;
     static final int FIX = 49;
     static final int SLOW = 50;

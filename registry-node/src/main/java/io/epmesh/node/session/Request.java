@@ -7,6 +7,7 @@ import io.epmesh.names.MappingTarget;
 import io.epmesh.names.NameVersion;
 import io.epmesh.names.NodeEntry;
 import io.epmesh.names.Scope;
+import io.epmesh.node.mesh.Mistake;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -118,6 +119,9 @@ sealed interface Request {
 
     /// Answers a stopping peer's question whether the node stops too.
     record Stopping(boolean isStopping) implements Report {}
+
+    /// Says what keeps the node from connecting, in place of what the session has said before.
+    record Mistakes(List<Mistake> all) implements Report {}
 
     /// A request that makes or ends rules.
     sealed interface ForRules extends Request {}

@@ -1,6 +1,9 @@
 package io.epmesh.node.session;
 
+import io.epmesh.epmd.Registrar;
+import io.epmesh.node.mesh.Mistake;
 import io.netty.channel.Channel;
+import java.util.List;
 import java.util.Optional;
 
 /// Takes what the client of one session says about its node. Owned by the session's event loop.
@@ -8,12 +11,21 @@ final class SessionReports {
     private final Channel channel;
     private final SessionHello hello;
     private final StoppingNodes stopping;
+    private final ReportedMistakes mistakes;
+    private final Registrar registrar;
     private Optional<StoppingNodes.Node> node = Optional.empty();
 
-    SessionReports(Channel channel, SessionHello hello, StoppingNodes stopping) {
+    SessionReports(
+            Channel channel,
+            SessionHello hello,
+            StoppingNodes stopping,
+            ReportedMistakes mistakes,
+            Registrar registrar) {
         this.channel = channel;
         this.hello = hello;
         this.stopping = stopping;
+        this.mistakes = mistakes;
+        this.registrar = registrar;
     }
 
     /// Only the holder of a name can say that its node stops.
@@ -23,10 +35,24 @@ final class SessionReports {
         }
     }
 
+    /// @throws IllegalArgumentException if the report is not valid
     Answer take(Request.Report report) {
         return switch (report) {
             case Request.Stopping(boolean isStopping) -> stops(isStopping);
+            case Request.Mistakes(List<Mistake> all) -> keep(all);
         };
+    }
+
+    /// The session need not have a registration: its node may use Erlang's own epmd module.
+    private Answer keep(List<Mistake> all) {
+        if (!registrar.mayRegister()) {
+            return Answer.Failure.of(
+                    ErrorCode.NOT_ALLOWED, "only clients that may register can report mistakes");
+        }
+        return mistakes.put(channel, all)
+                ? new Answer.Done()
+                : Answer.Failure.of(
+                        ErrorCode.LIMIT, "too many nodes report mistakes. Try again later.");
     }
 
     private Answer stops(boolean isStopping) {

@@ -11,6 +11,7 @@ import io.epmesh.node.RunningPeer;
 import io.epmesh.node.adoption.ListeningNode;
 import io.epmesh.node.config.ConfigurationKey;
 import io.epmesh.node.local.SelfDescription;
+import io.epmesh.node.mesh.Mistake;
 import io.epmesh.node.session.MeshClient;
 import io.epmesh.node.session.RegisteringClient;
 import java.net.InetAddress;
@@ -56,6 +57,20 @@ class NoticesTest {
     @AfterEach
     void nothingWasComplainedOf() {
         assertThat(browser.complaints()).isEmpty();
+    }
+
+    /// The words are the node's, so their markup stays text.
+    @Test
+    void nodeThatCannotConnect_isShownWithItsRemedy() throws Exception {
+        try (RegisteringClient node = new RegisteringClient(mesh.peer(1).epmdPort())) {
+            assertThat(node.reports(new Mistake("a@h1", "cookie", "<img src=x>", "Mend it.")))
+                    .isTrue();
+            browser.load(mesh.peer(1), "/");
+            browser.awaitText("main .mistakes li", "<img src=x>.");
+            browser.awaitText("#strip dd.alarm", "1 cannot connect");
+            browser.go("/peers");
+            browser.awaitText("main .mistakes", "Mend it.");
+        }
     }
 
     /// Other hosts list a node under an assumed name, until it turns out to have a loopback name.

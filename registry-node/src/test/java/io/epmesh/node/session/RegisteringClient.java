@@ -4,11 +4,13 @@ import static io.epmesh.base.Waits.HANG_MILLIS;
 
 import io.epmesh.names.NodeEntry;
 import io.epmesh.node.cables.Endpoint;
+import io.epmesh.node.mesh.Mistake;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /// A client that registers as a node over a session with a running peer, as Erlang's does.
@@ -86,6 +88,11 @@ public final class RegisteringClient implements AutoCloseable {
         return MeshCodec.decodeAnswer(read()) instanceof Answer.Registered registered
                 ? new Outcome(Optional.of(registered.creation()), registered.resume())
                 : new Outcome(Optional.empty(), "");
+    }
+
+    /// {@return whether the peer takes this report}
+    public boolean reports(Mistake mistake) throws IOException {
+        return ask(new Request.Mistakes(List.of(mistake))) instanceof Answer.Done;
     }
 
     Answer ask(Request request) throws IOException {

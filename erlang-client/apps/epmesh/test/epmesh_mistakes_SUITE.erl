@@ -1,0 +1,62 @@
+%% Nodes with a wrong pattern, kind of name or cookie once stayed apart in silence, and doctor found
+%% nothing.
+-module(epmesh_mistakes_SUITE).
+
+-include_lib("common_test/include/ct.hrl").
+-include_lib("stdlib/include/assert.hrl").
+-include("epmesh_test.hrl").
+
+-compile([export_all, nowarn_export_all]).
+
+-import(epmesh_world, [call/2, until/1]).
+
+all() ->
+    [mistakes_areLoggedOnce_andShownWhileTheyLast].
+
+suite() ->
+    [{timetrap, {seconds, ?CASE_SECONDS}}].
+
+end_per_testcase(_Case, _Config) ->
+    epmesh_world:stop_all().
+
+mistakes_areLoggedOnce_andShownWhileTheyLast(Config) ->
+    {Dir, Port} = {?config(priv_dir, Config), epmesh_world:free_port()},
+    _ = epmesh_world:peer(Dir, Port),
+    Start = fun(Name, Pattern, Options) ->
+        Usual = #{port => Port, host => "h", env => [{"EPMESH_AUTO_CONNECT", Pattern}]},
+        epmesh_world:node(Dir, Name, maps:merge(Usual, Options))
+    end,
+    First = Start(first, "first@*,later@*", #{}),
+    Other = Start(other, "false", #{}),
+    true = call(Other, {erlang, set_cookie, [other@h, another]}),
+    Long = Start(long, "false", #{longnames => true, host => "h.example"}),
+    [_, {Dotless, _}, _, {Refused, _}] = Mistakes = [
+        {Start(shop, "app@*", #{}), <<"no name matches app@*, not even its own">>},
+        {Start(dotless, "other@*", #{longnames => true}), <<"The host of other@h has no dot">>},
+        {Start(short, "long@*", #{}), <<"long@h.example has a long name">>},
+        {Start(refused, "other@*", #{}), <<"other@h has another cookie">>}
+    ],
+    [until(fun() -> logged(Node, Text) > 0 end) || {Node, Text} <- Mistakes],
+    until(fun() ->
+        {Status, Said} = doctor(Port),
+        {Status, [count(Said, Text) || {_, Text} <- Mistakes]} =:= {1, [1, 1, 1, 1]} orelse Said
+    end),
+    [?assertEqual(1, logged(Node, <<"epmesh: ">>)) || {Node, _} <- Mistakes],
+
+    _ = Start(app, "false", #{}),
+    lists:foreach(fun epmesh_world:stop/1, [Dotless, Long]),
+    true = call(Other, {erlang, set_cookie, [other@h, epmesh]}),
+    until(fun() -> call(Refused, {net_kernel, connect_node, [other@h]}) end),
+    until(fun() ->
+        {_, Said} = doctor(Port),
+        count(Said, <<"auto-connect">>) =:= 0 orelse Said
+    end),
+    ?assertEqual(<<>>, epmesh_world:synced_log(First)).
+
+doctor(Port) ->
+    Command = filename:join(epmesh_tree:root(), "bin/epmesh"),
+    epmesh_project:run(Command, ["doctor", "--epmd-port", integer_to_list(Port)], ".", []).
+
+logged(Node, Text) -> count(epmesh_world:synced_log(Node), Text).
+
+count(Said, Text) -> length(binary:matches(Said, Text)).
