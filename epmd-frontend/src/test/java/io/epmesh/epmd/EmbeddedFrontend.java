@@ -53,11 +53,12 @@ final class EmbeddedFrontend implements AutoCloseable {
     private final RequestCounters counters = new RequestCounters();
     private final PendingConnections pending =
             new PendingConnections(EpmdLimits.DEFAULTS, counters, System::nanoTime);
-    private final Registrations registrations = Tables.local(InstantSource.system(), 10, 0);
+    final RecordingDirectory directory = new RecordingDirectory();
+    final Claims claims;
+    final Registrations registrations = Tables.local(InstantSource.system(), 10, 0);
 
     EmbeddedFrontend() {
-        RecordingDirectory directory = new RecordingDirectory();
-        Claims claims =
+        claims =
                 new Claims(
                         registrations,
                         directory,

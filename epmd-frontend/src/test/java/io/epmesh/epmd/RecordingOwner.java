@@ -11,6 +11,7 @@ final class RecordingOwner implements RegistrationHolder {
     final List<String> refusals = new ArrayList<>();
     int stops;
     Optional<String> host = Optional.empty();
+    Optional<String> resume = Optional.empty();
     OptionalLong creation = OptionalLong.empty();
 
     /// Whether its client has closed the connection, even if that has not been read yet.
@@ -38,6 +39,11 @@ final class RecordingOwner implements RegistrationHolder {
     @Override
     public Optional<String> host() {
         return host;
+    }
+
+    @Override
+    public Optional<String> resume() {
+        return resume;
     }
 
     @Override
