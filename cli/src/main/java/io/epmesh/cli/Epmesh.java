@@ -50,7 +50,7 @@ public final class Epmesh {
 
     /// Runs one command and exits with its exit code.
     public static void main(String[] arguments) {
-        PeerLogManager.install();
+        System.setProperty("java.util.logging.manager", PeerLogManager.class.getName());
         System.exit(run(Daemon::run, arguments));
     }
 
