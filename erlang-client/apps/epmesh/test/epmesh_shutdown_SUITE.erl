@@ -46,6 +46,7 @@ shut_down(StayMs, Config, Meanwhile) ->
     [Observer, #{node := Name} = Stopping, #{node := Running}] =
         [node(Its, Config) || Its <- [?config(other, Config), Peer, Peer]],
     [connect(Observer, Node) || Node <- [Name, Running]],
+    ?assertMatch(#{streams := 2}, call(Observer, {epmesh, info, []})),
     ok = call(Stopping, {epmesh_stopping, start_application, [{epmesh_stopping, hold, [?MODULE]}]}),
     unlink(maps:get(control, Stopping)),
     ok = epmesh_world:signal(Stopping, "TERM"),

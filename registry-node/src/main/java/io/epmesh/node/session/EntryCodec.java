@@ -235,10 +235,8 @@ final class EntryCodec {
                 .u32(readiness.hostsOmitted())
                 .list(readiness.unwritten(), EntryCodec::unwritten)
                 .list(readiness.refused(), EntryCodec::refused)
-                .bool(readiness.hostIsNew());
-        if (!readiness.mistakes().isEmpty()) {
-            out.list(readiness.mistakes(), EntryCodec::mistake);
-        }
+                .bool(readiness.hostIsNew())
+                .list(readiness.mistakes(), EntryCodec::mistake);
     }
 
     static Readiness readiness(FieldReader in) {

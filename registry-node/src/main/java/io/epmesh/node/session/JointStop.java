@@ -2,10 +2,11 @@ package io.epmesh.node.session;
 
 import io.epmesh.base.threads.Deadlines;
 import io.epmesh.node.cables.CableEntry;
-import io.epmesh.node.cables.PeerRelay;
+import io.netty.util.concurrent.Ticker;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,6 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,17 +39,29 @@ final class JointStop {
     private static final Duration POLL = Duration.ofMillis(20);
 
     private final StoppingNodes sessions;
-    private final PeerRelay relay;
+    private final Supplier<CompletionStage<List<CableEntry>>> cables;
+    private final Function<Set<String>, CompletionStage<Void>> endStreams;
+    private final Ticker clock;
     private final Duration answer;
     private final Duration stay;
-    private final long began = System.nanoTime();
+    private final long began;
 
     /// Also those whose session has ended since the signal, unless a new one has the name.
     private final Map<String, StoppingNodes.Node> nodes = new HashMap<>();
 
-    JointStop(StoppingNodes sessions, PeerRelay relay, Deadlines deadlines) {
+    /// @param cables those of this peer's relay
+    /// @param endStreams ends the streams of some nodes for good
+    JointStop(
+            StoppingNodes sessions,
+            Supplier<CompletionStage<List<CableEntry>>> cables,
+            Function<Set<String>, CompletionStage<Void>> endStreams,
+            Deadlines deadlines,
+            Ticker clock) {
         this.sessions = sessions;
-        this.relay = relay;
+        this.cables = cables;
+        this.endStreams = endStreams;
+        this.clock = clock;
+        this.began = clock.nanoTime();
         this.answer = deadlines.of("stop", ANSWER);
         this.stay = deadlines.of("stay", STAY);
     }
@@ -55,7 +70,7 @@ final class JointStop {
     void await() throws InterruptedException {
         try {
             if (!withStreams().isEmpty()) {
-                Thread.sleep(SIGNAL_SPREAD);
+                clock.sleepMillis(SIGNAL_SPREAD.toMillis());
                 askAll();
                 stayForStopping();
             }
@@ -72,7 +87,7 @@ final class JointStop {
         withStreams().values().forEach(StoppingNodes.Node::ask);
         while (nodes.values().stream().anyMatch(StoppingNodes.Node::owesAnswer)
                 && isWithin(answer)) {
-            Thread.sleep(POLL);
+            clock.sleepMillis(POLL.toMillis());
         }
     }
 
@@ -84,7 +99,7 @@ final class JointStop {
         }
         while (!left.isEmpty() && isWithin(stay)) {
             nodes.values().forEach(StoppingNodes.Node::ask); // more may begin to stop
-            Thread.sleep(POLL);
+            clock.sleepMillis(POLL.toMillis());
             left = stopping();
         }
         if (!left.isEmpty()) {
@@ -94,7 +109,7 @@ final class JointStop {
                             + " give them longer, stop them before the peer",
                     stay.toSeconds(),
                     String.join(", ", left));
-            var _ = result(relay.endStreamsOf(left).thenApply(_ -> true));
+            var _ = result(endStreams.apply(left).thenApply(_ -> true));
         }
     }
 
@@ -113,7 +128,7 @@ final class JointStop {
         Map<String, StoppingNodes.Node> carried = new HashMap<>(nodes);
         carried.keySet()
                 .retainAll(
-                        result(relay.control().cables()).stream()
+                        result(cables.get()).stream()
                                 .map(CableEntry::cable)
                                 .filter(it -> it.resumable() && !it.treatment().stalls())
                                 .flatMap(it -> Stream.of(it.source(), it.target()))
@@ -127,6 +142,6 @@ final class JointStop {
     }
 
     private boolean isWithin(Duration time) {
-        return System.nanoTime() - began < time.toNanos();
+        return clock.nanoTime() - began < time.toNanos();
     }
 }

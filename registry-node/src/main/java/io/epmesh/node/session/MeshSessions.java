@@ -19,6 +19,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.netty.util.concurrent.Ticker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -217,7 +218,13 @@ public final class MeshSessions {
     public void awaitStoppingNodes(Deadlines deadlines) {
         try {
             if (relay.isPresent()) {
-                new JointStop(stopping, relay.get(), deadlines).await();
+                new JointStop(
+                                stopping,
+                                relay.get().control()::cables,
+                                relay.get()::endStreamsOf,
+                                deadlines,
+                                Ticker.systemTicker())
+                        .await();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

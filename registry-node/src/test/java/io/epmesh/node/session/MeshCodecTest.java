@@ -40,9 +40,10 @@ class MeshCodecTest {
     /// What older peers send, by the number of bytes that it lacks.
     private static final Map<Integer, Readiness> OLDER_READINESS =
             Map.ofEntries(
-                    Map.entry(1, Samples.NOT_JOINED),
-                    Map.entry(20, Samples.NOT_JOINED.with(List.of())),
-                    Map.entry(51, new Readiness(false, Samples.NOT_JOINED.problems(), true, 258)));
+                    Map.entry(4, Samples.NOT_JOINED.onNewHost()),
+                    Map.entry(5, Samples.NOT_JOINED),
+                    Map.entry(24, Samples.NOT_JOINED.with(List.of())),
+                    Map.entry(55, new Readiness(false, Samples.NOT_JOINED.problems(), true, 258)));
 
     /// The bytes at the end of a status that version 0.1 does not send.
     private static final int SPELLS_BYTES = 9 + 4 + 9 + 9 + 4;
