@@ -11,6 +11,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -62,6 +63,7 @@ final class Cable {
     private Treatment treatment;
     private boolean seeking;
     private boolean isStream;
+    private Obstacle obstacle = Obstacle.UNKNOWN;
     private boolean isOver;
 
     /// @param seek called once, to connect the target
@@ -109,8 +111,8 @@ final class Cable {
 
     boolean hasEndAt(Set<InetAddress> hosts) {
         return ends().anyMatch(end ->
-                        end.remoteAddress() instanceof InetSocketAddress remote
-                                && hosts.contains(remote.getAddress()));
+                end.remoteAddress() instanceof InetSocketAddress remote
+                        && hosts.contains(remote.getAddress()));
     }
 
     boolean isOver() {
@@ -125,6 +127,13 @@ final class Cable {
     void carryStream() {
         isStream = true;
         check = null;
+    }
+
+    /// Notes why it carries no stream. The first known reason stays.
+    void explain(Obstacle found) {
+        if (obstacle == Obstacle.UNKNOWN) {
+            obstacle = found;
+        }
     }
 
     /// Connects the target, unless the direction to it is stalled: a cut network lets no connection
@@ -310,7 +319,7 @@ final class Cable {
 
     private void probed(Direction fromNode, StreamCall.Result result) {
         switch (result) {
-            case ACCEPTED, DECLINED -> reset(); // the node runs, so its stream can be resumed
+            case ACCEPTED, DECLINED, FULL -> reset(); // the node runs, so it can resume
             case ABSENT -> fromNode.ended(Notice.CLOSED);
             case SILENT -> fromNode.ended(Notice.LOST);
         }
@@ -338,6 +347,38 @@ final class Cable {
     /// Whether a rule stalls either direction.
     boolean isCut() {
         return treatment.stalls();
+    }
+
+    /// Bytes forwarded so far, in both directions.
+    long passedBytes() {
+        return toTarget.passedBytes() + (toSource == null ? 0 : toSource.passedBytes());
+    }
+
+    /// Whether one end has closed, and no rule keeps that from the other.
+    boolean awaitsSecondEnd() {
+        if (toSource == null || toTarget.isDelaying() || toSource.isDelaying()) {
+            return false;
+        }
+        return isCut()
+                ? toTarget.hasSenderClosed() && toSource.hasSenderClosed()
+                : toTarget.hasSenderClosed() || toSource.hasSenderClosed();
+    }
+
+    /// Stops waiting for the second end. If the kernel has all data for an end, it goes on
+    /// delivering that.
+    void abandon() {
+        boolean isAllSent = heldBytes() == 0;
+        List<Channel> served =
+                ends().filter(it ->
+                                isAllSent && to(it) instanceof Direction last && last.isFinished())
+                        .toList();
+        end(it -> {
+            if (served.contains(it)) {
+                var _ = it.close();
+            } else {
+                abort(it);
+            }
+        });
     }
 
     /// Its connections: one while it waits, then two.
@@ -404,6 +445,7 @@ final class Cable {
                 Duration.ofNanos(System.nanoTime() - since),
                 toTarget.passedBytes(),
                 toSource == null ? 0 : toSource.passedBytes(),
-                isStream);
+                isStream,
+                isStream ? Obstacle.UNKNOWN : obstacle);
     }
 }

@@ -11,6 +11,7 @@ import java.time.Duration;
 /// @param bytesToTarget forwarded so far
 /// @param bytesToSource forwarded so far
 /// @param resumable whether it carries a [stream][Purpose], which outlives a restart of the peers
+/// @param obstacle why it is not resumable
 public record CableView(
         String source,
         String target,
@@ -19,7 +20,30 @@ public record CableView(
         Duration age,
         long bytesToTarget,
         long bytesToSource,
-        boolean resumable) {
+        boolean resumable,
+        Obstacle obstacle) {
+    /// A cable without a known obstacle.
+    public CableView(
+            String source,
+            String target,
+            State state,
+            Treatment treatment,
+            Duration age,
+            long bytesToTarget,
+            long bytesToSource,
+            boolean resumable) {
+        this(
+                source,
+                target,
+                state,
+                treatment,
+                age,
+                bytesToTarget,
+                bytesToSource,
+                resumable,
+                Obstacle.UNKNOWN);
+    }
+
     public enum State {
         /// The target is not connected: it is being dialled, or the direction to it is stalled.
         WAITING,

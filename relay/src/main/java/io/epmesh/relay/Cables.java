@@ -1,9 +1,9 @@
 package io.epmesh.relay;
 
-import io.netty.util.concurrent.ImmediateEventExecutor;
-import io.netty.util.concurrent.PromiseCombiner;
-import io.netty.util.concurrent.Promise;
 import io.netty.channel.Channel;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.netty.util.concurrent.Promise;
+import io.netty.util.concurrent.PromiseCombiner;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,6 +19,7 @@ final class Cables implements Cable.Owner {
     private final Map<Long, Cable> cables = new LinkedHashMap<>();
     private final HeldBytes held;
     private final Gatekeeper keeper;
+    private final DeadCables dead = new DeadCables();
     private Policy policy = (_, _, _) -> Treatment.OPEN;
     private long lastId;
     private int sources;
@@ -107,11 +108,16 @@ final class Cables implements Cable.Owner {
         }
     }
 
+    void sweep() {
+        dead.sweep(List.copyOf(cables.values()));
+    }
+
     /// See [Relay#endCablesOf].
     void endCablesOf(Set<String> nodes, Promise<Void> closed) {
         PromiseCombiner ends = new PromiseCombiner(ImmediateEventExecutor.INSTANCE);
         for (Cable cable : List.copyOf(cables.values())) {
-            if (!cable.isCut() && (nodes.contains(cable.source()) || nodes.contains(cable.target()))) {
+            if (!cable.isCut()
+                    && (nodes.contains(cable.source()) || nodes.contains(cable.target()))) {
                 cable.ends().forEach(end -> ends.add(end.closeFuture()));
                 cable.resetForGood();
             }

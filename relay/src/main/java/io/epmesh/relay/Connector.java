@@ -101,15 +101,28 @@ final class Connector {
                         channel.pipeline().addLast(endOf(place.streams()));
                         join(cable, channel, listener, Connector::decidedThere);
                     } else {
+                        cable.explain(obstacle(result));
                         withoutStream(cable, place, purpose, listener);
                     }
                 });
+    }
+
+    private static Obstacle obstacle(StreamCall.Result result) {
+        return switch (result) {
+            case ACCEPTED -> Obstacle.UNKNOWN;
+            case DECLINED -> Obstacle.TARGET_DECLINED;
+            case FULL -> Obstacle.TARGET_FULL;
+            case ABSENT, SILENT -> Obstacle.PORT_NOT_REACHED;
+        };
     }
 
     private void withoutStream(Cable cable, Place.Near place, Purpose purpose, Listener listener) {
         if (purpose == Purpose.RESUME_STREAM) {
             fail(cable, TunnelAnswer.NOT_REACHED, listener);
         } else if (!cable.isOver()) {
+            if (purpose == Purpose.OPEN_STREAM) {
+                cable.explain(Obstacle.TARGET_WITHOUT_PORT);
+            }
             near(cable, place.addresses().iterator(), listener);
         }
     }
@@ -192,6 +205,7 @@ final class Connector {
         private void refused(byte code) {
             boolean isOlder = code == TunnelAnswer.MALFORMED.code();
             if (isOlder && purpose == Purpose.OPEN_STREAM) {
+                cable.explain(Obstacle.OLD_RELAY);
                 far(cable, tunnel, Purpose.PLAIN, listener);
             } else if (purpose == Purpose.RESUME_STREAM
                     && (isOlder || code == TunnelAnswer.ENDED.code())) {

@@ -135,6 +135,16 @@ final class Direction {
         return stage.compareTo(Stage.ENDING) >= 0;
     }
 
+    /// Whether the sender has closed, even if not all its data has been read.
+    boolean hasSenderClosed() {
+        return isEnded() || !from.isOpen() || IoThread.isClosedByOtherSide(from);
+    }
+
+    /// Whether queued data waits for the end of its latency.
+    boolean isDelaying() {
+        return timer != null;
+    }
+
     /// Whether all data and its end have been forwarded.
     boolean isFinished() {
         return stage == Stage.FINISHED;

@@ -14,6 +14,7 @@ import java.util.function.Function;
 ///   does
 /// @param source name of the client's node, 1 to 1,500 bytes of UTF-8
 /// @param target name of the node to reach, with the same limits
+/// @param obstacle why the cable will carry no stream, if that is known already
 /// @param sourcePort the stream port of the client's node, if it has one at this peer
 /// @param reply makes the bytes of the reply, on the relay's thread
 public record Handover(
@@ -22,6 +23,7 @@ public record Handover(
         String target,
         Place place,
         Purpose purpose,
+        Obstacle obstacle,
         Optional<StreamPort> sourcePort,
         Function<Outcome, byte[]> reply) {
     /// What the reply says. A connection that a policy or a limit resets gets none.
@@ -51,7 +53,10 @@ public record Handover(
                             cable ->
                                     connector.connect(
                                             cable, place, purpose, new Replying(connector)))
-                    .ifPresent(Cable::seekTarget);
+                    .ifPresent(cable -> {
+                        cable.explain(obstacle);
+                        cable.seekTarget();
+                    });
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 /// ```
 /// status:8=0 length:32 total:32 cable*             length of all that follows, at most 4 MiB
 /// cable    size:16 id:64 source target state:8 treatment age:64 toTarget:64 toSource:64
-///          resumable:8, left out if false
+///          resumable:8 obstacle:8, each left out if only zeros remain
 /// treatment  0:8 effect effect (to the target, to the source)   or   1:8 (reset)
 /// effect     0:8 (open)   or   1:8 latency:64 jitter:64   or   2:8 (stalled)
 /// ```
@@ -66,6 +66,8 @@ final class ListingCodec {
                 .writeLong(cable.bytesToSource());
         if (cable.resumable()) {
             out.writeBoolean(true);
+        } else if (cable.obstacle() != Obstacle.UNKNOWN) {
+            out.writeBoolean(false).writeByte(cable.obstacle().code());
         }
         out.setShort(start, out.writerIndex() - start - 2);
     }
@@ -120,7 +122,8 @@ final class ListingCodec {
                 Duration.ofNanos(in.readLong()),
                 in.readLong(),
                 in.readLong(),
-                in.isReadable() && in.readBoolean());
+                in.isReadable() && in.readBoolean(),
+                in.isReadable() ? Obstacle.of(in.readUnsignedByte()) : Obstacle.UNKNOWN);
     }
 
     private static Treatment treatment(ByteBuf in) {

@@ -45,6 +45,11 @@ public final class Relay implements AutoCloseable {
         Future<?> _ =
                 loop.loop()
                         .scheduleAtFixedRate(listeners::sweep, sweep, sweep, TimeUnit.NANOSECONDS);
+        // Not at a fixed rate: a pause of this process must not count against the cables.
+        long pause = limits.deadlines().of(DeadCables.SWEEP).toNanos();
+        Future<?> _ =
+                loop.loop()
+                        .scheduleWithFixedDelay(cables::sweep, pause, pause, TimeUnit.NANOSECONDS);
     }
 
     /// Starts a relay and opens its tunnel port. Its cables are open until [#govern] is called.
@@ -218,7 +223,12 @@ public final class Relay implements AutoCloseable {
     public CompletionStage<Void> endCablesOf(Set<String> nodes) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         loop.run(
-                () -> cables.endCablesOf(nodes, loop.loop().<Void>newPromise().addListener(_ -> done.complete(null))),
+                () ->
+                        cables.endCablesOf(
+                                nodes,
+                                loop.loop()
+                                        .<Void>newPromise()
+                                        .addListener(_ -> done.complete(null))),
                 () -> done.complete(null));
         return done;
     }

@@ -10,13 +10,26 @@ import java.util.Optional;
 /// @param source name of the node that will connect; if empty, the handshake tells it
 /// @param fallback name of the source if it cannot be found out
 /// @param ports the listener takes one of these that is free
+/// @param obstacle why a source takes this route instead of a stream
 public record Route(
         InetAddress listenOn,
         String target,
         Place place,
         Optional<String> source,
         String fallback,
-        PortRange ports) {
+        PortRange ports,
+        Obstacle obstacle) {
+    /// A route without a known obstacle.
+    public Route(
+            InetAddress listenOn,
+            String target,
+            Place place,
+            Optional<String> source,
+            String fallback,
+            PortRange ports) {
+        this(listenOn, target, place, source, fallback, ports, Obstacle.UNKNOWN);
+    }
+
     public Route {
         TunnelCodec.checkName("target", target);
         source.ifPresent(name -> TunnelCodec.checkName("source", name));

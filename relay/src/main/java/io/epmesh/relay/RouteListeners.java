@@ -233,6 +233,7 @@ final class RouteListeners {
                                             cable, route.place(), Purpose.PLAIN, new Silent()))
                     .ifPresentOrElse(
                             cable -> {
+                                cable.explain(route.obstacle());
                                 cable.received(channel, bytes);
                                 cable.seekTarget();
                             },

@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
 ///
 /// ```
 /// greeting  "epmesh-stream?" question:8 ticket
-/// answer    "epmesh-stream!" accepted:8
+/// answer    "epmesh-stream!" accepted:8          1 yes, 2 it has too many streams, otherwise no
 /// ```
 final class StreamCall extends ByteToMessageDecoder {
     enum Question {
@@ -41,6 +41,7 @@ final class StreamCall extends ByteToMessageDecoder {
         /// Only this leaves the connection open.
         ACCEPTED,
         DECLINED,
+        FULL,
         /// The port is closed, or belongs to something else now.
         ABSENT,
         /// Nothing came in time, or the host cannot be reached.
@@ -112,8 +113,13 @@ final class StreamCall extends ByteToMessageDecoder {
         if (!ANSWER.startsWith(in.toString(in.readerIndex(), length, StandardCharsets.US_ASCII))) {
             end(context.channel(), Result.ABSENT);
         } else if (in.readableBytes() > length) {
-            boolean isAccepted = in.skipBytes(length).readByte() == 1;
-            end(context.channel(), isAccepted ? Result.ACCEPTED : Result.DECLINED);
+            Result result =
+                    switch (in.skipBytes(length).readByte()) {
+                        case 1 -> Result.ACCEPTED;
+                        case 2 -> Result.FULL;
+                        default -> Result.DECLINED;
+                    };
+            end(context.channel(), result);
             if (context.channel().isOpen()) {
                 context.pipeline().remove(this);
             }

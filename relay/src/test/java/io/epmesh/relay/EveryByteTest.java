@@ -38,7 +38,9 @@ class EveryByteTest {
 
     private static void runSeeds(Policy.Span span, Optional<TunnelSettings.Tls> key)
             throws Exception {
-        try (Relays relays = new Relays(key, RelayLimits.DEFAULTS, Nodes.ANY_TLS)) {
+        // The clock races here, so a slow reader would look like a dead one.
+        RelayLimits patient = RelayLimits.of(_ -> Duration.ofDays(1));
+        try (Relays relays = new Relays(key, patient, Nodes.ANY_TLS)) {
             for (int seed = 1; seed <= SEEDS; seed++) {
                 SplittableRandom random = new SplittableRandom(seed);
                 assertThatCode(() -> run(relays, span, random))

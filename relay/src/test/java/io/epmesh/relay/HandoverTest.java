@@ -174,6 +174,7 @@ class HandoverTest {
                             "x@h2",
                             place,
                             Purpose.PLAIN,
+                            Obstacle.UNKNOWN,
                             Optional.empty(),
                             outcome -> outcome.name().getBytes(StandardCharsets.UTF_8)));
         }

@@ -1,6 +1,5 @@
 package io.epmesh.relay;
 
-import java.util.Set;
 import static io.epmesh.relay.Nodes.assertReset;
 import static io.epmesh.relay.Nodes.assertSilent;
 import static io.epmesh.relay.Nodes.await;
@@ -27,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -261,6 +261,23 @@ class StreamTest {
         answerAsRelay("er\1\1", "\0");
 
         assertThat(read(source, 6)).isEqualTo("JOINED");
+        assertThat(get(first.cables()))
+                .map(CableView::obstacle)
+                .containsExactly(Obstacle.OLD_RELAY);
+    }
+
+    @Test
+    void plainCable_isListedWithTheAnswerOfThePort() throws Exception {
+        for (String answer : List.of("epmesh-stream!\0", "epmesh-stream!\2", "220")) {
+            Socket source = connect(Purpose.OPEN_STREAM);
+            answer(1, answer);
+            assertThat(read(source, 6)).isEqualTo("JOINED");
+        }
+
+        assertThat(get(first.cablesOf(last.tunnelAddress().orElseThrow())).orElseThrow().cables())
+                .map(CableView::obstacle)
+                .containsExactly(
+                        Obstacle.TARGET_DECLINED, Obstacle.TARGET_FULL, Obstacle.PORT_NOT_REACHED);
     }
 
     private void answerAsRelay(String request, String answer) throws IOException {
@@ -305,6 +322,7 @@ class StreamTest {
                                         "b@h2",
                                         place,
                                         purpose,
+                                        Obstacle.UNKNOWN,
                                         Optional.empty(),
                                         it -> it.name().getBytes(StandardCharsets.UTF_8)));
                     }

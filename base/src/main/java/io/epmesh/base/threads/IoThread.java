@@ -3,6 +3,7 @@ package io.epmesh.base.threads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
@@ -32,6 +33,9 @@ public class IoThread extends MultiThreadIoEventLoopGroup {
         }
     }
 
+    /// Linux's number for the state of a connection whose other side has closed.
+    private static final int TCP_CLOSE_WAIT = 8;
+
     private final boolean isEpoll;
 
     /// A daemon thread with the best poller of this system.
@@ -60,6 +64,29 @@ public class IoThread extends MultiThreadIoEventLoopGroup {
     /// loop.
     public static void deferEndOfInput(Channel socket, boolean isDeferred) {
         HalfCloseSafeEpoll.deferEndOfInput(socket, isDeferred);
+    }
+
+    /// Whether the other side has closed a socket, even if unread data comes before that end. False
+    /// without epoll.
+    public static boolean isClosedByOtherSide(Channel socket) {
+        return socket instanceof EpollSocketChannel epoll
+                && epoll.isOpen()
+                && epoll.tcpInfo().state() == TCP_CLOSE_WAIT;
+    }
+
+    /// Has the system probe a silent connection, and end it after `probes` without an answer.
+    /// Without epoll, the system's own times apply.
+    public static void keepAlive(Channel socket, Duration interval, int probes) {
+        if (socket.isOpen()) {
+            socket.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+            if (socket instanceof EpollSocketChannel epoll) {
+                int seconds = Math.toIntExact(interval.toSeconds());
+                epoll.config()
+                        .setTcpKeepIdle(seconds)
+                        .setTcpKeepIntvl(seconds)
+                        .setTcpKeepCnt(probes);
+            }
+        }
     }
 
     public ServerBootstrap tcpServer() {

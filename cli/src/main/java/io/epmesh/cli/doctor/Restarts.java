@@ -2,9 +2,15 @@ package io.epmesh.cli.doctor;
 
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.relay.CableView;
+import io.epmesh.relay.Obstacle;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Says which connections between nodes would survive a restart of the peers that carry them.
 record Restarts(List<CableEntry> cables, CheckResults results) {
@@ -28,10 +34,11 @@ record Restarts(List<CableEntry> cables, CheckResults results) {
                     "relay",
                     "connections between nodes that end if this peer stops: "
                             + (own.size() - surviving),
-                    "Mnesia, RabbitMQ and ejabberd treat that as a partition: give both nodes the"
-                            + " Erlang client, or stop this host's nodes before you restart or"
-                            + " upgrade the peer. 'epmesh cables' lists the connections");
+                    "Mnesia, RabbitMQ and ejabberd treat that as a partition: stop such nodes on this"
+                            + " host before you restart or upgrade the peer. 'epmesh cables' lists"
+                            + " the connections");
         }
+        explain("relay", own.stream());
     }
 
     void ofNode(String node) {
@@ -47,20 +54,60 @@ record Restarts(List<CableEntry> cables, CheckResults results) {
                                 "restart",
                                 "its connections to %s end if a peer that carries them stops"
                                         .formatted(it),
-                                "they survive if both nodes have the Erlang client, and clients and peers"
-                                        + " are up to date when they connect"));
+                                "a remedy applies only to connections that are opened after it"));
+        explain("restart", cablesOf(node));
+    }
+
+    /// One note for each reason, with the connections that it applies to.
+    private void explain(String step, Stream<CableView> wanted) {
+        // Of the two halves of a cable, only one may know the reason.
+        Map<String, Obstacle> known = new HashMap<>();
+        cables.stream()
+                .map(CableEntry::cable)
+                .filter(it -> it.obstacle() != Obstacle.UNKNOWN)
+                .forEach(it -> known.merge(pair(it), it.obstacle(), Restarts::moreExact));
+        Map<Obstacle, List<String>> pairs = new EnumMap<>(Obstacle.class);
+        wanted.filter(it -> it.state() == CableView.State.JOINED && !it.resumable())
+                .map(Restarts::pair)
+                .forEach(it ->
+                        pairs.computeIfAbsent(
+                                        known.getOrDefault(it, Obstacle.UNKNOWN),
+                                        _ -> new ArrayList<>())
+                                .add(it));
+        pairs.forEach((obstacle, its) -> {
+            RestartReason reason = RestartReason.of(obstacle);
+            results.note(
+                    step,
+                    "%s would end: %s"
+                            .formatted(listed(its.stream()).orElseThrow(), reason.cause()),
+                    reason.remedy());
+        });
+    }
+
+    /// The target's relay sees only that a port is missing. The caller's may know why.
+    private static Obstacle moreExact(Obstacle one, Obstacle other) {
+        return one == Obstacle.TARGET_WITHOUT_PORT ? other : one;
+    }
+
+    private static String pair(CableView cable) {
+        return cable.source() + " -> " + cable.target();
+    }
+
+    private Stream<CableView> cablesOf(String node) {
+        return cables.stream()
+                .map(CableEntry::cable)
+                .filter(it -> it.source().equals(node) || it.target().equals(node));
     }
 
     private Optional<String> others(String node, Predicate<CableView> wanted) {
-        List<String> names =
-                cables.stream()
-                        .map(CableEntry::cable)
+        return listed(
+                cablesOf(node)
                         .filter(it -> it.state() == CableView.State.JOINED && wanted.test(it))
-                        .filter(it -> it.source().equals(node) || it.target().equals(node))
-                        .map(it -> it.source().equals(node) ? it.target() : it.source())
-                        .distinct()
-                        .sorted()
-                        .toList();
+                        .map(it -> it.source().equals(node) ? it.target() : it.source()));
+    }
+
+    private static Optional<String> listed(Stream<String> all) {
+        List<String> names = all.distinct().sorted().toList();
         int more = names.size() - MAX_NAMED;
         return names.stream()
                 .limit(MAX_NAMED)

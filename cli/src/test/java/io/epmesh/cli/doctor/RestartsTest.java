@@ -4,19 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.relay.CableView;
+import io.epmesh.relay.Obstacle;
 import io.epmesh.relay.Treatment;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RestartsTest {
+    /// Only the relay of the other host knows it.
+    private static final String REASON =
+            "c@h3 -> a@h1 would end: the caller connected without the Erlang client";
+
     private final CheckResults results = new CheckResults();
     private final Restarts restarts =
             new Restarts(
                     List.of(
                             cable("h1", "a@h1", "b@h2", true),
                             cable("h2", "a@h1", "b@h2", true),
-                            cable("h1", "c@h1", "a@h1", false)),
+                            cable("h1", "c@h3", "a@h1", false),
+                            cable("h3", "c@h3", "a@h1", false)),
                     results);
 
     @Test
@@ -27,7 +33,8 @@ class RestartsTest {
                 .map(CheckResult::text)
                 .containsExactly(
                         "connections between nodes that survive a restart of this peer: 1",
-                        "connections between nodes that end if this peer stops: 1");
+                        "connections between nodes that end if this peer stops: 1",
+                        REASON);
     }
 
     @Test
@@ -49,7 +56,8 @@ class RestartsTest {
                 .map(CheckResult::text)
                 .containsExactly(
                         "its connections to b@h2 survive a restart of the peers",
-                        "its connections to c@h1 end if a peer that carries them stops");
+                        "its connections to c@h3 end if a peer that carries them stops",
+                        REASON);
     }
 
     private static CableEntry cable(String relay, String source, String target, boolean resumable) {
@@ -63,6 +71,7 @@ class RestartsTest {
                         Duration.ZERO,
                         0,
                         0,
-                        resumable));
+                        resumable,
+                        relay.equals("h3") ? Obstacle.SOURCE_WITHOUT_CLIENT : Obstacle.UNKNOWN));
     }
 }

@@ -7,7 +7,6 @@ import io.epmesh.epmd.RegistrationHolder.Connection;
 import io.epmesh.names.FullName;
 import io.epmesh.names.NameTable;
 import io.epmesh.names.NodeEntry;
-import io.epmesh.names.NodeRegistration;
 import io.epmesh.node.config.Allowed;
 import io.epmesh.node.config.Configuration;
 import io.epmesh.node.config.RelayMode;
@@ -18,6 +17,7 @@ import io.epmesh.relay.CableListing;
 import io.epmesh.relay.CableView;
 import io.epmesh.relay.Gatekeeper;
 import io.epmesh.relay.Handover;
+import io.epmesh.relay.Obstacle;
 import io.epmesh.relay.OpenResult;
 import io.epmesh.relay.Place;
 import io.epmesh.relay.Policy;
@@ -144,16 +144,8 @@ public final class PeerRelay implements AutoCloseable {
                 : target.place();
     }
 
-    private boolean takesStreams(Resolution.ViaRelay target) {
-        NameTable now = table.get();
-        return switch (withStreamPort(target)) {
-            case Place.Near near -> near.streams().isPresent();
-            case Place.Far _ ->
-                    now.lookup(target.node())
-                            .flatMap(now::registration)
-                            .filter(NodeRegistration::takesStreams)
-                            .isPresent();
-        };
+    private StreamProspect prospect(Resolution.ViaRelay target) {
+        return new StreamProspect(target.node(), withStreamPort(target), table.get());
     }
 
     /// Lets TLS reach this host's registered nodes.
@@ -206,14 +198,7 @@ public final class PeerRelay implements AutoCloseable {
     public CompletionStage<Optional<Endpoint>> endpoint(
             String node, Optional<String> source, InetAddress loopback) {
         return switch (resolver.resolve(new Question.Connect(node), table.get())) {
-            case Resolution.ViaRelay via ->
-                    open(via, loopback, source)
-                            .thenApply(port ->
-                                    port.map(it ->
-                                            new Endpoint(
-                                                    loopback.getHostAddress(),
-                                                    it,
-                                                    takesStreams(via))));
+            case Resolution.ViaRelay via -> endpoint(via, source, loopback);
             case Resolution.Direct(NodeEntry entry) ->
                     CompletableFuture.completedFuture(Endpoint.of(entry));
             case Resolution.SameHost _, Resolution.Unknown _ ->
@@ -221,21 +206,37 @@ public final class PeerRelay implements AutoCloseable {
         };
     }
 
+    private CompletionStage<Optional<Endpoint>> endpoint(
+            Resolution.ViaRelay target, Optional<String> source, InetAddress loopback) {
+        StreamProspect prospect = prospect(target);
+        Optional<Obstacle> obstacle = prospect.obstacle();
+        Endpoint.Outage outage =
+                prospect.outage(source.map(_ -> treatment(source, target.node().toString())));
+        String address = loopback.getHostAddress();
+        return open(target, loopback, source, obstacle.orElse(Obstacle.SOURCE_DECLINED))
+                .thenApply(port ->
+                        port.map(it -> new Endpoint(address, it, obstacle.isEmpty(), outage)));
+    }
+
     /// Opens a listener that leads to a node, for a client whose name is not known yet.
     ///
     /// @return its port; empty if none can be opened, which is logged
     public CompletionStage<Optional<Integer>> open(
             Resolution.ViaRelay target, InetAddress listenOn) {
-        return open(target, listenOn, Optional.empty());
+        return open(target, listenOn, Optional.empty(), Obstacle.SOURCE_WITHOUT_CLIENT);
     }
 
     private CompletionStage<Optional<Integer>> open(
-            Resolution.ViaRelay target, InetAddress listenOn, Optional<String> source) {
+            Resolution.ViaRelay target,
+            InetAddress listenOn,
+            Optional<String> source,
+            Obstacle obstacle) {
         PortRange ports =
                 listenOn.isLoopbackAddress() ? PortRange.ANY : configuration.relay().cablePorts();
         String unknown = unknownSource();
         String node = target.node().toString();
-        return open(() -> new Route(listenOn, node, target.place(), source, unknown, ports))
+        return open(() ->
+                        new Route(listenOn, node, target.place(), source, unknown, ports, obstacle))
                 .thenApply(result ->
                         switch (result) {
                             case OpenResult.Opened(int port) -> Optional.of(port);
@@ -302,6 +303,9 @@ public final class PeerRelay implements AutoCloseable {
                                 target.node().toString(),
                                 withStreamPort(target),
                                 wanted.purpose(),
+                                wanted.purpose() == Purpose.PLAIN
+                                        ? Obstacle.SOURCE_DECLINED
+                                        : prospect(target).obstacle().orElse(Obstacle.UNKNOWN),
                                 streamPorts.ofClient(source, client),
                                 reply);
                 detach.run();

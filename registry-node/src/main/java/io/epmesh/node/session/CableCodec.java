@@ -12,6 +12,7 @@ import io.epmesh.names.rules.RuleResult;
 import io.epmesh.names.rules.RuleResult.Remark;
 import io.epmesh.node.cables.CableEntry;
 import io.epmesh.relay.CableView;
+import io.epmesh.relay.Obstacle;
 import io.epmesh.relay.Treatment;
 import java.time.Duration;
 import java.util.List;
@@ -210,6 +211,8 @@ final class CableCodec {
                 .i64(cable.bytesToSource());
         if (cable.resumable()) {
             out.bool(true);
+        } else if (cable.obstacle() != Obstacle.UNKNOWN) {
+            out.bool(false).u8(cable.obstacle().code());
         }
     }
 
@@ -224,6 +227,7 @@ final class CableCodec {
                         Duration.ofMillis(in.i64("age")),
                         in.i64("bytesToTarget"),
                         in.i64("bytesToSource"),
-                        in.hasMore() && in.bool("resumable")));
+                        in.hasMore() && in.bool("resumable"),
+                        in.hasMore() ? Obstacle.of(in.u8("obstacle")) : Obstacle.UNKNOWN));
     }
 }

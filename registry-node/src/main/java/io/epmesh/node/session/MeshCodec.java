@@ -282,14 +282,21 @@ final class MeshCodec {
 
     private static void endpoint(FieldWriter out, Endpoint endpoint) {
         out.string(endpoint.address()).u16(endpoint.port());
-        if (endpoint.takesStreams()) {
+        if (endpoint.outage() != Endpoint.Outage.NONE) {
+            out.bool(false).choice(endpoint.outage(), List.of(Endpoint.Outage.values()));
+        } else if (endpoint.takesStreams()) {
             out.bool(true);
         }
     }
 
     private static Endpoint endpoint(FieldReader in) {
         return new Endpoint(
-                in.string("address"), in.u16("port"), in.hasMore() && in.bool("streams"));
+                in.string("address"),
+                in.u16("port"),
+                in.hasMore() && in.bool("streams"),
+                in.hasMore()
+                        ? in.choice("outage", List.of(Endpoint.Outage.values()))
+                        : Endpoint.Outage.NONE);
     }
 
     /// Encodes an answer to a frame of the given type.

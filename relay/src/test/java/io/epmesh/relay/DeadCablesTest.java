@@ -1,0 +1,72 @@
+package io.epmesh.relay;
+
+import static io.epmesh.relay.Nodes.await;
+import static io.epmesh.relay.Nodes.get;
+import static io.epmesh.relay.Nodes.read;
+import static io.epmesh.relay.Nodes.send;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.epmesh.base.network.Effect;
+import java.io.IOException;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// After an outage, cables stayed open because one end had closed and the other never did.
+@ParameterizedClass
+@EnumSource(Policy.Span.class)
+class DeadCablesTest {
+    private final Relays relays;
+    private final Relays.Ends ends;
+
+    DeadCablesTest(Policy.Span span) throws Exception {
+        relays = new Relays(Optional.empty(), RelayLimits.DEFAULTS, Nodes.ANY_TLS);
+        ends = relays.join(span);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        relays.close();
+    }
+
+    @Test
+    void oneEndCloses_theOtherNever_ends() throws Exception {
+        ends.source().close();
+        assertThat(ends.target().getInputStream().read()).isEqualTo(-1);
+
+        sweep(DeadCables.STILL_SWEEPS + 2);
+
+        assertThat(get(relays.here.cables())).isEmpty();
+        await("no cable").until(() -> get(relays.there.cables()).isEmpty());
+    }
+
+    @Test
+    void idleOrHalfClosedAndInUse_stays() throws Exception {
+        sweep(2 * DeadCables.STILL_SWEEPS);
+        ends.source().shutdownOutput();
+
+        for (int i = 0; i < 3; i++) {
+            sweep(DeadCables.STILL_SWEEPS);
+            send(ends.target(), "x");
+            assertThat(read(ends.source(), 1)).isEqualTo("x");
+        }
+    }
+
+    @Test
+    void oneEndClosesInACut_staysSilent() throws Exception {
+        get(relays.here.govern((_, _, _) -> new Treatment(Effect.stall(), Effect.stall())));
+        ends.source().close();
+
+        sweep(2 * DeadCables.STILL_SWEEPS);
+
+        assertThat(get(relays.here.cables())).hasSize(1);
+    }
+
+    private void sweep(int times) {
+        for (int i = 0; i < times; i++) {
+            relays.advance(DeadCables.SWEEP);
+        }
+    }
+}
